@@ -58,6 +58,14 @@ public record ConsensusSettings(
                 ReadSettings.NONE);
     }
 
+    /**
+     * Ticks between the heartbeats of an idle leader: two fifths of the election timeout. With leases it is the usual
+     * interval, because heartbeats renew them.
+     */
+    public int idleHeartbeatTicks() {
+        return reads.leases() ? heartbeatTicks : Math.max(heartbeatTicks, electionTimeoutTicks * 2 / 5);
+    }
+
     /** The same settings with other reads. */
     public ConsensusSettings withReads(ReadSettings other) {
         return new ConsensusSettings(

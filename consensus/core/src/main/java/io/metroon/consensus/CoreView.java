@@ -18,6 +18,8 @@ import java.util.Map;
  * @param ackUpTo for a leader, the last slot that each member acknowledged
  * @param membership whether this node belongs to the epoch
  * @param changePending whether the leader has proposed to end the epoch and that is not chosen yet
+ * @param quietTicks how many of the next ticks send no heartbeat and start no election. The caller may sleep through
+ *     them, if it gives them to the core before any other input
  */
 public record CoreView(
         int node,
@@ -32,7 +34,8 @@ public record CoreView(
         boolean canServe,
         Map<Integer, Long> ackUpTo,
         Membership membership,
-        boolean changePending) {
+        boolean changePending,
+        int quietTicks) {
     /** Whether a node, with its data directory, belongs to an epoch. */
     public enum Membership {
         /** A member. */

@@ -99,6 +99,15 @@ final class HealthReports {
         return last == null || now - last.tick() > FRESH_TICKS ? Optional.empty() : Optional.of(last.report());
     }
 
+    private boolean isAmpleEverywhere() {
+        for (Heard last : heard.values()) {
+            if (last.report().room() != DiskSpace.AMPLE) {
+                return false;
+            }
+        }
+        return room == DiskSpace.AMPLE;
+    }
+
     private DiskSpace roomOf(int node) {
         return node == self ? room : fresh(node).map(HealthReport::room).orElse(DiskSpace.AMPLE);
     }
@@ -108,6 +117,9 @@ final class HealthReports {
      * minority don't stop writes.
      */
     String shortage(EpochConfig epoch, int leader, SpaceEffect need) {
+        if (isAmpleEverywhere()) {
+            return "";
+        }
         Predicate<Integer> hasRoom = need == SpaceEffect.GROWS
                 ? node -> roomOf(node) == DiskSpace.AMPLE
                 : node -> roomOf(node) != DiskSpace.FULL;

@@ -1,6 +1,7 @@
 package io.metroon.replica;
 
 import io.metroon.consensus.ClockReading;
+import io.metroon.consensus.ConsensusSettings;
 import io.metroon.consensus.Freshness;
 import io.metroon.consensus.Lease;
 import io.metroon.replica.ReplicaException.Kind;
@@ -17,6 +18,11 @@ final class LocalReadPermits {
     private static final int UNAPPLIED_MAX = 64;
 
     private final Environment.Clock clock;
+    /** The smallest bound that the heartbeats of a busy leader can keep. */
+    private final Duration busyAgeMin;
+    /** The greatest age that the heartbeats of an idle leader explain. */
+    private final Duration idleAgeMax;
+
     private final Deque<Freshness> unapplied = new ArrayDeque<>();
     private volatile HeldLease held = new HeldLease(Lease.NONE, 0);
     private volatile Freshness freshness = Freshness.NONE;
@@ -24,11 +30,14 @@ final class LocalReadPermits {
     /** A lease, and how many were given up before. */
     private record HeldLease(Lease lease, long turn) {}
 
-    LocalReadPermits(Environment.Clock clock) {
+    LocalReadPermits(Environment.Clock clock, ConsensusSettings settings) {
         this.clock = clock;
+        Duration tick = Duration.ofMillis(Environment.Clock.TICK_MILLIS);
+        busyAgeMin = tick.multipliedBy(settings.heartbeatTicks());
+        idleAgeMax = tick.multipliedBy(4L * settings.idleHeartbeatTicks());
     }
 
-    private ClockReading now() {
+    ClockReading now() {
         // The monotonic clock first: if this thread is suspended in between, the clocks disagree, and no permit is
         // valid.
         long monotonicNanos = clock.monotonicNanos();
@@ -70,7 +79,25 @@ final class LocalReadPermits {
 
     void applied(long slot) {
         while (!unapplied.isEmpty() && unapplied.peekFirst().slot() <= slot) {
-            freshness = unapplied.removeFirst();
+            refresh(unapplied.removeFirst());
+        }
+    }
+
+    /** Whether the state is too old for this bound, but perhaps only because an idle leader sends fewer heartbeats. */
+    boolean needsConfirmation(Duration staleness) {
+        Freshness mine = freshness;
+        return !isWithin(staleness, mine) && staleness.compareTo(busyAgeMin) >= 0 && isWithin(idleAgeMax, mine);
+    }
+
+    /** A linearizable read that began at {@code asked} may be evaluated at this applied slot. */
+    void confirmedByRead(ClockReading asked, long slot) {
+        refresh(new Freshness(asked, slot, freshness.toleranceNanos()));
+    }
+
+    private void refresh(Freshness confirmed) {
+        if (freshness.equals(Freshness.NONE)
+                || confirmed.asOf().monotonicNanos() - freshness.asOf().monotonicNanos() > 0) {
+            freshness = confirmed;
         }
     }
 

@@ -1,6 +1,7 @@
 package io.metroon.replica;
 
 import io.metroon.replica.disk.SerialExecutor;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -17,6 +18,7 @@ final class Mailbox {
 
     private final SerialExecutor loop;
     private final Runnable turn;
+    private final ConcurrentLinkedQueue<Runnable> overdue = new ConcurrentLinkedQueue<>();
     private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicLong frameBytes = new AtomicLong();
     private final AtomicBoolean scheduled = new AtomicBoolean();
@@ -29,6 +31,16 @@ final class Mailbox {
 
     void post(Runnable task) {
         tasks.add(task);
+        schedule();
+    }
+
+    /** Posts a task that was due before those that wait. */
+    void postFirst(Runnable task) {
+        overdue.add(task);
+        schedule();
+    }
+
+    private void schedule() {
         if (scheduled.compareAndSet(false, true)) {
             loop.execute(() -> {
                 scheduled.set(false);
@@ -53,12 +65,18 @@ final class Mailbox {
 
     /** Runs what is waiting, and what that posts. */
     void runAll() {
-        for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+        runAll(overdue);
+        runAll(tasks);
+    }
+
+    private static void runAll(Queue<Runnable> queue) {
+        for (Runnable task = queue.poll(); task != null; task = queue.poll()) {
             task.run();
         }
     }
 
     void clear() {
+        overdue.clear();
         tasks.clear();
     }
 }

@@ -12,8 +12,6 @@ import io.metroon.replica.transport.PeerNetwork;
 
 /** Messages to peers and from them: envelopes, who may speak for whom, and what must be durable before it is sent. On the loop. */
 final class PeerMessages {
-    /** Twice as long as between two heartbeats in production. */
-    private static final int SILENT_TICKS_MAX = 10;
 
     private final ReplicaLoop<?> loop;
     private final NodeIdentity self;
@@ -22,8 +20,6 @@ final class PeerMessages {
     private final SendGate gate;
     /** Whether peers remember votes of this node that its directory has forgotten: then nothing is sent any more. */
     private volatile boolean setBack;
-
-    private int silentTicks;
 
     PeerMessages(ReplicaLoop<?> loop, PeerNetwork network, Observer observer) {
         this.loop = loop;
@@ -43,10 +39,7 @@ final class PeerMessages {
 
             @Override
             public void onPeerDown(int node) {
-                mailbox.post(() -> {
-                    silentTicks += SILENT_TICKS_MAX;
-                    loop.step(new Input.PeerDown(node));
-                });
+                mailbox.post(() -> loop.step(new Input.PeerDown(node)));
             }
 
             @Override
@@ -67,21 +60,11 @@ final class PeerMessages {
             Envelope envelope = PeerCodec.decode(frame);
             // No node may speak for another.
             if (envelope.from() == from && envelope.cluster().equals(self.cluster()) && envelope.to() == self.node()) {
-                silentTicks = envelope.body() instanceof Body.Consensus ? 0 : silentTicks;
                 loop.received(envelope);
             }
         } catch (BadFrameException e) {
             observer.onBadFrame(e);
         }
-    }
-
-    void tick() {
-        silentTicks++;
-    }
-
-    /** Whether the core gets messages as often as heartbeats come, and no connection broke since the last one. */
-    boolean areHeard() {
-        return silentTicks <= SILENT_TICKS_MAX;
     }
 
     /** Sends a message of the core once the log is durable up to the LSN that it names. */

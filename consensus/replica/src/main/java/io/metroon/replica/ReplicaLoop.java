@@ -101,7 +101,7 @@ final class ReplicaLoop<R> {
         proposals = new PendingProposals<>(
                 clock, settings, random.nextLong(), (ticket, payload) -> step(new Input.Propose(ticket, payload)));
         reads = new PendingReads(clock, settings, applied, random.nextLong() >>> 2, () -> epoch().epoch(), this::step);
-        permits = new LocalReadPermits(clock);
+        permits = new LocalReadPermits(clock, settings.consensus());
         admin = new PendingAdminRequests(
                 clock, random.nextLong() >>> 2, (ticket, request) -> step(new Input.AdminAsked(ticket, request)));
         health = new NodeHealth<>(this, settings, disk, recovered, log, environment, observer, network::trouble);
@@ -109,14 +109,7 @@ final class ReplicaLoop<R> {
                 this, recovered.snapshots(), recovered.state().snapshotSlot(), applier, log, environment, observer);
         peers.listen(mailbox);
         post(() -> step(new Input.Applied(applied)));
-        int heartbeat = settings.consensus().heartbeatTicks();
-        ticking = clock.everyTick(() -> post(this::tick), () -> lateTicksMax(heartbeat));
-    }
-
-    /** A leader wakes for its heartbeats, and its followers by them: their own timers matter only if one is missing. */
-    private int lateTicksMax(int heartbeatTicks) {
-        boolean quiet = view.leader() != 0 && (epoch().members().size() == 1 || peers.areHeard());
-        return !quiet ? 0 : view.role() == CoreView.Role.LEADING ? heartbeatTicks - 1 : 2 * heartbeatTicks - 2;
+        ticking = clock.everyTick(() -> mailbox.postFirst(this::tick), () -> view.quietTicks());
     }
 
     // ---- any thread ----
@@ -292,7 +285,7 @@ final class ReplicaLoop<R> {
     }
 
     private void tick() {
-        peers.tick();
+
         Clock clock = environment.clock();
         step(new Input.Tick(clock.wallClockMillis(), clock.monotonicNanos()));
         proposals.tick();
@@ -300,15 +293,15 @@ final class ReplicaLoop<R> {
         admin.tick();
         log.tick();
         snapshots.tick();
-        health.tick(core.view());
+        health.tick(view);
     }
 
     /** One step of the core, and its effects in order. */
     void step(Input input) {
-        int from = effects.size();
+
         core.step(input, effects::add);
-        List<Effect> mine = List.copyOf(effects.subList(from, effects.size()));
-        effects.subList(from, effects.size()).clear();
+        List<Effect> mine = effects.isEmpty() ? List.of() : List.copyOf(effects);
+        effects.clear();
         observer.onStep(input, mine, observer.wantsViews() ? core.view() : view);
         mine.forEach(this::carryOut);
     }

@@ -1,5 +1,6 @@
 package io.metroon.replica;
 
+import io.metroon.consensus.ClockReading;
 import io.metroon.consensus.CoreView;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +24,9 @@ final class ReplicaReads {
         } else if (level instanceof ReadLevel.Quorum) {
             return ask(PendingReads.Ask.QUORUM, timeout).thenApply(this::lasting);
         } else if (level instanceof ReadLevel.Bounded bounded) {
-            return bounded(bounded.staleness());
+            return local.needsConfirmation(bounded.staleness())
+                    ? confirmed(bounded.staleness(), timeout)
+                    : bounded(bounded.staleness());
         } else if (level instanceof ReadLevel.AtLeast atLeast) {
             return awaitApplied(atLeast.slot(), timeout).thenApply(this::lasting);
         } else if (level instanceof ReadLevel.Stale) {
@@ -42,6 +45,24 @@ final class ReplicaReads {
         if (!loop.refuseIfUnfit(future)) {
             future.complete(lasting(loop.applied()));
         }
+        return future;
+    }
+
+    /** Asks the leader first, for no longer than the bound. That also ends its idleness, so the next reads need not ask. */
+    private CompletableFuture<ReadPermit> confirmed(Duration staleness, Duration timeout) {
+        CompletableFuture<ReadPermit> future = new CompletableFuture<>();
+        if (loop.refuseIfUnfit(future)) {
+            return future;
+        }
+        ClockReading asked = local.now();
+        CompletableFuture<Long> reached = new CompletableFuture<>();
+        passOn(
+                reached.thenAccept(slot -> local.confirmedByRead(asked, slot))
+                        .exceptionally(unanswered -> null) // then the refusal names the age of the state
+                        .thenCompose(ignored -> bounded(staleness)),
+                future);
+        Duration wait = staleness.compareTo(timeout) < 0 ? staleness : timeout;
+        loop.post(() -> pending.add(PendingReads.Ask.LEADER, wait, reached));
         return future;
     }
 

@@ -9,7 +9,6 @@ import io.metroon.consensus.PaxosMessage;
 import io.metroon.consensus.RaftMessage;
 import io.metroon.consensus.Vote;
 import java.util.List;
-import java.util.stream.LongStream;
 
 /**
  * Protects the range of rounds (terms under Raft). Every election uses the round above the highest known, so that one
@@ -37,7 +36,7 @@ final class BallotLimit {
 
     /** Whether the ballots of a message are within the limit. */
     boolean admits(Message message) {
-        long round = roundsIn(message).max().orElse(0);
+        long round = highestRoundIn(message);
         if (context.now() - raisedAt >= INTERVAL_TICKS) {
             highestBefore = highest;
             raisedAt = context.now();
@@ -50,7 +49,7 @@ final class BallotLimit {
         return near;
     }
 
-    private static LongStream roundsIn(Message message) {
+    private static long highestRoundIn(Message message) {
         if (message instanceof PaxosMessage.Accept accept) {
             return with(accept.ballot(), accept.entries());
         } else if (message instanceof RaftMessage.AppendEntries append) {
@@ -58,28 +57,33 @@ final class BallotLimit {
         } else if (message instanceof EpochMessage.LearnResponse response) {
             return with(Ballot.NONE, response.entries());
         } else if (message instanceof EngineMessage.ValueResponse response) {
-            return LongStream.of(response.entry().ballot().round());
+            return response.entry().ballot().round();
         } else if (message instanceof PaxosMessage.Promise promise) {
-            LongStream votes = promise.votes().stream().map(Vote::ballot).mapToLong(Ballot::round);
-            return LongStream.concat(LongStream.of(promise.ballot().round()), votes);
+            return promise.votes().stream()
+                    .map(Vote::ballot)
+                    .mapToLong(Ballot::round)
+                    .reduce(promise.ballot().round(), Math::max);
         } else if (message instanceof EngineMessage.ProbeReply reply) {
-            return LongStream.of(reply.promised().round());
+            return reply.promised().round();
         } else if (message instanceof PaxosMessage.Reject reject) {
-            return LongStream.of(reject.ballot().round(), reject.promised().round());
+            return Math.max(reject.ballot().round(), reject.promised().round());
         } else if (message instanceof RaftMessage.VoteReply reply) {
-            return LongStream.of(reply.ballot().round(), reply.promised().round());
+            return Math.max(reply.ballot().round(), reply.promised().round());
         } else if (message instanceof RaftMessage.AppendReply reply) {
-            return LongStream.of(reply.ballot().round(), reply.promised().round());
+            return Math.max(reply.ballot().round(), reply.promised().round());
         } else if (message instanceof PaxosMessage paxos) {
-            return LongStream.of(paxos.ballot().round());
+            return paxos.ballot().round();
         } else if (message instanceof RaftMessage raft) {
-            return LongStream.of(raft.ballot().round());
+            return raft.ballot().round();
         }
-        return LongStream.empty();
+        return 0;
     }
 
-    private static LongStream with(Ballot ballot, List<Entry> entries) {
-        LongStream own = entries.stream().map(Entry::ballot).mapToLong(Ballot::round);
-        return LongStream.concat(LongStream.of(ballot.round()), own);
+    private static long with(Ballot ballot, List<Entry> entries) {
+        long round = ballot.round();
+        for (Entry entry : entries) {
+            round = Math.max(round, entry.ballot().round());
+        }
+        return round;
     }
 }

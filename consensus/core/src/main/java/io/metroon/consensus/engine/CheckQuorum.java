@@ -1,5 +1,6 @@
 package io.metroon.consensus.engine;
 
+import io.metroon.consensus.ConsensusSettings;
 import io.metroon.consensus.TraceEvent;
 import java.util.Set;
 import java.util.TreeSet;
@@ -7,12 +8,19 @@ import java.util.TreeSet;
 /**
  * Lets a leader step down that doesn't hear from a quorum or whose disk hangs. A leader is happy while it hears from a
  * phase-2 quorum and its disk syncs. It steps down after an election timeout in which it wasn't.
+ *
+ * <p>Also times the heartbeats. An idle leader sends fewer, but only while every peer has answered the last one, so a lost
+ * heartbeat is repeated as soon as under load.
  */
 final class CheckQuorum {
+    /** Election timeouts without work after which a leader is idle. */
+    private static final int IDLE_TIMEOUTS = 2;
+
     private final CoreContext context;
     private final Iterable<FollowerProgress> peers;
     private long happyAt;
-    private long heartbeatDue;
+    private long busyAt;
+    private long heartbeatAt;
 
     /** What the leader should do now. */
     enum Decision {
@@ -33,7 +41,28 @@ final class CheckQuorum {
         this.context = context;
         this.peers = peers;
         this.happyAt = context.now();
-        this.heartbeatDue = context.now();
+        this.busyAt = context.now();
+        this.heartbeatAt = context.now() - context.settings().heartbeatTicks();
+    }
+
+    /** The leader has work: an entry, a read or a transfer. */
+    void busy() {
+        busyAt = context.now();
+    }
+
+    /** Ticks until the next heartbeat; 0 or less if it is due. */
+    long ticksToHeartbeat() {
+        ConsensusSettings settings = context.settings();
+        return heartbeatAt + (isIdle() ? settings.idleHeartbeatTicks() : settings.heartbeatTicks()) - context.now();
+    }
+
+    private boolean isIdle() {
+        for (FollowerProgress peer : peers) {
+            if (peer.heardAt < heartbeatAt) {
+                return false;
+            }
+        }
+        return context.now() - busyAt >= (long) IDLE_TIMEOUTS * timeout();
     }
 
     /** Whether a peer was heard from within an election timeout. */
@@ -72,11 +101,11 @@ final class CheckQuorum {
         if (context.syncPendingTicks() >= timeout()) {
             return Decision.STEP_DOWN;
         }
-        return context.now() >= heartbeatDue ? heartbeat(lastSlot) : Decision.WAIT;
+        return ticksToHeartbeat() <= 0 ? heartbeat(lastSlot) : Decision.WAIT;
     }
 
     private Decision heartbeat(long lastSlot) {
-        heartbeatDue = context.now() + context.settings().heartbeatTicks();
+        heartbeatAt = context.now();
         if (context.syncPendingTicks() > timeout() / 2) {
             context.trace(TraceEvent.DISK_STALLED, lastSlot);
             return Decision.BE_SILENT;

@@ -117,6 +117,14 @@ public abstract class ElectedEngine<L extends LogReplicator> implements Engine {
         }
     }
 
+    @Override
+    public final int quietTicks() {
+        long ticks = leader == null
+                ? election.ticksToOverdueHeartbeat()
+                : leader.leadership().ticksToHeartbeat();
+        return leaderNode == 0 ? 0 : (int) Math.max(0, ticks - 1);
+    }
+
     private void tickLeader() {
         L leading = leader;
         if (leading != null && !leading.leadership().tick()) {

@@ -1,6 +1,7 @@
 package io.metroon.consensus.engine;
 
 import io.metroon.consensus.Ballot;
+import io.metroon.consensus.ConsensusSettings;
 import io.metroon.consensus.EngineMessage;
 import io.metroon.consensus.Position;
 import io.metroon.consensus.TraceEvent;
@@ -50,6 +51,12 @@ public final class Election {
             happyLeaderHeardAt = context.now();
             postpone();
         }
+    }
+
+    /** Ticks until the heartbeat of even an idle leader is overdue; 0 or less if it is. */
+    long ticksToOverdueHeartbeat() {
+        ConsensusSettings settings = context.settings();
+        return happyLeaderHeardAt + settings.idleHeartbeatTicks() + settings.heartbeatTicks() - context.now();
     }
 
     /** A candidate was promised something; it gets time to lead. */

@@ -26,6 +26,11 @@ public interface Engine {
     /** Handles a tick. */
     void tick();
 
+    /** See {@link CoreView#quietTicks}. */
+    default int quietTicks() {
+        return 0;
+    }
+
     /** The log is durable up to here. */
     void durable(long lsn);
 

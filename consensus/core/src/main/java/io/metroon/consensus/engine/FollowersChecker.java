@@ -119,9 +119,10 @@ final class FollowersChecker {
         }
         long newest = 0;
         for (long candidate : answers.values()) {
-            long others = answers.entrySet().stream()
-                    .filter(answer -> context.epoch().isVoter(answer.getKey()) && answer.getValue() >= candidate)
-                    .count();
+            long others = 0;
+            for (Map.Entry<Integer, Long> answer : answers.entrySet()) {
+                others += answer.getValue() >= candidate && context.epoch().isVoter(answer.getKey()) ? 1 : 0;
+            }
             newest = isBlock(others) ? Math.max(newest, candidate) : newest;
         }
         return newest;

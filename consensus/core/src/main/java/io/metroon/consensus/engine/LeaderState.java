@@ -134,6 +134,7 @@ public final class LeaderState {
 
     /** Proposes an entry in the slot after the last one. */
     public void propose(Entry entry) {
+        checkQuorum.busy();
         window.proposed(entry, replication.record(entry));
     }
 
@@ -185,6 +186,7 @@ public final class LeaderState {
         if (entries.isEmpty()) {
             return;
         }
+        checkQuorum.busy();
         long bytes = entries.stream().mapToLong(Entry::weight).sum();
         peer(node).sent(entries.get(0).slot(), entries.get(entries.size() - 1).slot(), bytes);
     }
@@ -330,6 +332,7 @@ public final class LeaderState {
     // ---- reads ----
 
     void read(int requester, long token) {
+        checkQuorum.busy();
         reads.add(requester, token, readableFrom());
         if (isSealed()) {
             reads.failAll();
@@ -357,15 +360,17 @@ public final class LeaderState {
     void flush() {
         // The state machine or the disk may have caught up.
         drainQueue();
-        boolean newEntries = peers.keySet().stream().anyMatch(replication::hasNews);
-        if (reads.hasUnsent() && (newEntries || reads.mayStartRound())) {
+        if (reads.hasUnsent()
+                && (reads.mayStartRound() || peers.keySet().stream().anyMatch(replication::hasNews))) {
             reads.startRound();
             peers.keySet().stream().filter(node -> !replication.hasNews(node)).forEach(replication::sendHeartbeat);
         }
         peers.keySet().forEach(replication::sendEntries);
-        peers.values().stream()
-                .filter(peer -> peer.committedTold < chosenUpTo() && checkQuorum.isReachable(peer))
-                .forEach(peer -> replication.sendHeartbeat(peer.node));
+        for (FollowerProgress peer : peers.values()) {
+            if (peer.committedTold < chosenUpTo() && checkQuorum.isReachable(peer)) {
+                replication.sendHeartbeat(peer.node);
+            }
+        }
     }
 
     /** Whether a member may be sent entries. A member that is silent or has too much in flight gets only heartbeats. */
@@ -387,9 +392,17 @@ public final class LeaderState {
         return checkQuorum.isHappy();
     }
 
+    /** Ticks until the next heartbeat; 0 or less if it is due. */
+    long ticksToHeartbeat() {
+        return checkQuorum.ticksToHeartbeat();
+    }
+
     /** Handles a tick: sends heartbeats and checks the quorum. Returns false if this leader must step down. */
     boolean tick() {
         followersChecker.tick();
+        if (lastSlot() > chosenUpTo() || leadershipTransfer.isUnderWay()) {
+            checkQuorum.busy();
+        }
         Decision decision = checkQuorum.tick(lastSlot());
         if (decision == Decision.HEARTBEAT || decision == Decision.BE_SILENT) {
             tellToTakeOver();

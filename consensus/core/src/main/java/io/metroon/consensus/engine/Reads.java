@@ -72,7 +72,13 @@ final class Reads {
     }
 
     private void confirmIfEchoed(long position) {
-        long echoes = echoed.values().stream().filter(echo -> echo >= position).count();
+        if (position <= confirmed && waiting.isEmpty()) {
+            return;
+        }
+        long echoes = 0;
+        for (long echo : echoed.values()) {
+            echoes += echo >= position ? 1 : 0;
+        }
         if (context.readRules().confirmsRead(echoes + 1, context.epoch())) {
             confirm(position);
         }

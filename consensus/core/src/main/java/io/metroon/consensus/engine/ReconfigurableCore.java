@@ -435,7 +435,8 @@ public final class ReconfigurableCore implements ConsensusCore, EpochMessage.Han
                 status.canServe(),
                 status.held(),
                 membership(),
-                status.sealing());
+                status.sealing(),
+                engine.quietTicks());
     }
 
     private CoreView.Membership membership() {

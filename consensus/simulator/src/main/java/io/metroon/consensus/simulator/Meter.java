@@ -37,7 +37,9 @@ final class Meter {
                     .flatMap(vote -> Stream.ofNullable(vote.entry()))
                     .toList();
         }
-        entryBytes += entries.stream().mapToLong(Entry::weight).sum();
+        for (Entry entry : entries) {
+            entryBytes += entry.weight();
+        }
     }
 
     /** Bytes of entries sent between nodes. */

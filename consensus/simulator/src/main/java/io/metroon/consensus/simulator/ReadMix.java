@@ -1,5 +1,6 @@
 package io.metroon.consensus.simulator;
 
+import io.metroon.consensus.ConsensusSettings;
 import io.metroon.consensus.ReadSettings;
 import io.metroon.replica.ReadLevel;
 import java.time.Duration;
@@ -46,6 +47,11 @@ record ReadMix(ReadSettings settings, List<Kind> kinds, double boundNanosLeast, 
                 kinds,
                 swarm.consensus().heartbeatTicks() * TICK_NANOS,
                 timeout);
+    }
+
+    /** Adds the drawn read settings, unless a benchmark has chosen its own. */
+    ConsensusSettings applyTo(ConsensusSettings consensus) {
+        return consensus.reads().equals(ReadSettings.NONE) ? consensus.withReads(settings) : consensus;
     }
 
     /** The level of a client's next read; {@code seen} is the newest slot it has seen. */

@@ -107,7 +107,7 @@ final class ReplicaLauncher {
     private static ReplicaSettings settings(SimulatedCluster<?, ?> cluster) {
         Swarm swarm = cluster.swarm();
         return new ReplicaSettings(
-                swarm.consensus().withReads(cluster.readMix().settings()),
+                cluster.readMix().applyTo(swarm.consensus()),
                 new LogSettings(swarm.segmentBytes(), 4_096, true),
                 64,
                 swarm.snapshotSlots(),

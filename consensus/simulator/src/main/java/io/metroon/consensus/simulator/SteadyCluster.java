@@ -4,8 +4,13 @@ import io.metroon.consensus.ConsensusSettings;
 import io.metroon.consensus.CoreView;
 import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.consensus.simulator.Workload.Query;
+import io.metroon.replica.ReadLevel;
+import io.metroon.replica.ReadPermit;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
@@ -188,6 +193,14 @@ public final class SteadyCluster {
     /** Whether a node is running and has applied this slot. */
     public boolean hasApplied(int node, long slot) {
         return cluster.host(node).view().map(view -> view.applied() >= slot).orElse(false);
+    }
+
+    /** Asks a running node to permit a read, and runs until it has answered. */
+    CompletableFuture<ReadPermit> read(int node, ReadLevel level) {
+        CompletableFuture<ReadPermit> permit =
+                Objects.requireNonNull(cluster.host(node).replica()).position(level, Duration.ofSeconds(4));
+        runUntil(permit::isDone, LEADER_TIMEOUT_NANOS);
+        return permit;
     }
 
     /** The total cost so far. */

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * other thread.
  */
 final class EventLoopExecutor implements SerialExecutor, AutoCloseable {
-    /** Periodic runs that may be made up for at once. */
+    /** Periodic runs that are made up for after a pause, unless more were allowed to be late. */
     private static final int LATE_RUNS_MAX = 10;
 
     private static final long NO_TIMER = -1;
@@ -44,7 +44,7 @@ final class EventLoopExecutor implements SerialExecutor, AutoCloseable {
 
         /** When the event loop must wake if nothing else wakes it. */
         long latest() {
-            return due + Math.min(LATE_RUNS_MAX - 1, lateMax.getAsInt()) * period;
+            return due + lateMax.getAsInt() * period;
         }
     }
 
@@ -63,18 +63,18 @@ final class EventLoopExecutor implements SerialExecutor, AutoCloseable {
     public void execute(Runnable task) {
         context.runOnContext(ignored -> {
             if (!closed) {
-                runOne(task);
                 catchUp();
+                runOne(task);
+                setTimer();
             }
         });
     }
 
     /**
-     * Runs one task periodically between the others. After a delay, waiting tasks come first. At most {@value #LATE_RUNS_MAX} missed
-     * runs are made up for; the others are skipped.
+     * Runs one task periodically between the others. Runs that are due come before other tasks. After a pause, those beyond
+     * {@code lateMax} and {@value #LATE_RUNS_MAX} are skipped.
      *
-     * @param lateMax by how many periods a run may be late, rather than wake the event loop; less than {@value #LATE_RUNS_MAX}.
-     *     Called on the event loop
+     * @param lateMax by how many periods a run may be late, rather than wake the event loop; called on the event loop
      * @return ends the periodic runs; a run that has begun continues
      */
     AutoCloseable every(Duration period, Runnable task, IntSupplier lateMax) {
@@ -87,16 +87,24 @@ final class EventLoopExecutor implements SerialExecutor, AutoCloseable {
         if (timed == null) {
             return;
         }
+        int runsMax = Math.max(LATE_RUNS_MAX, timed.lateMax.getAsInt() + 1);
         for (int runs = 0; timed == periodic && timed.due - System.nanoTime() <= 0; runs++) {
-            if (runs == LATE_RUNS_MAX) {
+            if (runs == runsMax) {
                 timed.due = System.nanoTime();
             } else {
                 runOne(timed.task);
             }
             timed.due += timed.period;
         }
+    }
+
+    private void setTimer() {
+        Periodic timed = periodic;
+        if (timed == null) {
+            return;
+        }
         long latest = timed.latest();
-        if (timer != NO_TIMER && timerDue - latest > timed.period / 2) {
+        if (timer != NO_TIMER && Math.abs(timerDue - latest) > timed.period / 2) {
             vertx.cancelTimer(timer);
             timer = NO_TIMER;
         }
@@ -105,9 +113,7 @@ final class EventLoopExecutor implements SerialExecutor, AutoCloseable {
             long millis = TimeUnit.NANOSECONDS.toMillis(latest - System.nanoTime()) + 1;
             timer = vertx.setTimer(Math.max(1, millis), ignored -> {
                 timer = NO_TIMER;
-                if (!closed) {
-                    catchUp();
-                }
+                execute(() -> {});
             });
         }
     }

@@ -128,4 +128,13 @@ class EventLoopExecutorTest {
         context.runOnContext(now -> read.complete(runs.get()));
         assertThat(read.join()).isEqualTo(1);
     }
+
+    @Test
+    void runsThatTheEventLoopSleptThrough_allComeBeforeTheTaskThatWakesIt() throws Exception {
+        AtomicInteger runs = new AtomicInteger();
+        AutoCloseable periodic = loop.every(Duration.ofMillis(1), runs::incrementAndGet, () -> 100_000);
+
+        assertThat(after(Duration.ofMillis(40), runs)).isGreaterThanOrEqualTo(30);
+        periodic.close();
+    }
 }

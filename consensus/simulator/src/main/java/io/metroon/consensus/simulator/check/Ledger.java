@@ -33,7 +33,8 @@ public final class Ledger {
         Ballot decidedUnder;
 
         /** In Raft, the previous entry. */
-        @Nullable Proposal parent;
+        @Nullable
+        Proposal parent;
 
         Proposal(long epoch, Entry entry) {
             this.epoch = epoch;
@@ -204,8 +205,9 @@ public final class Ledger {
         Proposal proposal = proposal(epoch, entry);
         Proposal known = proposal.parent;
         if (known != null) {
-            boolean same = known.entry.hash().equals(parentHash);
-            require(same, Invariant.LOG_MATCHING, entry, "follows " + known.entry + " and " + parentHash);
+            if (!known.entry.hash().equals(parentHash)) {
+                throw new Violation(Invariant.LOG_MATCHING, entry + " follows " + known.entry + " and " + parentHash);
+            }
             return;
         }
         for (Proposal parent : slot(entry.slot() - 1).proposals) {

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FileImage implements Image {
     private final int blockBytes;
+    private final ByteBuffer zeros;
     private byte[] @Nullable [] current = new byte[0][];
     private byte[] @Nullable [] stable = new byte[0][];
     private final BitSet dirty = new BitSet();
@@ -21,6 +22,7 @@ final class FileImage implements Image {
 
     FileImage(int blockBytes) {
         this.blockBytes = blockBytes;
+        zeros = ByteBuffer.allocate(blockBytes);
     }
 
     long size() {
@@ -42,7 +44,7 @@ final class FileImage implements Image {
     private void copyOut(int index, int offset, int length, ByteBuffer into) {
         byte[] block = index < current.length ? current[index] : null;
         if (block == null) {
-            into.put(new byte[length]);
+            into.put(zeros.array(), 0, length);
         } else {
             into.put(block, offset, length);
         }
@@ -85,13 +87,8 @@ final class FileImage implements Image {
         return own;
     }
 
-    private static boolean isZero(ByteBuffer from, int length) {
-        for (int i = from.position(); i < from.position() + length; i++) {
-            if (from.get(i) != 0) {
-                return false;
-            }
-        }
-        return true;
+    private boolean isZero(ByteBuffer from, int length) {
+        return from.slice(from.position(), length).mismatch(zeros.limit(length)) < 0;
     }
 
     private void growTo(int blocks) {

@@ -1,0 +1,70 @@
+package io.metroon.consensus.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.metroon.consensus.CommonMessage;
+import io.metroon.consensus.ConsensusSettings;
+import io.metroon.consensus.Input;
+import io.metroon.consensus.epoch.EpochConfig;
+import io.metroon.consensus.paxos.ScriptedCluster;
+import io.metroon.consensus.paxos.ScriptedCluster.Node;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Heartbeats of a leader without work, with the settings of production. */
+@ParameterizedClass
+@EnumSource(EpochConfig.Engine.class)
+class IdleLeaderTest {
+    private static final int TICKS_A_SECOND = 100;
+
+    private final ScriptedCluster cluster;
+    private final Node leader;
+
+    IdleLeaderTest(EpochConfig.Engine engine) {
+        cluster = new ScriptedCluster(3, 0, engine, ConsensusSettings.DEFAULT);
+        leader = cluster.awaitLeader(1, 2, 3);
+        cluster.ticks(2 * TICKS_A_SECOND);
+    }
+
+    private long heartbeatsIn(int ticks) {
+        leader.seen.clear();
+        cluster.ticks(ticks);
+        return leader.sent().stream()
+                        .filter(CommonMessage.Pulse.class::isInstance)
+                        .count()
+                / 2;
+    }
+
+    @Test
+    void anIdleLeader_sendsFiveHeartbeatsASecond_andStaysLeader() {
+        assertThat(heartbeatsIn(10 * TICKS_A_SECOND)).isEqualTo(50);
+        assertThat(cluster.nodes.values()).allMatch(node -> node.view().leader() == leader.id);
+    }
+
+    @Test
+    void aCommand_endsTheIdleness() {
+        leader.propose("a");
+        assertThat(heartbeatsIn(TICKS_A_SECOND / 2)).isEqualTo(10);
+    }
+
+    @Test
+    void aRead_endsTheIdleness() {
+        leader.step(new Input.Read(1));
+        assertThat(heartbeatsIn(TICKS_A_SECOND / 2)).isEqualTo(10);
+    }
+
+    @Test
+    void aHeartbeatWithoutAnAnswer_isRepeatedAtTheUsualRate() {
+        cluster.cut(leader.id % 3 + 1);
+        cluster.ticks(cluster.settings.idleHeartbeatTicks());
+        assertThat(heartbeatsIn(TICKS_A_SECOND)).isEqualTo(20);
+    }
+
+    @Test
+    void theQuietTicks_endWithTheNextHeartbeat() {
+        assertThat(heartbeatsIn(leader.view().quietTicks())).isZero();
+        assertThat(heartbeatsIn(1)).isOne();
+        assertThat(leader.view().quietTicks()).isEqualTo(19);
+    }
+}

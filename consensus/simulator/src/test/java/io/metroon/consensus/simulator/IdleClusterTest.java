@@ -1,0 +1,59 @@
+package io.metroon.consensus.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.metroon.consensus.ConsensusSettings;
+import io.metroon.consensus.epoch.EpochConfig;
+import io.metroon.replica.ReadLevel;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Reads of bounded staleness while the leader sends few heartbeats. */
+@ParameterizedClass
+@EnumSource(EpochConfig.Engine.class)
+class IdleClusterTest {
+    private static final long SECOND = 1_000_000_000;
+    private static final ReadLevel RECENT = new ReadLevel.Bounded(Duration.ofMillis(200));
+
+    private final SteadyCluster cluster;
+    private final int follower;
+
+    IdleClusterTest(EpochConfig.Engine engine) {
+        cluster = new SteadyCluster(1, engine, 3, ConsensusSettings.DEFAULT, new SteadyCluster.Load(1, SECOND, 24));
+        cluster.start();
+        cluster.endLoad();
+        cluster.run(5 * SECOND);
+        follower = cluster.servingLeader() % 3 + 1;
+    }
+
+    @Test
+    void aBoundOfASecond_isKeptWithoutWaiting() {
+        for (int read = 0; read < 50; read++) {
+            cluster.run(SteadyCluster.TICK_NANOS);
+            long asked = cluster.nowNanos();
+            assertThat(cluster.read(follower, new ReadLevel.Bounded(Duration.ofSeconds(1))))
+                    .isCompleted();
+            assertThat(cluster.nowNanos()).isEqualTo(asked);
+        }
+    }
+
+    @Test
+    void aBoundThatOnlyABusyLeaderKeeps_isKeptByAskingTheLeader() {
+        for (int read = 0; read < 50; read++) {
+            cluster.run(7 * SteadyCluster.TICK_NANOS);
+            assertThat(cluster.read(follower, RECENT).join().stillHolds()).isTrue();
+        }
+    }
+
+    @Test
+    void aNodeThatIsCutOff_refusesWithItsAge_afterAboutTheBound() {
+        cluster.isolateLeader();
+        long asked = cluster.nowNanos();
+
+        assertThatThrownBy(() -> cluster.read(follower, RECENT).join()).hasMessageContaining("ms old");
+        assertThat(cluster.nowNanos() - asked).isLessThan(SECOND / 3);
+    }
+}
