@@ -17,7 +17,7 @@
       <groupId>org.mapdb</groupId>
       <artifactId>mapdb</artifactId>
     </dependency>
-    <!-- For its Bloom filters. MapDB needs it too. -->
+    <!-- MapDB needs it, and a test compares the key filter with its Bloom filter. -->
     <dependency>
       <groupId>com.google.guava</groupId>
       <artifactId>guava</artifactId>

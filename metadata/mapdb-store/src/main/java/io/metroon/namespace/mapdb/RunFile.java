@@ -16,6 +16,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
@@ -36,6 +37,11 @@ final class RunFile implements SortedRows {
     /** Begins a reference to a large value. No row begins with it, since its first byte is a format. */
     private static final byte REFERENCE = 0;
 
+    /** With {@link #CACHED_BYTES_MAX}, the cache of a run takes at most 1.3 MiB. */
+    private static final int CACHED_ROWS = 4_096;
+
+    private static final int CACHED_BYTES_MAX = 256;
+
     private static final String DAMAGED = ".damaged";
     private static final String MAP = "rows";
     private static final String FILTER = "filter";
@@ -45,8 +51,13 @@ final class RunFile implements SortedRows {
     private final Consumer<String> onDamage;
     private volatile @Nullable Content content;
 
-    /** An open file. */
-    private record Content(DB db, BTreeMap<byte[], byte[]> rows, KeyFilter filter) {}
+    /**
+     * An open file.
+     *
+     * @param cache the row last found for each hash, since most paths lead through the same directories
+     */
+    private record Content(
+            DB db, BTreeMap<byte[], byte[]> rows, KeyFilter filter, AtomicReferenceArray<@Nullable Row> cache) {}
 
     private RunFile(Path path, int[] checksums, Consumer<String> onDamage) {
         this.path = path;
@@ -80,7 +91,7 @@ final class RunFile implements SortedRows {
             throw e;
         }
         try {
-            KeyFilter.Builder filter = new KeyFilter.Builder();
+            KeyFilter filter = new KeyFilter();
             DB.TreeMapSink<byte[], byte[]> sink = map(db).createFromSink();
             while (rows.hasNext()) {
                 Row row = rows.next();
@@ -147,7 +158,7 @@ final class RunFile implements SortedRows {
             CheckedVolume volume = new CheckedVolume(path, checksums, this::setAside);
             DB db = DBMaker.volumeDB(volume, true).readOnly().make();
             byte[] filter = db.atomicVar(FILTER, Serializer.BYTE_ARRAY).open().get();
-            opened = new Content(db, map(db).open(), KeyFilter.decode(filter));
+            opened = new Content(db, map(db).open(), KeyFilter.decode(filter), new AtomicReferenceArray<>(CACHED_ROWS));
             content = opened;
             UnpackedLibrary.delete();
         }
@@ -182,7 +193,20 @@ final class RunFile implements SortedRows {
     @Override
     public byte @Nullable [] get(byte[] key) {
         Content open = content();
-        return open.filter().mayContain(key) ? value(open, open.rows().get(key)) : null;
+        KeyHash hash = KeyHash.of(key);
+        if (!open.filter().mayContain(key, hash)) {
+            return null;
+        }
+        int place = (int) hash.second() & (CACHED_ROWS - 1);
+        Row cached = open.cache().get(place);
+        if (cached != null && Arrays.equals(cached.key(), key)) {
+            return cached.value();
+        }
+        byte[] value = value(open, open.rows().get(key));
+        if (value != null && key.length + value.length <= CACHED_BYTES_MAX) {
+            open.cache().lazySet(place, new Row(key, value));
+        }
+        return value;
     }
 
     private static byte @Nullable [] value(Content open, byte @Nullable [] stored) {

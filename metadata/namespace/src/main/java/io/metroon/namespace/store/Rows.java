@@ -1,5 +1,6 @@
 package io.metroon.namespace.store;
 
+import java.util.Arrays;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
@@ -72,8 +73,11 @@ public final class Rows implements View {
      */
     public byte @Nullable [] put(Table table, byte[] key, byte[] value) {
         byte[] before = store.put(table, key, value);
-        forget(table, key, before);
-        digest.add(table, key, value);
+        // A batch writes the same row of a directory for each of its names.
+        if (!Arrays.equals(before, value)) {
+            forget(table, key, before);
+            digest.add(table, key, value);
+        }
         return before;
     }
 
