@@ -38,7 +38,7 @@ public final class Import implements Callable<Integer>, Resumable {
             names = "--batches",
             paramLabel = "N",
             defaultValue = "4",
-            description = "Batches of 500 entries in flight. Default: ${DEFAULT-VALUE}.")
+            description = "Batches of 100 entries in flight. Default: ${DEFAULT-VALUE}.")
     private int batches;
 
     @Option(

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * by one thread.
  */
 final class ImportPipeline {
-    private static final int OPERATIONS_MAX = 500;
+    /** Other clients wait while the batches in flight are applied. */
+    private static final int OPERATIONS_MAX = 100;
     /** A batch is one log entry on every node, and a large one delays the others. */
     private static final long BYTES_MAX = 1L << 20;
 
