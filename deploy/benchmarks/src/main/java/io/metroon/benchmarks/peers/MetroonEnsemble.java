@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** A cluster of Metroon, started by the launcher as a user would. */
@@ -21,17 +22,20 @@ final class MetroonEnsemble implements Ensemble {
 
     private final Path launcher;
     private final String name;
-    private final boolean plainHttp;
+    /** The ways to the leader besides the Java client. */
+    private final Map<String, Function<String, HttpTree>> ways;
+
     private final Path data;
     private final int port;
     private final Map<String, FileTree> trees = new LinkedHashMap<>();
     private final MetroonClient client;
     private JsonNode nodes = MissingNode.getInstance();
 
-    private MetroonEnsemble(Path launcher, String name, boolean plainHttp, Path data, int port) {
+    private MetroonEnsemble(
+            Path launcher, String name, Map<String, Function<String, HttpTree>> ways, Path data, int port) {
         this.launcher = launcher;
         this.name = name;
-        this.plainHttp = plainHttp;
+        this.ways = ways;
         this.data = data;
         this.port = port;
         // Completions run on the transport's thread: they are so short that a change of thread would cost more.
@@ -43,14 +47,19 @@ final class MetroonEnsemble implements Ensemble {
                 .build();
     }
 
-    /** A cluster that is reached through the Java client and through plain HTTP requests. */
-    static Factory factory(Path launcher) {
-        return (data, port) -> new MetroonEnsemble(launcher, "Metroon", true, data, port);
+    /** A cluster that is reached through the Java client, through plain HTTP requests, and perhaps through WebHDFS. */
+    static Factory factory(Path launcher, boolean webHdfs) {
+        Map<String, Function<String, HttpTree>> ways = new LinkedHashMap<>();
+        ways.put("plain HTTP", RestTree::new);
+        if (webHdfs) {
+            ways.put("WebHDFS", WebHdfsTree::new);
+        }
+        return (data, port) -> new MetroonEnsemble(launcher, "Metroon", ways, data, port);
     }
 
     /** A cluster of another build, which is reached through the Java client of this one. */
     static Factory factory(Path launcher, String name) {
-        return (data, port) -> new MetroonEnsemble(launcher, name, false, data, port);
+        return (data, port) -> new MetroonEnsemble(launcher, name, Map.of(), data, port);
     }
 
     @Override
@@ -58,9 +67,8 @@ final class MetroonEnsemble implements Ensemble {
         nodes = up();
         if (trees.isEmpty()) {
             trees.put(name, new MetroonTree(client));
-            if (plainHttp) {
-                trees.put("plain HTTP", new HttpTree(leaderUrl()));
-            }
+            String leader = leaderUrl();
+            ways.forEach((way, tree) -> trees.put(way, tree.apply(leader)));
         }
     }
 
@@ -115,8 +123,10 @@ final class MetroonEnsemble implements Ensemble {
 
     @Override
     public void close() throws IOException {
-        if (trees.get("plain HTTP") instanceof HttpTree http) {
-            http.close();
+        for (FileTree tree : trees.values()) {
+            if (tree instanceof HttpTree http) {
+                http.close();
+            }
         }
         client.close();
         try {

@@ -2,7 +2,7 @@ package io.metroon.benchmarks.peers;
 
 import io.metroon.benchmarks.report.Circumstances;
 import io.metroon.benchmarks.report.Progress;
-import io.metroon.cli.demo.Ports;
+import io.metroon.benchmarks.report.RunOptions;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -20,6 +20,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -63,6 +64,9 @@ final class Peers implements Callable<Integer> {
             description = "What to measure: ${COMPLETION-CANDIDATES}. Default: everything.")
     private List<Measure> measures = List.of();
 
+    @Option(names = "--webhdfs", description = "Measure Metroon through WebHDFS too.")
+    private boolean webHdfs;
+
     @Option(names = "--rounds", paramLabel = "N", description = "Trials of each. Default: ${DEFAULT-VALUE}.")
     private int rounds = 3;
 
@@ -84,24 +88,14 @@ final class Peers implements Callable<Integer> {
             description = "Operations a second where the rate is fixed. Default: ${DEFAULT-VALUE}.")
     private int perSecond = 200;
 
-    @Option(names = "--port", paramLabel = "N", description = "Use ports from N to N + 110. Default: free ones.")
-    private int port;
-
-    @Option(
-            names = "--data",
-            paramLabel = "DIR",
-            description = "Where a temporary directory with all data is created. Default: ${DEFAULT-VALUE}.")
-    private Path data = Path.of(System.getProperty("java.io.tmpdir"));
-
     @Option(names = "--out", paramLabel = "FILE", description = "File for the report. Default: ${DEFAULT-VALUE}.")
     private Path report = Path.of("metroon-peers.html");
 
     @Option(names = "--json", description = "Print JSON: every trial of every measure.")
     private boolean json;
 
-    @SuppressWarnings("UnusedVariable") // picocli reads it
-    @Option(names = "--help", usageHelp = true, description = "Show this.")
-    private boolean help;
+    @Mixin
+    private RunOptions options;
 
     private Peers(Map<String, Ensemble.Factory> known) {
         this.known = known;
@@ -123,9 +117,9 @@ final class Peers implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         requireKnown();
         PrintWriter err = spec.commandLine().getErr();
-        directory = Files.createTempDirectory(data, "metroon-peers");
+        directory = options.createDirectory("metroon-peers");
         if (Files.getFileStore(directory).type().equals("tmpfs")) {
-            err.println(data + " is in memory, where syncs cost nothing: choose another --data");
+            err.println(directory + " is in memory, where syncs cost nothing: choose another --data");
         }
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop the measured systems"));
         try {
@@ -169,14 +163,14 @@ final class Peers implements Callable<Integer> {
     private void start(Progress progress) throws IOException, InterruptedException {
         Path launcher = Path.of(System.getProperty("metroon.launcher", "metroon"));
         Map<String, Ensemble.Factory> all = new LinkedHashMap<>();
-        all.put("metroon", MetroonEnsemble.factory(launcher));
+        all.put("metroon", MetroonEnsemble.factory(launcher, webHdfs));
         builds.forEach((name, build) -> all.put(name, MetroonEnsemble.factory(build.toAbsolutePath(), name)));
         known.forEach((name, starter) -> {
             if (peers.isEmpty() || peers.contains(name)) {
                 all.put(name, starter);
             }
         });
-        int next = port > 0 ? port : Ports.free(all.size() * Ensemble.PORTS);
+        int next = options.firstPort(all.size() * Ensemble.PORTS);
         for (Map.Entry<String, Ensemble.Factory> system : all.entrySet()) {
             progress.at("start " + system.getKey());
             try {

@@ -64,7 +64,7 @@ final class Filler {
         ReplicatedNamespace service = new ReplicatedNamespace(namespace, Runnable::run, nanos -> {});
         Replica<RevisionedReply> replica = Replica.open(
                 ReplicaSettings.DEFAULT,
-                from,
+                System.nanoTime(),
                 new RealDisk(home.root()),
                 new Alone(),
                 threads.surroundings(),

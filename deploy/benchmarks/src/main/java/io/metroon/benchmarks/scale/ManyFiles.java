@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class ManyFiles implements FileTree {
     static final int IN_DIRECTORY = 1_000;
 
-    private static final int BATCH = 500;
+    private static final int BATCH = 100;
     private static final int BATCHES = 4;
 
     private final MetroonClient client;

@@ -54,6 +54,13 @@ final class OneNode {
         return Long.parseLong(total.split("\\s+", -1)[2]);
     }
 
+    /** The entries of one of its directories in {@code /proc}: "task" for threads, "fd" for descriptors. */
+    int count(String directory) throws IOException {
+        try (Stream<Path> entries = Files.list(Path.of("/proc", Long.toString(process.pid()), directory))) {
+            return (int) entries.count();
+        }
+    }
+
     /** The size of all files in its directory. */
     long diskBytes() throws IOException {
         try (Stream<Path> files = Files.walk(data)) {

@@ -1,13 +1,15 @@
 package io.metroon.benchmarks.scale;
 
 import io.metroon.benchmarks.report.Progress;
+import io.metroon.benchmarks.report.RunOptions;
 import io.metroon.benchmarks.report.Samples;
 import io.metroon.cli.bench.Load;
 import io.metroon.cli.bench.LoadGenerator;
+import io.metroon.cli.bench.MetroonTree;
 import io.metroon.cli.bench.Workload;
 import io.metroon.cli.bench.Workload.Kind;
-import io.metroon.cli.demo.Ports;
 import io.metroon.client.MetroonClient;
+import io.metroon.client.MetroonPath;
 import io.metroon.localcluster.LocalClusterException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -21,6 +23,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -36,6 +39,7 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class Scale implements Callable<Integer> {
     private static final List<Kind> KINDS = List.of(Kind.CREATE, Kind.STAT, Kind.LIST, Kind.RENAME, Kind.DELETE);
+    private static final String WIDE = "/wide";
     private static final int STOCK = 20_000;
     /** Files that are created meanwhile when a node is killed: more than are saved at a time. */
     private static final int UNSAVED = 150_000;
@@ -74,21 +78,30 @@ final class Scale implements Callable<Integer> {
             description = "Rounds with a bystander of imports and deletes. Default: ${DEFAULT-VALUE}.")
     private int rounds = 3;
 
-    @Option(names = "--port", paramLabel = "N", description = "Use ports N and N + 100. Default: free ones.")
-    private int port;
+    @Option(
+            names = "--wide",
+            paramLabel = "N",
+            description =
+                    "Entries of the one directory that is listed, and deleted beside the bystander. Default: ${DEFAULT-VALUE}.")
+    private int wideEntries = 1_000_000;
 
     @Option(
-            names = "--data",
-            paramLabel = "DIR",
-            description = "Where a temporary directory with all data is created. Default: ${DEFAULT-VALUE}.")
-    private Path data = Path.of(System.getProperty("java.io.tmpdir"));
+            names = "--minutes",
+            paramLabel = "N",
+            description = "Instead of all that: N minutes of mixed load, and what the node holds meanwhile.")
+    private int minutes;
+
+    @Option(
+            names = "--busy",
+            paramLabel = "PERCENT",
+            description = "The share of those minutes with load. Default: ${DEFAULT-VALUE}.")
+    private int busyPercent = 100;
 
     @Option(names = "--keep", description = "Keep the data of the node.")
     private boolean keeps;
 
-    @SuppressWarnings("UnusedVariable") // picocli reads it
-    @Option(names = "--help", usageHelp = true, description = "Show this.")
-    private boolean help;
+    @Mixin
+    private RunOptions options;
 
     public static void main(String[] arguments) {
         System.exit(new CommandLine(new Scale()).execute(arguments));
@@ -97,32 +110,17 @@ final class Scale implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, LocalClusterException, InterruptedException {
         Progress progress = new Progress(spec.commandLine().getErr());
-        Path directory = Files.createTempDirectory(data, "metroon-scale");
-        OneNode node = new OneNode(directory.resolve("node"), port > 0 ? port : Ports.free(1));
+        Path directory = options.createDirectory("metroon-scale");
+        OneNode node = new OneNode(directory.resolve("node"), options.firstPort(1));
         try (MetroonClient client = node.client()) {
             Thread atInterrupt = new Thread(node::kill, "stop the measured node");
             Runtime.getRuntime().addShutdownHook(atInterrupt);
             node.start();
-            row(List.of(
-                    "files",
-                    "import µs",
-                    "create",
-                    "stat",
-                    "list",
-                    "rename",
-                    "delete",
-                    "clean start s",
-                    "after kill -9 s",
-                    "heap MB",
-                    "disk bytes a file"));
-            progress.at("starts of an empty node");
-            row(List.of("0", "", "", "", "", "", "", cleanStarts(node), "", megabytes(node.heapBytes()), ""));
-            ManyFiles tree = new ManyFiles(client, "/files");
-            for (long files : sizes) {
-                measure(files, node, tree, progress);
-            }
-            if (rounds > 0) {
-                new Bystanders(node, tree, progress).measure(rounds, Duration.ofSeconds(seconds), this::row);
+            if (minutes > 0) {
+                new Endurance(node, new MetroonTree(client))
+                        .measure(Duration.ofMinutes(minutes), busyPercent, this::row);
+            } else {
+                measureSizes(node, client, progress);
             }
             Runtime.getRuntime().removeShutdownHook(atInterrupt);
             if (keeps) {
@@ -134,6 +132,51 @@ final class Scale implements Callable<Integer> {
         }
         Files.delete(directory);
         return CommandLine.ExitCode.OK;
+    }
+
+    private void measureSizes(OneNode node, MetroonClient client, Progress progress)
+            throws IOException, LocalClusterException, InterruptedException {
+        row(List.of(
+                "files",
+                "import µs",
+                "create",
+                "stat",
+                "list",
+                "rename",
+                "delete",
+                "clean start s",
+                "after kill -9 s",
+                "heap MB",
+                "disk bytes a file"));
+        progress.at("starts of an empty node");
+        row(List.of("0", "", "", "", "", "", "", cleanStarts(node), "", megabytes(node.heapBytes()), ""));
+        ManyFiles tree = new ManyFiles(client, "/files");
+        for (long files : sizes) {
+            measure(files, node, tree, progress);
+        }
+        if (rounds > 0) {
+            progress.at("one wide directory");
+            measureWide(node, client);
+            new Bystanders(node, tree, progress)
+                    .measure(
+                            rounds,
+                            Duration.ofSeconds(seconds),
+                            Duration.ofSeconds(warmUpSeconds),
+                            () -> client.blocking().delete(MetroonPath.of(WIDE), true),
+                            this::row);
+        }
+    }
+
+    private void measureWide(OneNode node, MetroonClient client)
+            throws IOException, LocalClusterException, InterruptedException {
+        node.stop();
+        Filler.fill(node.home(), 0, wideEntries, number -> WIDE + "/f" + number);
+        node.start();
+        row(List.of("entries of a directory", "all pages s", "a page of 1,000 ms"));
+        long began = System.nanoTime();
+        long listed = client.blocking().entries(WIDE).count();
+        double elapsed = (System.nanoTime() - began) / 1e9;
+        row(List.of(Samples.number((double) listed), Samples.number(elapsed), Samples.number(elapsed * 1e6 / listed)));
     }
 
     private void row(List<String> cells) {
