@@ -1651,5 +1651,22 @@ components:
         diskFree: {type: [integer, "null"]}
         contentRevision: {type: [integer, "null"], description: "Revision of the last comparison of the node's chunks with those that files use"}
         contentLacking: {type: [integer, "null"], description: "Chunks that the node lacked then"}
+        archive:
+          type: object
+          description: Only for a node with an archive. Nodes that don't lead report no ranges and 0 bytes
+          required: [bytes, ranges]
+          properties:
+            bytes: {type: integer}
+            ranges:
+              type: array
+              description: The revisions that can be restored, oldest first, with a gap between each two ranges
+              items:
+                type: object
+                required: [from, to, fromTime, toTime]
+                properties:
+                  from: {type: integer}
+                  to: {type: integer}
+                  fromTime: {type: string, format: date-time}
+                  toTime: {type: string, format: date-time}
         digest: {type: [string, "null"]}
         alarms: {type: array, items: {type: string}, description: "Alarms, one sentence each"}

@@ -89,3 +89,22 @@ tests:
           - {labels: '{alertname="MetroonNodeLags"}', value: 1}
           - {labels: '{alertname="MetroonQuarantined"}', value: 1}
           - {labels: '{alertname="MetroonStatesDiffer"}', value: 1}
+
+  - name: one archive is in trouble, and another only has an old gap
+    interval: 1m
+    input_series:
+      - {series: 'metroon_archive_lag_seconds{job="metroon"}', values: '0+60x60'}
+      - {series: 'metroon_archive_gaps{job="metroon"}', values: '1x60'}
+      - {series: 'metroon_archive_unbroken_since_seconds{job="metroon"}', values: '0x60'}
+      - {series: 'metroon_archive_drill_passed_seconds{job="metroon"}', values: '-200000x60'}
+      - {series: 'metroon_archive_lag_seconds{job="metroon-2"}', values: '3x60'}
+      - {series: 'metroon_archive_gaps{job="metroon-2"}', values: '1x60'}
+      - {series: 'metroon_archive_unbroken_since_seconds{job="metroon-2"}', values: '-90000x60'}
+      - {series: 'metroon_archive_drill_passed_seconds{job="metroon-2"}', values: '1x60'}
+    promql_expr_test:
+      - eval_time: 50m
+        expr: count by (alertname, job) (ALERTS{alertstate="firing", alertname=~"Metroon(Archive|Drill).*"})
+        exp_samples:
+          - {labels: '{alertname="MetroonArchiveLags", job="metroon"}', value: 1}
+          - {labels: '{alertname="MetroonArchiveGap", job="metroon"}', value: 1}
+          - {labels: '{alertname="MetroonDrillOverdue", job="metroon"}', value: 1}

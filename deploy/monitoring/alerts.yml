@@ -104,6 +104,30 @@ groups:
           summary: '{{ $labels.instance }} found {{ $value }} chunks of files that no node can supply'
           runbook: docs/operations/runbooks.md#content-is-missing-or-at-risk
 
+      - alert: MetroonArchiveLags
+        expr: count by (job) (metroon_archive_lag_seconds) unless on (job) metroon_archive_lag_seconds < 120
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The newest changes of {{ $labels.job }} are not archived'
+          runbook: docs/operations/runbooks.md#the-archive-lags-or-a-drill-fails
+
+      - alert: MetroonArchiveGap
+        expr: metroon_archive_gaps > 0 and time() - metroon_archive_unbroken_since_seconds < 86400
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The archive of {{ $labels.job }} lacks some revisions of the last day'
+          runbook: docs/operations/runbooks.md#the-archive-lags-or-a-drill-fails
+
+      - alert: MetroonDrillOverdue
+        expr: time() - max by (job) (metroon_archive_drill_passed_seconds) > 2 * 86400
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The last drill of {{ $labels.job }} failed, or none ran for two days'
+          runbook: docs/operations/runbooks.md#the-archive-lags-or-a-drill-fails
+
       - alert: MetroonErrors
         expr: |
           sum by (job) (rate(metroon_http_requests_seconds_count{status=~"5..", route!="/health/ready"}[5m]))

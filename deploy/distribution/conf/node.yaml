@@ -46,6 +46,10 @@ diskHeadroomMib: 256
 #   tls: {certificate: /etc/metroon/files.crt, key: /etc/metroon/files.key}  # for clients, instead of the node's own
 #   identityProvider: {issuer: https://id.example.org, audience: metroon}  # whose tokens log users in; see docs/operations/users.md
 
+# Where the leader archives the log, for "metroon restore --at": a directory that all nodes share, or an s3:// URL. The same on
+# every node. See docs/operations/backup.md.
+# archive: {location: /mnt/backups/metroon, flushSeconds: 5, baseHours: 24, keepHours: 168}
+
 # Leases let a leader answer reads of the level "lease" without asking other nodes. They are off unless all three values
 # are set: how long voters refuse to elect another leader, the maximum relative difference between clock rates, and a
 # safety margin by which leases are shorter.

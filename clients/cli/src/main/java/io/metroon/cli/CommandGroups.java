@@ -25,7 +25,7 @@ final class CommandGroups implements IHelpSectionRenderer {
                 "More about files",
                 List.of("stat", "find", "du", "tree", "chmod", "chown", "xattr", "lock", "watch", "snapshot"));
         groups.put("Whole directories", List.of("import", "export", "mount", "unmount"));
-        groups.put("Backups", List.of("backup", "verify", "restore"));
+        groups.put("Backups", List.of("backup", "verify", "restore", "drill"));
         groups.put("Users", List.of("user", "token", "certs"));
         groups.put("Clusters on several machines", List.of("members", "engine", "node", "config"));
         return groups;

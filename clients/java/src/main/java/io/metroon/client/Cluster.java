@@ -1,5 +1,6 @@
 package io.metroon.client;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -41,6 +42,17 @@ public record Cluster(
     public record Membership(String role, int priority, String store) {}
 
     /**
+     * The archive of the log. Only the leader knows it; other nodes report no ranges and no bytes.
+     *
+     * @param ranges the revisions that can be restored, oldest first, with a gap between each two
+     * @param bytes size of the archive
+     */
+    public record Archive(List<Range> ranges, long bytes) {
+        /** Consecutive revisions, both ends included, with their times. */
+        public record Range(long from, long to, Instant fromTime, Instant toTime) {}
+    }
+
+    /**
      * A member of the cluster.
      *
      * @param id id of the node
@@ -54,6 +66,7 @@ public record Cluster(
      * @param diskFree free disk space in bytes; -1 if unknown
      * @param digest digest of the node's namespace at {@code applied}; empty if unknown
      * @param alarms problems that an operator should look at, one sentence each
+     * @param archive empty if the node has no archive
      */
     public record Node(
             String id,
@@ -66,7 +79,8 @@ public record Cluster(
             long lag,
             long diskFree,
             String digest,
-            List<String> alarms) {
+            List<String> alarms,
+            Optional<Archive> archive) {
 
         /** The URL for clients. */
         public String url() {

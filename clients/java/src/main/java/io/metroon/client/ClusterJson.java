@@ -1,6 +1,7 @@
 package io.metroon.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -42,6 +43,18 @@ final class ClusterJson {
                 json.path("lag").asLong(-1),
                 json.path("diskFree").asLong(-1),
                 json.path("digest").asText(""),
-                List.copyOf(alarms));
+                List.copyOf(alarms),
+                Optional.ofNullable(json.get("archive")).map(ClusterJson::archive));
+    }
+
+    private static Cluster.Archive archive(JsonNode json) {
+        List<Cluster.Archive.Range> ranges = new ArrayList<>();
+        json.path("ranges")
+                .forEach(range -> ranges.add(new Cluster.Archive.Range(
+                        range.path("from").asLong(),
+                        range.path("to").asLong(),
+                        Instant.parse(range.path("fromTime").asText()),
+                        Instant.parse(range.path("toTime").asText()))));
+        return new Cluster.Archive(List.copyOf(ranges), json.path("bytes").asLong());
     }
 }

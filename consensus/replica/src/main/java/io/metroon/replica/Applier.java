@@ -290,6 +290,17 @@ final class Applier<R> {
     }
 
     private byte[] header() {
+        return header(markedSlot, bytesSinceMark, sessions);
+    }
+
+    /** Writes this class's part of a snapshot with which a new cluster begins: it has no sessions. */
+    static void writeFirstHeader(long slot, OutputStream snapshot) throws IOException {
+        byte[] header = header(slot, 0, new SessionTable());
+        new DataOutputStream(snapshot).writeInt(header.length);
+        snapshot.write(header);
+    }
+
+    private static byte[] header(long markedSlot, long bytesSinceMark, SessionTable sessions) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             out.writeLong(markedSlot);

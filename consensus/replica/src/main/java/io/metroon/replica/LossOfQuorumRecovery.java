@@ -57,6 +57,14 @@ public final class LossOfQuorumRecovery {
     }
 
     /**
+     * Whether so many epochs lie between two that a recovery must be assumed, after which slots may have other entries. The survivor
+     * may have been some epochs behind, so half of the skipped numbers suffice.
+     */
+    public static boolean liesBetween(long epoch, long other) {
+        return Math.abs(other - epoch) >= EPOCHS_SKIPPED / 2;
+    }
+
+    /**
      * Opens the data directory of the survivor.
      *
      * @throws IOException naming what is wrong with the directory

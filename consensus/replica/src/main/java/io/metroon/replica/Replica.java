@@ -12,6 +12,7 @@ import io.metroon.replica.snapshot.SnapshotStore;
 import io.metroon.replica.transport.PeerNetwork;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -179,6 +180,16 @@ public final class Replica<R> {
      */
     public static InputStream stateIn(InputStream snapshot) throws IOException {
         Applier.readHeader(snapshot);
+        return snapshot;
+    }
+
+    /**
+     * Begins a snapshot for a new cluster whose state no replica wrote.
+     *
+     * @return the same stream, for the state machine's part
+     */
+    public static OutputStream beginSnapshot(long slot, OutputStream snapshot) throws IOException {
+        Applier.writeFirstHeader(slot, snapshot);
         return snapshot;
     }
 

@@ -55,6 +55,15 @@ final class HistoryCheck {
         assertThat(found).isEqualTo(model.entries());
     }
 
+    /** Checks that a directory holds exactly the entries of the model. */
+    static void requireSameBelow(String directory, Model model, TestCluster cluster) throws IOException {
+        Map<String, Boolean> found = new TreeMap<>();
+        collect(cluster, 1, directory, found);
+        Map<String, Boolean> expected = new TreeMap<>();
+        model.entries().forEach((path, isDirectory) -> expected.put(directory + path, isDirectory));
+        assertThat(found).isEqualTo(expected);
+    }
+
     private static void collect(TestCluster cluster, int node, String directory, Map<String, Boolean> into)
             throws IOException {
         Http.Answer page = cluster.http().send("GET", cluster.url(node) + "/v1/fs" + directory + "?list&limit=10000");

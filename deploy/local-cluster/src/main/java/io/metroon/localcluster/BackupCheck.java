@@ -69,7 +69,7 @@ public final class BackupCheck {
      * @throws LocalClusterException naming the damaged part, or that there is no such file
      */
     public static Facts check(Path file, BackupFile.Progress progress) throws IOException, LocalClusterException {
-        SnapshotManifest manifest = verify(file, progress).manifest();
+        SnapshotManifest manifest = verify(file, progress);
         Path place = Path.of(System.getProperty("java.io.tmpdir"), "metroon-verify-" + System.getProperty("user.name"));
         try (Unfinished work = Unfinished.nextTo(place)) {
             Path throwaway = work.createDirectory();
@@ -139,21 +139,13 @@ public final class BackupCheck {
         return new ContentReader(in, BackupFile.length(manifest), Files.size(file), progress);
     }
 
-    /**
-     * A backup with valid checksums and hashes.
-     *
-     * @param manifest of the snapshot in it
-     * @param content the content in it
-     */
-    record Verified(SnapshotManifest manifest, Contents content) {}
-
     /** Checks every byte of the file; fails as {@link #check} does. */
-    static Verified verify(Path file, BackupFile.Progress progress) throws IOException, LocalClusterException {
+    static SnapshotManifest verify(Path file, BackupFile.Progress progress) throws IOException, LocalClusterException {
         try (InputStream in = open(file)) {
             long bytes = Files.size(file);
             SnapshotManifest manifest = BackupFile.verifyBeginning(in, (done, total) -> progress.at(done, bytes));
-            Contents content = reader(in, manifest, file, progress).read((chunk, data) -> {});
-            return new Verified(manifest, content);
+            reader(in, manifest, file, progress).read((chunk, data) -> {});
+            return manifest;
         } catch (NoSuchFileException e) {
             throw LocalClusterException.refused("ENOENT", file + ": there is no such file");
         } catch (DamagedBackupException e) {

@@ -182,6 +182,7 @@ public final class LocalCluster {
         }
         ClusterFile cluster = planned.complete() ? planned : found(planned);
         cluster.write(directory.path());
+        new LocalArchive(directory).keep(request, cluster);
         if (request.tls()) {
             encrypt(cluster);
         }
@@ -286,7 +287,8 @@ public final class LocalCluster {
     private void configure(NodeDirectory home, int node, List<NodeConfig.Addresses> members) throws IOException {
         NodeConfig fresh = new NodeConfig(node, home.root(), members);
         Optional<NodeConfig> kept = Files.exists(home.config()) ? Optional.of(existing(home)) : Optional.empty();
-        NodeConfig wanted = kept.map(fresh::withSettingsOf).orElse(fresh);
+        NodeConfig wanted = new LocalArchive(directory)
+                .addTo(kept.map(fresh::withSettingsOf).orElse(fresh));
         Optional<TlsFiles> tls = new LocalCertificates(directory).of(node);
         NodeConfig certified = tls.map(wanted::with).orElse(wanted);
         if (kept.filter(certified::equals).isEmpty()) {

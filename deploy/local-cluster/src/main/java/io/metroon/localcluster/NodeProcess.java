@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Starts the process of a node, with the class path and JVM of this process. */
 final class NodeProcess {
@@ -17,6 +18,7 @@ final class NodeProcess {
     private static final String HEAP = "-Xmx256m";
 
     private static final String MAIN = "io.metroon.node.Main";
+    private static final Pattern S3 = Pattern.compile("store|s3://");
     private static final Path SETSID = Path.of("/usr/bin/setsid");
 
     private NodeProcess() {}
@@ -70,7 +72,8 @@ final class NodeProcess {
     private static String classPath(NodeDirectory directory) throws IOException {
         String own = System.getProperty("java.class.path");
         Optional<Path> others = home("lib/s3");
-        return others.isPresent() && Files.readString(directory.config()).contains("store")
+        return others.isPresent()
+                        && S3.matcher(Files.readString(directory.config())).find()
                 ? own + File.pathSeparator + others.get().resolve("*")
                 : own;
     }

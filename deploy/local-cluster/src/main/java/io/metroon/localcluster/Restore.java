@@ -1,9 +1,11 @@
 package io.metroon.localcluster;
 
 import io.metroon.cli.console.Unfinished;
+import io.metroon.consensus.Hash128;
 import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.content.ChunkDirectory;
 import io.metroon.localcluster.BackupCheck.ChunkTotal;
+import io.metroon.namespace.Chunk;
 import io.metroon.namespace.store.DamagedSnapshotException;
 import io.metroon.namespace.tree.Namespace;
 import io.metroon.node.backup.ContentReader;
@@ -21,6 +23,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,12 +33,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Creates a new cluster, with its own identity, from a backup.
  *
- * @param backup the file
+ * @param backup a file, or a revision of an archive
  * @param withoutContent whether to restore files whose content is not in the backup
- * @param progress of reading the file
  */
-public record Restore(Path backup, boolean withoutContent, BackupFile.Progress progress) {
+public record Restore(RestoreSource backup, boolean withoutContent) {
     private static final String SNAPSHOTS = "snapshots";
+
+    /** A restore of a backup file, with the progress of reading it. */
+    public Restore(Path file, boolean withoutContent, BackupFile.Progress progress) {
+        this(new FileSource(file, progress), withoutContent);
+    }
 
     /**
      * The result of a restore.
@@ -58,14 +65,14 @@ public record Restore(Path backup, boolean withoutContent, BackupFile.Progress p
             throw LocalClusterException.refused(
                     "ENOTEMPTY", target.path() + " is not empty; restore creates a new cluster");
         }
-        BackupCheck.Verified verified = BackupCheck.verify(backup, progress);
+        backup.verify();
         Files.createDirectories(Objects.requireNonNull(target.path().getParent()));
         try (Unfinished building = Unfinished.nextTo(target.path())) {
             Path directory = building.createDirectory();
             ClusterBootstrap founding = new ClusterBootstrap(plan.addresses());
             Map<Integer, NodeDirectory> homes = new TreeMap<>();
             plan.nodes().forEach(node -> homes.put(node.id(), NodeDirectory.of(directory, node.id())));
-            Restored restored = format(founding, homes, verified);
+            Restored restored = format(founding, homes);
             plan.identified(founding.cluster().toString()).completed().write(directory);
             PrivateFiles.tighten(building.path(), 1);
             if (Files.exists(target.path())) {
@@ -78,11 +85,10 @@ public record Restore(Path backup, boolean withoutContent, BackupFile.Progress p
 
     /** Formats the directory of one node, which accepts only members that begin with the same state. */
     Restored format(ClusterBootstrap founding, int node, NodeDirectory home) throws IOException, LocalClusterException {
-        BackupCheck.Verified verified = BackupCheck.verify(backup, progress);
-        return format(founding.beginningWith(verified.manifest().runningHash()), Map.of(node, home), verified);
+        return format(founding.beginningWith(backup.verify()), Map.of(node, home));
     }
 
-    private Restored format(ClusterBootstrap founding, Map<Integer, NodeDirectory> homes, BackupCheck.Verified verified)
+    private Restored format(ClusterBootstrap founding, Map<Integer, NodeDirectory> homes)
             throws IOException, LocalClusterException {
         List<ChunkDirectory> contents = new ArrayList<>();
         SnapshotStore.@Nullable Snapshot snapshot = null;
@@ -92,9 +98,8 @@ public record Restore(Path backup, boolean withoutContent, BackupFile.Progress p
         }
         requireSound(Objects.requireNonNull(snapshot));
         ChunkTotal held = held(snapshot);
-        if (verified.content().carried()) {
-            fill(contents, snapshot);
-        } else if (held.chunks() > 0 && !withoutContent) {
+        boolean carried = fill(contents, snapshot);
+        if (!carried && held.chunks() > 0 && !withoutContent) {
             throw lacksContent(held);
         }
         // Last, so that no node can start with a part of the backup.
@@ -102,7 +107,6 @@ public record Restore(Path backup, boolean withoutContent, BackupFile.Progress p
             founding.format(home.getKey(), home.getValue().root(), snapshot.slot());
         }
         ChunkTotal nothing = new ChunkTotal(0, 0);
-        boolean carried = verified.content().carried();
         return new Restored(snapshot.slot(), carried ? held : nothing, carried ? nothing : held);
     }
 
@@ -128,28 +132,46 @@ public record Restore(Path backup, boolean withoutContent, BackupFile.Progress p
                         + " else, add --without-content");
     }
 
-    /** Every node gets every chunk, so that a new cluster doesn't depend on one disk. */
-    private void fill(List<ChunkDirectory> contents, SnapshotStore.Snapshot snapshot)
+    /** Every node gets every chunk, so that a new cluster doesn't depend on one disk. Returns whether the backup has them. */
+    private boolean fill(List<ChunkDirectory> contents, SnapshotStore.Snapshot snapshot)
             throws IOException, LocalClusterException {
         try (InputStream in = snapshot.openStream()) {
-            ContentReader.Sink sink = (chunk, bytes) -> {
+            return backup.readContent(Namespace.heldIn(Replica.stateIn(in)), (chunk, bytes) -> {
                 for (ChunkDirectory content : contents) {
                     content.write(chunk, bytes);
                 }
-            };
-            BackupCheck.content(backup, Namespace.heldIn(Replica.stateIn(in)), sink, BackupFile.Progress.NONE);
+            });
         } catch (DamagedBackupException e) {
             throw LocalClusterException.refused("EIO", backup + ": " + e.getMessage());
         }
     }
 
     private SnapshotStore.Snapshot fill(NodeDirectory home, ClusterBootstrap founding) throws IOException {
-        EpochConfig epoch = founding.epoch();
         SnapshotStore snapshots = SnapshotStore.open(new RealDisk(home.root()), SNAPSHOTS, founding.cluster());
-        return BackupFile.restoreInto(
-                () -> new BufferedInputStream(Files.newInputStream(backup)),
-                snapshots,
-                epoch,
-                BackupFile.Progress.NONE);
+        return backup.writeState(snapshots, founding.epoch());
+    }
+
+    private record FileSource(Path file, BackupFile.Progress progress) implements RestoreSource {
+        @Override
+        public Hash128 verify() throws IOException, LocalClusterException {
+            return BackupCheck.verify(file, progress).runningHash();
+        }
+
+        @Override
+        public SnapshotStore.Snapshot writeState(SnapshotStore into, EpochConfig epoch) throws IOException {
+            return BackupFile.restoreInto(
+                    () -> new BufferedInputStream(Files.newInputStream(file)), into, epoch, BackupFile.Progress.NONE);
+        }
+
+        @Override
+        public boolean readContent(Iterator<Chunk> held, ContentReader.Sink sink) throws IOException {
+            return BackupCheck.content(file, held, sink, BackupFile.Progress.NONE)
+                    .carried();
+        }
+
+        @Override
+        public String toString() {
+            return file.toString();
+        }
     }
 }

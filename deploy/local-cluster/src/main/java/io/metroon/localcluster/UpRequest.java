@@ -12,12 +12,14 @@ import org.jspecify.annotations.Nullable;
  * @param httpPort of the first node; the other nodes take the next ports, and peer ports are 100 higher
  * @param engine consensus engine
  * @param tls whether to use TLS, with an authority of the cluster's own
+ * @param archive where to archive the log: an absolute directory or a URL
  */
 public record UpRequest(
         @Nullable Integer nodes,
         @Nullable Integer httpPort,
         @Nullable String engine,
-        boolean tls) {
+        boolean tls,
+        @Nullable String archive) {
     static final int NODES = 3;
     static final int HTTP_PORT = 8420;
     static final int PEER_PORT_OFFSET = 100;
@@ -28,9 +30,9 @@ public record UpRequest(
 
     private static final int NODES_MAX = 9;
 
-    /** Without asking for TLS. */
+    /** Without asking for TLS or an archive. */
     public UpRequest(@Nullable Integer nodes, @Nullable Integer httpPort, @Nullable String engine) {
-        this(nodes, httpPort, engine, false);
+        this(nodes, httpPort, engine, false, null);
     }
 
     /**

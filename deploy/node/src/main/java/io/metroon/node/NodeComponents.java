@@ -18,6 +18,7 @@ import io.metroon.node.admin.ClusterAdmin;
 import io.metroon.node.admin.LiveClusterView;
 import io.metroon.node.admin.NamespaceBackups;
 import io.metroon.node.admin.PeerStatusFacade;
+import io.metroon.node.archive.Archiver;
 import io.metroon.node.config.Address;
 import io.metroon.node.config.DirectoryLock;
 import io.metroon.node.config.DirectoryMark;
@@ -103,6 +104,7 @@ final class NodeComponents {
     private final ThreadedEnvironment surroundings;
     private final NamespaceBackups backups;
     private final NodeContent content;
+    private final @Nullable Archiver archiver;
     private final Gateway gateway;
     private final AtomicBoolean failed = new AtomicBoolean();
     private @Nullable Replica<RevisionedReply> replica;
@@ -155,6 +157,7 @@ final class NodeComponents {
         readers = new QueryThreads(config.node(), READER_THREADS);
         service = new ReplicatedNamespace(namespace, readers, metrics::onCommitted);
         content = new NodeContent(vertx, config, meta.identity(), namespace, service::clockMillis, keys, guard);
+        archiver = config.archive() == null ? null : new Archiver(config.archive(), namespace, service, content);
         view = new LiveClusterView(
                 config,
                 meta.identity(),
@@ -337,6 +340,10 @@ final class NodeComponents {
         view.serve(opened);
         admin.serve(opened);
         backups.serve(opened);
+        if (archiver != null) {
+            archiver.serve(opened, registry);
+            view.show(archiver::status);
+        }
         ContentRedundancy holders = new ContentRedundancy(view);
         metrics.watch(holders);
         metrics.watch(content.serve(opened, holders));
@@ -356,6 +363,7 @@ final class NodeComponents {
 
     private List<String> alarms() {
         List<String> alarms = new ArrayList<>(content.alarms());
+        alarms.addAll(archiver == null ? List.of() : archiver.alarms());
         if (certificates != null) {
             alarms.addAll(certificates.alarms());
         }
@@ -410,6 +418,9 @@ final class NodeComponents {
             replica.shutdown().get(SHUTDOWN_SECONDS, TimeUnit.SECONDS);
         }
         surroundings.close();
+        if (archiver != null) {
+            archiver.close();
+        }
         content.close();
         readers.close();
         if (replica != null && replica.isQuarantined()) {

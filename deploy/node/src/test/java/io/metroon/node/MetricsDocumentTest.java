@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.metroon.certificates.Authority;
 import io.metroon.certificates.Authority.Life;
 import io.metroon.certificates.Subject;
+import io.metroon.node.config.ArchiveSettings;
 import io.metroon.node.config.NodeConfig;
 import io.metroon.node.config.TlsFiles;
 import io.metroon.replica.disk.RealDisk;
@@ -100,7 +101,8 @@ class MetricsDocumentTest {
                 .toString();
         Authority.Issued own =
                 authority.issue("node-1", Subject.server("node", name, List.of("127.0.0.1")), Life.OF_CERTIFICATE);
-        nodes.deploy(node.with(new TlsFiles(own.certificate(), own.key(), authority.certificate())));
+        nodes.deploy(node.with(new TlsFiles(own.certificate(), own.key(), authority.certificate()))
+                .withArchive(ArchiveSettings.at(temporary.resolve("archive").toString())));
 
         HttpClient client =
                 HttpClient.newBuilder().sslContext(authority.context()).build();

@@ -1,5 +1,6 @@
 package io.metroon.cli.cluster;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.metroon.cli.console.ByteSize;
 import io.metroon.client.Cluster;
@@ -36,11 +37,34 @@ final class ClusterText {
                 "DISK FREE",
                 "DIGEST"));
         cluster.nodes().forEach(node -> lines.add(line(node)));
+        if (cluster.nodes().stream().anyMatch(node -> node.archive().isPresent())) {
+            cluster.nodes().forEach(node -> lines.addAll(archive(node)));
+        }
         for (Cluster.Node node : cluster.nodes()) {
             node.alarms().forEach(alarm -> lines.add("Alarm of node " + node.id() + ": " + alarm));
         }
         if (cluster.leader().isEmpty()) {
             lines.add(withoutLeader(cluster));
+        }
+        return lines;
+    }
+
+    private static List<String> archive(Cluster.Node node) {
+        if (node.archive().isEmpty()) {
+            return node.ready()
+                    ? List.of("Archive: node " + node.id()
+                            + " has no archive.location, so nothing is archived while it leads")
+                    : List.of();
+        }
+        List<String> lines = new ArrayList<>();
+        Cluster.Archive archive = node.archive().get();
+        if (node.role().equals("leader")) {
+            lines.add("Archive: "
+                    + (archive.ranges().isEmpty() ? "no base is known yet" : ByteSize.text(archive.bytes())));
+        }
+        for (Cluster.Archive.Range range : archive.ranges()) {
+            lines.add((lines.size() > 1 ? "  after a gap, revisions " : "  revisions ") + range.from() + " to "
+                    + range.to() + ", " + range.fromTime() + " to " + range.toTime());
         }
         return lines;
     }
@@ -96,6 +120,18 @@ final class ClusterText {
             one.put("diskFree", node.diskFree() < 0 ? null : node.diskFree());
             one.put("digest", node.digest());
             node.alarms().forEach(one.putArray("alarms")::add);
+            node.archive().ifPresent(archive -> fill(one.putObject("archive"), archive));
+        }
+    }
+
+    private static void fill(ObjectNode json, Cluster.Archive archive) {
+        ArrayNode ranges = json.put("bytes", archive.bytes()).putArray("ranges");
+        for (Cluster.Archive.Range range : archive.ranges()) {
+            ranges.addObject()
+                    .put("from", range.from())
+                    .put("to", range.to())
+                    .put("fromTime", range.fromTime().toString())
+                    .put("toTime", range.toTime().toString());
         }
     }
 }

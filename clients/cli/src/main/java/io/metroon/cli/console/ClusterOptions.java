@@ -262,6 +262,11 @@ public final class ClusterOptions {
         return ofDirectory(data == null ? HomeDirectory.defaultCluster(terminal.home()) : data);
     }
 
+    /** The value of {@code --data}, without a default. */
+    public Optional<Path> givenData() {
+        return Optional.ofNullable(data);
+    }
+
     /** The data directory of the cluster; empty if it was selected by URLs. */
     public Optional<Path> directory() {
         boolean named = endpoints != null

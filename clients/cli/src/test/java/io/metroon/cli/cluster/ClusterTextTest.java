@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class ClusterTextTest {
     private static Cluster.Node node(String id, String role, String member) {
         Cluster.Membership membership = new Cluster.Membership(member, 0, "s");
-        return new Cluster.Node(id, "h:1", "h:2", role, membership, false, -1, -1, -1, "", List.of());
+        return new Cluster.Node(id, "h:1", "h:2", role, membership, false, -1, -1, -1, "", List.of(), Optional.empty());
     }
 
     @Test

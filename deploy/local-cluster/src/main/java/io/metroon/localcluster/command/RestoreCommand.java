@@ -1,17 +1,26 @@
 package io.metroon.localcluster.command;
 
+import io.metroon.cli.console.ClusterOptions;
+import io.metroon.cli.console.PathArguments;
 import io.metroon.cli.console.Progress;
+import io.metroon.client.MetroonClient;
+import io.metroon.client.MetroonPath;
+import io.metroon.localcluster.ArchivedState;
 import io.metroon.localcluster.ClusterDirectory;
+import io.metroon.localcluster.DirectoryRestore;
 import io.metroon.localcluster.FirstStart;
 import io.metroon.localcluster.LocalClusterException;
 import io.metroon.localcluster.Restore;
+import io.metroon.node.archive.Archive;
+import io.metroon.node.archive.History;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,71 +30,137 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "restore",
         description = {
-            "Create a new cluster from a backup. If the backup is damaged, nothing is created.",
+            "Create a new cluster from a backup or an archive, or bring one directory back.",
+            "With --data DIR, creates a cluster in DIR. If the backup is damaged, nothing is created.",
             "With --config, formats one node of a cluster on several machines, as \"metroon node init\" does. Restore the"
-                    + " same file on each of them."
+                    + " same file or revision on each of them.",
+            "With --path, copies a directory or a file from an archive into a running cluster."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class RestoreCommand extends LocalCommand {
-    @Parameters(paramLabel = "FILE", description = "The backup.")
-    private Path file;
+    private static final int NODES = 3;
 
-    @ArgGroup(multiplicity = "1")
-    private Target target;
+    @Parameters(paramLabel = "SOURCE", description = "A backup file, or an archive: its directory or s3:// URL.")
+    private String source;
+
+    @Option(
+            names = "--at",
+            paramLabel = "REVISION|TIME",
+            description = "A revision of the archive, or a time such as 2030-01-31T14:05:00Z. Default: the newest.")
+    private @Nullable String at;
+
+    @Option(names = "--path", paramLabel = "PATH", description = "Restore only this, into a running cluster.")
+    private @Nullable MetroonPath path;
+
+    @Option(
+            names = "--to",
+            paramLabel = "PATH",
+            description = "Its new path, which must be free. Default: its old one.")
+    private @Nullable MetroonPath to;
+
+    @Option(names = "--nodes", paramLabel = "N", description = "Number of nodes of a new cluster (default: 3).")
+    private @Nullable Integer nodeCount;
+
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description = "Configuration of this machine's node; \"metroon config new\" makes it.")
+    private @Nullable Path config;
 
     @Mixin
     private SettingOptions settings;
 
+    @Mixin
+    private ClusterOptions cluster;
+
     @Option(
             names = "--without-content",
-            description = "Accept a backup without the content of large files. Those files can't be read afterwards.")
+            description =
+                    "Accept a backup without the content of large files, or leave it in the archive. Those files can't be read afterwards.")
     private boolean withoutContent;
-
-    /** Where the cluster is. */
-    static final class Target {
-        @ArgGroup(exclusive = false)
-        private @Nullable OnThisMachine here;
-
-        @Option(
-                names = "--config",
-                paramLabel = "FILE",
-                description = "Configuration of this machine's node; \"metroon config new\" makes it.")
-        private @Nullable Path config;
-    }
-
-    /** A cluster of processes on this machine. */
-    static final class OnThisMachine {
-        @Option(names = "--data", required = true, paramLabel = "DIR", description = "The new cluster's directory.")
-        private Path data;
-
-        @Option(names = "--nodes", paramLabel = "N", description = "Number of nodes (default: 3).")
-        private int nodes = 3;
-    }
 
     @Override
     void run(Output out) throws IOException, LocalClusterException {
-        List<String> done;
-        try (Progress progress = out.reading("restore")) {
-            done = restore(new Restore(file, withoutContent, progress::at));
+        requireOneTarget();
+        boolean isArchive = source.contains("://") || Files.isDirectory(PathArguments.local(source));
+        out.result(new Report.Lines("done", isArchive ? fromArchive() : fromFile(out)));
+    }
+
+    private void requireOneTarget() throws LocalClusterException {
+        if (path != null) {
+            if (config != null || nodeCount != null || withoutContent) {
+                throw LocalClusterException.usage("--path excludes --config, --nodes and --without-content");
+            }
+        } else if (to != null) {
+            throw LocalClusterException.usage("--to needs --path");
+        } else if (cluster.givenData().isPresent() == (config != null) || (config != null && nodeCount != null)) {
+            throw LocalClusterException.usage("give one of --data DIR [--nodes N], --config FILE and --path PATH");
         }
-        out.result(new Report.Lines("done", done));
+    }
+
+    private List<String> fromFile(Output out) throws IOException, LocalClusterException {
+        if (at != null || path != null) {
+            throw LocalClusterException.usage(
+                    "--at and --path need an archive, a directory or an s3:// URL, and " + source + " is neither");
+        }
+        try (Progress progress = out.reading("restore")) {
+            return restore(new Restore(PathArguments.local(source), withoutContent, progress::at));
+        }
+    }
+
+    private List<String> fromArchive() throws IOException, LocalClusterException {
+        try (Archive archive = Archive.open(source)) {
+            History history = new History(archive);
+            try (ArchivedState state = ArchivedState.of(archive, history, revision(history))) {
+                return path == null ? restore(state.restore(withoutContent)) : copy(state, path);
+            }
+        }
+    }
+
+    private long revision(History history) throws IOException, LocalClusterException {
+        if (at == null) {
+            return history.newest();
+        }
+        try {
+            return at.matches("[0-9]{1,18}")
+                    ? Long.parseLong(at)
+                    : history.revisionAt(OffsetDateTime.parse(at).toInstant());
+        } catch (DateTimeParseException e) {
+            throw LocalClusterException.usage(
+                    "--at takes a revision, or a time with its zone such as 2030-01-31T14:05:00+01:00, not " + at);
+        }
+    }
+
+    private List<String> copy(ArchivedState state, MetroonPath from) throws LocalClusterException {
+        MetroonPath target = to == null ? from : to;
+        try (MetroonClient client = cluster.bulk().discovery(false).build()) {
+            DirectoryRestore.Copied copied = new DirectoryRestore(state, client.blocking()).copy(from, target);
+            String done = "Restored " + from + " of revision " + state.header().revision() + " to " + target + ", "
+                    + (copied.entries() == 1 ? "1 entry" : copied.entries() + " entries");
+            return copied.propertiesLeftOut() == 0
+                    ? List.of(done)
+                    : List.of(
+                            done,
+                            "Left out: " + copied.propertiesLeftOut()
+                                    + " WebDAV properties; a restore with --data has them");
+        }
     }
 
     private List<String> restore(Restore restore) throws IOException, LocalClusterException {
         List<String> lines = new ArrayList<>();
         Restore.Restored restored;
-        if (target.here != null) {
-            ClusterDirectory directory = directory(target.here.data);
-            int nodes = target.here.nodes;
+        if (config == null) {
+            ClusterDirectory directory = directory(cluster.givenData().orElseThrow());
+            int nodes = nodeCount == null ? NODES : nodeCount;
             restored = restore.create(directory, nodes);
             lines.add("Restored revision " + restored.revision() + " to " + directory.display() + ", "
                     + (nodes == 1 ? "1 node" : nodes + " nodes") + "; start it with metroon up --data "
                     + directory.display());
         } else {
-            FirstStart node = new FirstStart(settings.read(Objects.requireNonNull(target.config)));
+            FirstStart node = new FirstStart(settings.read(config));
             restored = node.restore(restore);
             lines.add("Restored revision " + restored.revision()
-                    + " for this node. Restore the same file on the machines" + " of the others, and start the nodes");
+                    + " for this node. Restore the same on the machines of the others, and start the nodes");
         }
         if (restored.kept().chunks() > 0) {
             lines.add("Content: " + restored.kept().chunks() + " chunks, "

@@ -48,17 +48,34 @@ public final class UpCommand extends LocalCommand {
             description = "Use TLS on all ports, with an authority of the cluster's own, which commands trust.")
     private boolean tls;
 
+    @Option(
+            names = "--archive",
+            paramLabel = "LOCATION",
+            description = "Archive the log in this directory or s3:// URL from now on, for \"metroon restore --at\".")
+    private @Nullable String archive;
+
     @Override
     void run(Output out) throws IOException, LocalClusterException {
         ClusterDirectory directory = directory(data);
         if (moved) {
             new LocalCluster(directory, out::progress).acceptMoved();
         }
+        String location = archive == null ? null : checked(archive);
         RunningCluster running =
-                new LocalCluster(directory, out::progress).up(new UpRequest(nodes, httpPort, engine, tls));
+                new LocalCluster(directory, out::progress).up(new UpRequest(nodes, httpPort, engine, tls, location));
+
         out.result(new UpReport(running));
         if (running.loss().isPresent()) {
             throw LocalClusterException.refused("ENODATA", running.loss().get());
         }
+    }
+
+    private static String checked(String location) throws LocalClusterException {
+        if (location.contains("://") && !location.startsWith("s3://")) {
+            throw LocalClusterException.usage("--archive takes a directory or s3://BUCKET/PREFIX");
+        }
+        return location.contains("://")
+                ? location
+                : Path.of(location).toAbsolutePath().normalize().toString();
     }
 }

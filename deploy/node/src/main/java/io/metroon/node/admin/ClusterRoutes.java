@@ -6,6 +6,7 @@ import io.metroon.gateway.http.Exchange;
 import io.metroon.gateway.http.Json;
 import io.metroon.gateway.http.Resource;
 import io.metroon.gateway.http.Response;
+import io.metroon.node.status.ArchiveStatus;
 import io.metroon.node.status.ClusterStatus;
 import io.metroon.node.status.ClusterStatus.Node;
 import io.metroon.node.status.ClusterView;
@@ -75,6 +76,25 @@ final class ClusterRoutes {
         json.writeArrayFieldStart("alarms");
         for (String alarm : node.alarms()) {
             json.writeString(alarm);
+        }
+        json.writeEndArray();
+        if (node.archive() != null) {
+            write(json, node.archive());
+        }
+        json.writeEndObject();
+    }
+
+    private static void write(JsonGenerator json, ArchiveStatus archive) throws IOException {
+        json.writeObjectFieldStart("archive");
+        json.writeNumberField("bytes", archive.bytes());
+        json.writeArrayFieldStart("ranges");
+        for (ArchiveStatus.Range range : archive.ranges()) {
+            json.writeStartObject();
+            json.writeNumberField("from", range.from());
+            json.writeNumberField("to", range.to());
+            json.writeStringField("fromTime", range.fromTime().toString());
+            json.writeStringField("toTime", range.toTime().toString());
+            json.writeEndObject();
         }
         json.writeEndArray();
         json.writeEndObject();

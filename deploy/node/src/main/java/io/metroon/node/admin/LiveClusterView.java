@@ -11,6 +11,7 @@ import io.metroon.node.config.Address;
 import io.metroon.node.config.NodeConfig;
 import io.metroon.node.content.ContentMaintenance;
 import io.metroon.node.peer.Peer;
+import io.metroon.node.status.ArchiveStatus;
 import io.metroon.node.status.ClusterStatus;
 import io.metroon.node.status.ClusterStatus.Membership;
 import io.metroon.node.status.ClusterView;
@@ -51,6 +52,7 @@ public final class LiveClusterView implements ClusterView, NodeInfo {
     private final Supplier<List<String>> contentAlarms;
     private final Executor readers;
     private volatile @Nullable Replica<RevisionedReply> replica;
+    private volatile @Nullable Supplier<ArchiveStatus> archive;
 
     /**
      * A view of the cluster of this node.
@@ -81,6 +83,11 @@ public final class LiveClusterView implements ClusterView, NodeInfo {
 
     public void serve(Replica<RevisionedReply> opened) {
         replica = opened;
+    }
+
+    /** Adds the archive to the status of this node. */
+    public void show(Supplier<ArchiveStatus> status) {
+        archive = status;
     }
 
     @Override
@@ -156,7 +163,8 @@ public final class LiveClusterView implements ClusterView, NodeInfo {
                 report.digest(),
                 report.alarms(),
                 report.contentRevision(),
-                report.contentLacking());
+                report.contentLacking(),
+                report.archive());
     }
 
     private ClusterStatus.Node unreachable(Member member) {
@@ -172,6 +180,7 @@ public final class LiveClusterView implements ClusterView, NodeInfo {
                 null,
                 null,
                 List.of(),
+                null,
                 null,
                 null);
     }
@@ -206,7 +215,8 @@ public final class LiveClusterView implements ClusterView, NodeInfo {
                 state.digest().toString(),
                 status == null ? List.of() : alarms(status),
                 content.map(ContentMaintenance.Compared::revision).orElse(null),
-                content.map(ContentMaintenance.Compared::lacking).orElse(null));
+                content.map(ContentMaintenance.Compared::lacking).orElse(null),
+                archive == null ? null : archive.get());
     }
 
     private List<String> alarms(ReplicaStatus status) {

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls certificates for connections between nodes and, unless {@code http} names others, with clients; no TLS if
  *     absent
  * @param insecureAllowAnyone whether other machines may connect without TLS
+ * @param archive where the log is archived; nowhere if absent
  */
 public record NodeConfig(
         @JsonProperty(required = true) int node,
@@ -33,7 +34,8 @@ public record NodeConfig(
         ContentSettings content,
         HttpSettings http,
         @Nullable TlsFiles tls,
-        boolean insecureAllowAnyone) {
+        boolean insecureAllowAnyone,
+        @Nullable ArchiveSettings archive) {
     private static final int HEADROOM_MIB = 256;
 
     /**
@@ -121,6 +123,20 @@ public record NodeConfig(
         }
     }
 
+    /** Without an archive. */
+    public NodeConfig(
+            int node,
+            Path data,
+            List<Addresses> members,
+            int diskHeadroomMib,
+            @Nullable Lease lease,
+            ContentSettings content,
+            HttpSettings http,
+            @Nullable TlsFiles tls,
+            boolean insecureAllowAnyone) {
+        this(node, data, members, diskHeadroomMib, lease, content, http, tls, insecureAllowAnyone, null);
+    }
+
     /** With default settings, and without leases. */
     public NodeConfig(int node, Path data, List<Addresses> members) {
         this(node, data, members, 0, null, ContentSettings.DEFAULT);
@@ -153,13 +169,20 @@ public record NodeConfig(
                 other.content,
                 other.http,
                 other.tls,
-                other.insecureAllowAnyone);
+                other.insecureAllowAnyone,
+                other.archive);
     }
 
     /** The same configuration with these certificates. */
     public NodeConfig with(TlsFiles certificates) {
         return new NodeConfig(
-                node, data, members, diskHeadroomMib, lease, content, http, certificates, insecureAllowAnyone);
+                node, data, members, diskHeadroomMib, lease, content, http, certificates, insecureAllowAnyone, archive);
+    }
+
+    /** The same configuration with this archive. */
+    public NodeConfig withArchive(ArchiveSettings settings) {
+        return new NodeConfig(
+                node, data, members, diskHeadroomMib, lease, content, http, tls, insecureAllowAnyone, settings);
     }
 
     /** Whether clients use TLS; the same for all nodes of a cluster. */

@@ -163,6 +163,9 @@ public final class NodeConfigFile {
         if (config.tls() != null) {
             tree.put("tls", tree(file, config.tls()));
         }
+        if (config.archive() != null) {
+            tree.put("archive", config.archive());
+        }
         if (config.insecureAllowAnyone()) {
             tree.put("insecureAllowAnyone", true);
         }

@@ -13,6 +13,7 @@ import io.metroon.namespace.NamespaceService;
 import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.ReadMode;
+import io.metroon.namespace.Refusal;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.ServiceException;
 import io.metroon.namespace.SnapshotChange;
@@ -55,6 +56,19 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
     private final Executor readers;
     private final LongConsumer onCommitted;
     private volatile @Nullable Replica<RevisionedReply> replica;
+    private @Nullable Listener listener;
+
+    /** Is told of each entry after it was applied, on the apply thread. Must be quick. */
+    @FunctionalInterface
+    public interface Listener {
+        /**
+         * Receives an entry.
+         *
+         * @param command empty if it has none
+         * @param executed whether the command was neither refused nor answered from an idempotency key
+         */
+        void applied(long stampMillis, byte[] command, boolean executed);
+    }
 
     /**
      * A service over a namespace as its store was left.
@@ -66,6 +80,11 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
         this.namespace = namespace;
         this.readers = readers;
         this.onCommitted = onCommitted;
+    }
+
+    /** Sets the listener; call it before the replica is opened. */
+    public void listen(Listener next) {
+        listener = next;
     }
 
     /** Starts answering requests. */
@@ -313,6 +332,9 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
     @Override
     public RevisionedReply apply(long slot, long stampMillis, byte[] command) {
         RevisionedReply reply = namespace.apply(slot, stampMillis, command);
+        if (listener != null) {
+            listener.applied(stampMillis, command, !reply.replayed() && !(reply.reply() instanceof Refusal));
+        }
         namespace.changes().tell(readers);
         return reply;
     }
@@ -320,6 +342,9 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
     @Override
     public void skip(long slot, long stampMillis) {
         namespace.advance(slot, stampMillis);
+        if (listener != null) {
+            listener.applied(stampMillis, new byte[0], false);
+        }
         namespace.changes().tell(readers);
     }
 

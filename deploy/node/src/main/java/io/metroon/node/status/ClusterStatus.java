@@ -59,6 +59,7 @@ public record ClusterStatus(
      * @param contentRevision at which the node last compared its content store with the namespace; absent until it has
      *     caught up
      * @param contentLacking chunks that it still lacked at the end of that; 0 when it has the content of every file
+     * @param archive absent if the node has none
      */
     public record Node(
             String id,
@@ -73,5 +74,6 @@ public record ClusterStatus(
             @Nullable String digest,
             List<String> alarms,
             @Nullable Long contentRevision,
-            @Nullable Long contentLacking) {}
+            @Nullable Long contentLacking,
+            @Nullable ArchiveStatus archive) {}
 }

@@ -12,6 +12,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -65,10 +66,23 @@ public final class PeerStatusClient {
                     node.path("digest").asText(null),
                     alarms(node),
                     number(node.path("contentRevision")),
-                    number(node.path("contentLacking")));
+                    number(node.path("contentLacking")),
+                    node.has("archive") ? archive(node.path("archive")) : null);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private static ArchiveStatus archive(JsonNode archive) {
+        List<ArchiveStatus.Range> ranges = new ArrayList<>();
+        for (JsonNode range : archive.path("ranges")) {
+            ranges.add(new ArchiveStatus.Range(
+                    range.path("from").asLong(),
+                    range.path("to").asLong(),
+                    Instant.parse(range.path("fromTime").asText()),
+                    Instant.parse(range.path("toTime").asText())));
+        }
+        return new ArchiveStatus(ranges, archive.path("bytes").asLong());
     }
 
     private static List<String> alarms(JsonNode node) {

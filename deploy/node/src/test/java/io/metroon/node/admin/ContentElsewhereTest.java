@@ -29,7 +29,8 @@ class ContentElsewhereTest {
                 "00",
                 List.of(),
                 lacking == null ? null : 1L,
-                lacking);
+                lacking,
+                null);
     }
 
     private static ClusterStatus cluster(Node... nodes) {

@@ -40,7 +40,8 @@ final class TwoNodes extends ClusterAdmin implements ClusterView {
                 "00ff",
                 List.of("the disk is full: 1 MiB are free, 64 MiB should be"),
                 40L,
-                3L);
+                3L,
+                null);
         ClusterStatus.Node gone = new ClusterStatus.Node(
                 "n2",
                 "http://127.0.0.1:8421",
@@ -53,6 +54,7 @@ final class TwoNodes extends ClusterAdmin implements ClusterView {
                 null,
                 null,
                 List.of(),
+                null,
                 null,
                 null);
         return CompletableFuture.completedFuture(

@@ -26,6 +26,7 @@ class FileDecodersTest extends DecoderContract {
           - {node: 1, http: "127.0.0.1:8420", peer: "[::1]:8520"}
         lease: {spanMillis: 400, clockRateBound: 0.01, marginMillis: 100}
         content: {store: other, lingerMillis: 7, settings: {bucket: b}}
+            archive: {location: /archive, keepHours: 48}
         http: {publicUrls: [https://files.example], requestsMax: 8, tls: {certificate: /c, key: /k}}
         tls: {certificate: /node.crt, key: /node.key, authority: /ca.crt}
         """;

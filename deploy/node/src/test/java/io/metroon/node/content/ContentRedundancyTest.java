@@ -41,7 +41,8 @@ class ContentRedundancyTest {
                     "",
                     List.of(),
                     1L,
-                    chunks));
+                    chunks,
+                    null));
         }
     }
 

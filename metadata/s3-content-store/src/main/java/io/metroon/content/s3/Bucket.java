@@ -44,7 +44,7 @@ final class Bucket implements AutoCloseable {
 
     /** Creates a client. Sends no request yet. */
     static Bucket open(S3Settings settings) {
-        return new Bucket(client(settings, Credentials.from(settings.credentialsFile())), settings);
+        return new Bucket(client(settings, Credentials.from(settings.source(), settings.credentialsFile())), settings);
     }
 
     private static S3Client client(S3Settings settings, AwsCredentialsProvider credentials) {

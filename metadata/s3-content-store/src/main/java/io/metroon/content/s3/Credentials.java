@@ -16,25 +16,26 @@ final class Credentials {
     /**
      * A provider that has credentials.
      *
+     * @param source what stands before the name of a setting in messages
      * @param file in the format of AWS's shared credentials file, with the profile {@code default}; null for the
      *     environment
      * @throws IllegalArgumentException if there are none, with what to do
      */
-    static AwsCredentialsProvider from(@Nullable String file) {
-        return file == null ? environment() : file(Path.of(file));
+    static AwsCredentialsProvider from(String source, @Nullable String file) {
+        return file == null ? environment(source) : file(source, Path.of(file));
     }
 
-    private static AwsCredentialsProvider environment() {
+    private static AwsCredentialsProvider environment(String source) {
         AwsCredentialsProvider environment = EnvironmentVariableCredentialsProvider.create();
         requireSome(
                 environment,
-                "no credentials for S3: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment of the node, or"
-                        + " content.settings.credentialsFile");
+                "no credentials for S3: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment of the node, or "
+                        + source + "credentialsFile");
         return environment;
     }
 
-    private static AwsCredentialsProvider file(Path file) {
-        String wrong = "content.settings.credentialsFile names " + file
+    private static AwsCredentialsProvider file(String source, Path file) {
+        String wrong = source + "credentialsFile names " + file
                 + ", which must be readable by the node and contain [default], aws_access_key_id = ... and"
                 + " aws_secret_access_key = ..., each on its own line";
         if (!Files.isReadable(file)) {

@@ -17,7 +17,7 @@ public final class S3ContentStoreProvider implements ContentStoreProvider {
 
     @Override
     public ContentStore open(Map<String, String> settings) throws IOException {
-        S3Settings read = S3Settings.of(settings);
+        S3Settings read = S3Settings.of("content.settings.", settings);
         Bucket bucket = Bucket.open(read);
         try {
             BucketOwnership ownership = new BucketOwnership(bucket, read.cluster());

@@ -12,13 +12,13 @@ final class S3Errors {
     private static final Set<String> FULL =
             Set.of("XMinioStorageFull", "QuotaExceeded", "InsufficientCapacity", "StorageQuotaExceeded");
     private static final Map<String, String> ADVICE = Map.of(
-            "NoSuchBucket", "; create the bucket, or correct content.settings.bucket",
+            "NoSuchBucket", "; create the bucket, or correct %sbucket",
             "InvalidAccessKeyId", "; correct the credentials",
             "SignatureDoesNotMatch", "; correct the credentials",
             "ExpiredToken", "; renew the credentials",
             "AccessDenied", "; the credentials must allow to list the bucket and to read, write and delete its objects",
-            "PermanentRedirect", "; correct content.settings.region or endpoint",
-            "AuthorizationHeaderMalformed", "; correct content.settings.region",
+            "PermanentRedirect", "; correct %sregion or endpoint",
+            "AuthorizationHeaderMalformed", "; correct %sregion",
             "RequestTimeTooSkewed", "; correct the clock of this machine");
 
     private S3Errors() {}
@@ -29,7 +29,9 @@ final class S3Errors {
             String code = code(answer);
             String told = code.isEmpty() ? "HTTP status " + answer.statusCode() : code;
             return new ContentStoreException(
-                    kind(answer.statusCode(), code), what + told + ADVICE.getOrDefault(code, ""), failure);
+                    kind(answer.statusCode(), code),
+                    what + told + ADVICE.getOrDefault(code, "").replace("%s", settings.source()),
+                    failure);
         }
         return new ContentStoreException(Kind.UNAVAILABLE, what + failure.getMessage(), failure);
     }

@@ -10,8 +10,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bucket and how to reach it, from {@code content.settings} of {@code node.yaml}. Contains no secrets.
+ * The bucket and how to reach it, from {@code content.settings} of {@code node.yaml} or from a URL. Contains no secrets.
  *
+ * @param source what stands before the name of a setting in messages
  * @param endpoint URL of the store; null for AWS
  * @param bucket name of an existing bucket
  * @param region for which requests are signed
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param cluster id of the cluster that owns the chunks
  */
 record S3Settings(
+        String source,
         @Nullable URI endpoint,
         String bucket,
         String region,
@@ -40,10 +42,19 @@ record S3Settings(
      *
      * @throws IllegalArgumentException with the name of the invalid setting and what to do
      */
-    static S3Settings of(Map<String, String> settings) {
+    static S3Settings of(String source, Map<String, String> settings) {
+        try {
+            return read(source, settings);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(source + e.getMessage(), e);
+        }
+    }
+
+    private static S3Settings read(String source, Map<String, String> settings) {
         requireKnown(settings.keySet());
         URI endpoint = endpoint(settings.get("endpoint"));
         return new S3Settings(
+                source,
                 endpoint,
                 bucket(settings.get("bucket")),
                 region(settings.get("region"), endpoint),
@@ -132,7 +143,7 @@ record S3Settings(
     }
 
     private static IllegalArgumentException wrong(String name, String what) {
-        return new IllegalArgumentException("content.settings." + name + ' ' + what);
+        return new IllegalArgumentException(name + ' ' + what);
     }
 
     /** Bucket and endpoint, for messages. */

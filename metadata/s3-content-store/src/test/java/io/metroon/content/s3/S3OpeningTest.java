@@ -136,9 +136,9 @@ class S3OpeningTest {
     @Test
     void withoutAnEndpoint_aRegionIsRequired() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> S3Settings.of(Map.of("bucket", "metroon")))
+                .isThrownBy(() -> S3Settings.of("content.settings.", Map.of("bucket", "metroon")))
                 .withMessageContaining("content.settings.region is missing");
-        S3Settings aws = S3Settings.of(Map.of("bucket", "metroon", "region", "eu-central-1"));
+        S3Settings aws = S3Settings.of("content.settings.", Map.of("bucket", "metroon", "region", "eu-central-1"));
 
         assertThat(aws.pathStyle()).isFalse();
         assertThat(aws.place()).isEqualTo("bucket metroon at AWS, region eu-central-1");

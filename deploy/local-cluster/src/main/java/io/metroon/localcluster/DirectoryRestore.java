@@ -1,0 +1,183 @@
+package io.metroon.localcluster;
+
+import io.metroon.client.Attributes;
+import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
+import io.metroon.client.Operation;
+import io.metroon.client.Outcome;
+import io.metroon.client.Precondition;
+import io.metroon.client.RenameMode;
+import io.metroon.gateway.http.HiddenAttributes;
+import io.metroon.namespace.Chunk;
+import io.metroon.namespace.EntryType;
+import io.metroon.namespace.FilePath;
+import io.metroon.namespace.Name;
+import io.metroon.namespace.RefusedException;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.Stat;
+import io.metroon.namespace.tree.StateReader;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+
+/**
+ * Copies one directory of a past state into a running cluster, as a client. The copy is built in a directory that only the caller can
+ * enter, and gets its name in one step when it is complete. For one use.
+ */
+public final class DirectoryRestore {
+    private static final int BATCH_OPERATIONS_MAX = 500;
+    private static final long BATCH_BYTES_MAX = 512 << 10;
+
+    private final ArchivedState state;
+    private final StateReader past;
+    private final BlockingMetroonClient cluster;
+    private final List<Operation> batch = new ArrayList<>();
+    private long batchBytes;
+    private long entries;
+    private long properties;
+
+    /**
+     * What was copied.
+     *
+     * @param entries files, directories and symlinks
+     * @param propertiesLeftOut WebDAV properties, which the client can't set
+     */
+    public record Copied(long entries, long propertiesLeftOut) {}
+
+    /** Only a superuser's client can give entries their former owners. */
+    public DirectoryRestore(ArchivedState state, BlockingMetroonClient cluster) {
+        this.state = state;
+        this.past = state.reader();
+        this.cluster = cluster;
+    }
+
+    /**
+     * Copies a directory with all below it, or a single file. Blocks.
+     *
+     * @param to must not exist, and its parent must
+     */
+    public Copied copy(MetroonPath from, MetroonPath to) throws LocalClusterException {
+        if (cluster.exists(to)) {
+            throw LocalClusterException.refused("EEXIST", to + " exists: move it away, or restore beside it with --to");
+        }
+        MetroonPath staging = to.parent().resolve(".restoring-" + UUID.randomUUID());
+        MetroonPath copy = staging.resolve(to.name());
+        try {
+            FilePath source = new FilePath(
+                    from.names().stream().map(name -> Name.of(name.toBytes())).toList());
+            Stat top = past.stat(source);
+            Attributes closed = Attributes.NONE.mode(0700);
+            Set<String> inherited = cluster.execute(
+                            Operation.Create.directory(staging).with(closed))
+                    .stat()
+                    .orElseThrow()
+                    .xattrs()
+                    .keySet();
+            try {
+                // Else the copies would inherit a default access control list that the originals did not have.
+                for (String name : inherited) {
+                    closed = closed.removeXattr(name);
+                }
+                cluster.setAttributes(staging, closed);
+                copy(source, top, copy);
+                send();
+                cluster.rename(copy, to, RenameMode.NOREPLACE);
+            } finally {
+                cluster.delete(staging, true);
+            }
+        } catch (RefusedException e) {
+            throw LocalClusterException.refused(
+                    e.refusal().code().name(), "at revision " + state.header().revision() + ", " + e.getMessage());
+        }
+        return new Copied(entries, properties);
+    }
+
+    private void copy(FilePath from, Stat stat, MetroonPath to) {
+        if (stat.type() == EntryType.DIRECTORY) {
+            add(Operation.Create.directory(to), 0);
+            List<Reply.Entry> page = past.entries(from, null);
+            while (!page.isEmpty()) {
+                for (Reply.Entry entry : page) {
+                    copy(
+                            from.child(entry.name()),
+                            entry.stat(),
+                            to.resolve(Octets.of(entry.name().toBytes())));
+                }
+                page = past.entries(from, page.get(page.size() - 1).name());
+            }
+        } else if (stat.type() == EntryType.SYMLINK) {
+            add(Operation.Create.symlink(to, Octets.of(Objects.requireNonNull(stat.target()))), stat.size());
+        } else {
+            copyFile(from, stat, to);
+        }
+        // Last, since new entries change a directory's time and inherit from it.
+        copyAttributes(stat, to);
+        entries++;
+    }
+
+    private void copyFile(FilePath from, Stat stat, MetroonPath to) {
+        switch (stat.content()) {
+            case INLINE ->
+                add(
+                        new Operation.PutContent(to, Octets.of(past.content(from)), Attributes.NONE, Precondition.NONE),
+                        stat.size());
+            case ABSENT -> add(Operation.Create.file(to).with(Attributes.NONE.size(stat.size())), 0);
+            case CHUNKED -> {
+                send();
+                List<Chunk> chunks = past.chunks(from);
+                cluster.putContent(to, () -> state.archive().content(chunks));
+            }
+        }
+    }
+
+    private void copyAttributes(Stat stat, MetroonPath to) {
+        Attributes attributes = Attributes.NONE
+                .owner(stat.owner())
+                .group(stat.group())
+                .atime(Instant.EPOCH.plusNanos(stat.atimeNanos()))
+                .mtime(Instant.EPOCH.plusNanos(stat.mtimeNanos()));
+        long bytes = 0;
+        if (stat.type() != EntryType.SYMLINK) {
+            attributes = attributes.mode(stat.mode());
+        }
+        if (stat.layout() != null) {
+            attributes = attributes.layout(Octets.of(stat.layout()));
+            bytes += stat.layout().length;
+        }
+        for (Map.Entry<String, byte[]> xattr : stat.xattrs().entrySet()) {
+            if (HiddenAttributes.has(xattr.getKey())) {
+                properties++;
+            } else {
+                attributes = attributes.xattr(xattr.getKey(), Octets.of(xattr.getValue()));
+                bytes += xattr.getKey().length() + xattr.getValue().length;
+            }
+        }
+        add(new Operation.SetAttributes(to, false, attributes, Precondition.NONE), bytes);
+    }
+
+    private void add(Operation operation, long bytes) {
+        batch.add(operation);
+        batchBytes += bytes + operation.path().encoded().length();
+        if (batch.size() == BATCH_OPERATIONS_MAX || batchBytes >= BATCH_BYTES_MAX) {
+            send();
+        }
+    }
+
+    private void send() {
+        if (batch.isEmpty()) {
+            return;
+        }
+        for (Outcome outcome : cluster.batch(batch)) {
+            if (outcome instanceof Outcome.Failed failed) {
+                throw failed.cause();
+            }
+        }
+        batch.clear();
+        batchBytes = 0;
+    }
+}

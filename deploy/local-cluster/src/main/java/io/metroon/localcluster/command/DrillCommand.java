@@ -1,0 +1,117 @@
+package io.metroon.localcluster.command;
+
+import io.metroon.localcluster.ArchivedState;
+import io.metroon.localcluster.BackupCheck;
+import io.metroon.namespace.Usage;
+import io.metroon.namespace.store.StateHeader;
+import io.metroon.node.archive.Archive;
+import io.metroon.node.archive.DrillResult;
+import io.metroon.node.archive.History;
+import io.metroon.node.status.ArchiveStatus;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code metroon drill}. */
+@Command(
+        name = "drill",
+        description = {
+            "Restore the newest revision of an archive, check it, and throw it away.",
+            "Checks the structure of the tree, counts, link counts, the digest, and the hash of every chunk. Needs no running cluster.",
+            "The result is left in the archive, and the leader shows it in its metrics."
+        })
+public final class DrillCommand extends LocalCommand {
+    @Parameters(paramLabel = "ARCHIVE", description = "Its directory or s3:// URL.")
+    private String location = "";
+
+    @Override
+    void run(Output out) throws IOException {
+        long began = System.nanoTime();
+        try (Archive archive = Archive.open(location)) {
+            try {
+                out.result(drill(archive, began));
+            } catch (IOException | RuntimeException e) {
+                reportFailure(archive, began, out);
+                throw e;
+            }
+            archive.report(new DrillResult(true, System.currentTimeMillis(), millisSince(began)));
+        }
+    }
+
+    private static Passed drill(Archive archive, long began) throws IOException {
+        History history = new History(archive);
+        try (ArchivedState state = ArchivedState.of(archive, history, history.newest())) {
+            BackupCheck.ChunkTotal content = state.check();
+            return new Passed(state.header(), content, history.ranges(), millisSince(began));
+        }
+    }
+
+    private static void reportFailure(Archive archive, long began, Output out) {
+        try {
+            archive.report(new DrillResult(false, System.currentTimeMillis(), millisSince(began)));
+        } catch (IOException e) {
+            out.progress("The result could not be left in the archive: " + e);
+        }
+    }
+
+    private static long millisSince(long nanos) {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
+    }
+
+    private record Passed(
+            StateHeader state, BackupCheck.ChunkTotal content, List<ArchiveStatus.Range> ranges, long millis)
+            implements Report {
+        @Override
+        public List<String> lines() {
+            Usage usage = state.counters().usage();
+            return List.of(
+                    String.format(
+                            Locale.ROOT,
+                            "Restored and checked revision %d in %.1f s, digest %s",
+                            state.revision(),
+                            millis / 1e3,
+                            state.digest().digest()),
+                    String.format(
+                            Locale.ROOT,
+                            "%,d files, %,d directories, %,d symlinks; %,d chunks, %,d bytes",
+                            usage.files(),
+                            usage.directories(),
+                            usage.symlinks(),
+                            content.chunks(),
+                            content.bytes()),
+                    ranges.stream()
+                            .map(Object::toString)
+                            .collect(Collectors.joining(", after a gap ", "The archive has the revisions ", "")));
+        }
+
+        @Override
+        public Map<String, Object> json() {
+            Usage usage = state.counters().usage();
+            return new TreeMap<>(Map.of(
+                    "revision",
+                    state.revision(),
+                    "digest",
+                    state.digest().digest().toString(),
+                    "millis",
+                    millis,
+                    "files",
+                    usage.files(),
+                    "directories",
+                    usage.directories(),
+                    "symlinks",
+                    usage.symlinks(),
+                    "contentChunks",
+                    content.chunks(),
+                    "contentBytes",
+                    content.bytes(),
+                    "gaps",
+                    ranges.size() - 1));
+        }
+    }
+}

@@ -1,0 +1,215 @@
+package io.metroon.localcluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.metroon.cli.Main;
+import io.metroon.cli.console.Terminal;
+import io.metroon.client.Attributes;
+import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.MetroonClient;
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
+import io.metroon.client.Operation;
+import io.metroon.client.Stat;
+import io.metroon.node.MetroonNode;
+import io.metroon.node.config.Address;
+import io.metroon.node.config.ArchiveSettings;
+import io.metroon.node.config.ClusterBootstrap;
+import io.metroon.node.config.NodeConfig;
+import io.vertx.core.Vertx;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code restore}, {@code drill} and {@code status} with a node that archives, all in this process. */
+@Tag("full")
+class ArchiveCommandsTest {
+    private static final String PASSWORD = "a long password";
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    @TempDir
+    Path temporary;
+
+    private final Vertx vertx = Vertx.vertx();
+    private String url = "";
+
+    @AfterEach
+    void stop() throws Exception {
+        vertx.close().await(60, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void aDeletedDirectory_comesBackAsItWas_andDrillsAreReported() throws Exception {
+        String archive = temporary.resolve("archive").toString();
+        List<NodeConfig.Addresses> members =
+                List.of(new NodeConfig.Addresses(1, Address.loopback(0), Address.loopback(0)));
+        Path data = temporary.resolve("data");
+        new ClusterBootstrap(members).format(1, data);
+        NodeConfig config = new NodeConfig(1, data, members);
+
+        // Only the stop writes these changes.
+        String first = start(config.withArchive(new ArchiveSettings(archive, 60, 0, 0, 0)));
+        await().atMost(TIMEOUT).until(() -> run(Map.of(), "status").contains("  revisions "));
+        await().atMost(TIMEOUT)
+                .until(() ->
+                        run(Map.of(), "user", "add", "root", "--password-stdin").startsWith("0 "));
+        List<String> before;
+        String revision;
+        try (BlockingMetroonClient fs = client()) {
+            fill(fs);
+            before = describe(fs, "/p");
+            revision = Long.toString(fs.cluster().revision());
+            fs.delete("/p", true);
+            fs.createDirectory("/shared");
+            fs.setXattr("/shared", "system.acl.default", "user::rwx\nuser:eve:rwx\ngroup::r-x\nmask::rwx\nother::---");
+        }
+        vertx.undeploy(first).await();
+        start(config.withArchive(new ArchiveSettings(archive, 1, 0, 0, 0)));
+
+        assertThat(run("restore", archive, "--at", revision, "--path", "/p", "--to", "/shared/p"))
+                .startsWith("0 Restored /p");
+        assertThat(run("restore", archive, "--at", revision, "--path", "/p", "--to", "/shared/p"))
+                .startsWith("1 ")
+                .contains("EEXIST");
+        assertThat(run("restore", archive, "--path", "/p")).startsWith("1 ").contains("ENOENT");
+        assertThat(run("restore", archive, "--at", "noon", "--path", "/p"))
+                .startsWith("2 ")
+                .contains("a time with its zone");
+        assertThat(run("drill", archive)).startsWith("0 Restored and checked").doesNotContain("gap");
+        await().atMost(TIMEOUT).until(() -> lastPassedDrill() > 0);
+
+        try (Stream<Path> files = Files.walk(Path.of(archive, "chunks"))) {
+            for (Path chunk : files.filter(Files::isRegularFile).toList()) {
+                Files.writeString(chunk, "rot");
+            }
+        }
+        assertThat(run("restore", archive, "--at", revision, "--path", "/p"))
+                .doesNotStartWith("0 ")
+                .contains("is damaged");
+        assertThat(run("drill", archive)).startsWith("1 ").contains("is damaged");
+        await().atMost(TIMEOUT).until(() -> lastPassedDrill() == 0);
+        assertThat(run("status")).contains("the last drill of the archive failed");
+        try (BlockingMetroonClient fs = client()) {
+            assertThat(describe(fs, "/shared/p")).isEqualTo(before);
+            assertThat(fs.list("/").entries()).hasSize(1);
+            assertThat(fs.list("/shared").entries()).hasSize(1);
+        }
+    }
+
+    private static void fill(BlockingMetroonClient fs) {
+        fs.createDirectories("/p/many");
+        fs.batch(IntStream.range(0, 600)
+                .mapToObj(i -> Operation.Create.file("/p/many/" + i))
+                .toList());
+        byte[] large = new byte[5 << 20];
+        new Random(1).nextBytes(large);
+        fs.putContent("/p/large", large);
+        fs.putContent(MetroonPath.ofEncoded("/p/%FF"), "not UTF-8");
+        fs.setAttributes(
+                "/p/large",
+                Attributes.NONE.owner("ann").group("staff").mode(06750).xattr("user.k", Octets.of("v")));
+        fs.createSymlink("/p/link", "nowhere");
+        fs.createFile("/p/elsewhere", Attributes.NONE.size(1L << 40).layout(Octets.of("blocks")));
+        for (String list : List.of("system.acl", "system.acl.default")) {
+            fs.setXattr("/p/many", list, "user::rwx\nuser:ann:r-x\ngroup::r-x\nmask::r-x\nother::---");
+        }
+    }
+
+    private static List<String> describe(BlockingMetroonClient fs, String top) {
+        return Stream.concat(Stream.of(fs.stat(top)), fs.walk(top))
+                .map(stat -> Arrays.asList(
+                                stat.path().encoded().substring(top.length()),
+                                stat.type(),
+                                stat.size(),
+                                stat.mode(),
+                                stat.owner(),
+                                stat.group(),
+                                stat.atime(),
+                                stat.mtime(),
+                                stat.target(),
+                                new TreeMap<>(stat.xattrs()),
+                                stat.layout(),
+                                content(fs, stat))
+                        .toString())
+                .toList();
+    }
+
+    private static int content(BlockingMetroonClient fs, Stat stat) {
+        return stat.size() == 0 || stat.isSymlink() || stat.contentAbsent()
+                ? 0
+                : Arrays.hashCode(fs.getContent(stat.path()));
+    }
+
+    private String start(NodeConfig config) {
+        MetroonNode node = new MetroonNode(config);
+        String deployment = vertx.deployVerticle(node).await();
+        node.serving().await();
+        url = "http://127.0.0.1:" + node.httpPort();
+        return deployment;
+    }
+
+    private BlockingMetroonClient client() {
+        return MetroonClient.builder()
+                .endpoints(url)
+                .discovery(false)
+                .timeout(TIMEOUT)
+                .user("root", PASSWORD)
+                .build()
+                .blocking();
+    }
+
+    private double lastPassedDrill() throws Exception {
+        String login = Base64.getEncoder().encodeToString(("root:" + PASSWORD).getBytes(StandardCharsets.UTF_8));
+        HttpRequest request = HttpRequest.newBuilder(URI.create(url + "/metrics"))
+                .header("Authorization", "Basic " + login)
+                .build();
+        String name = "metroon_archive_drill_passed_seconds ";
+        return HttpClient.newHttpClient()
+                .send(request, HttpResponse.BodyHandlers.ofString())
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(name))
+                .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private String run(String... arguments) {
+        return run(Map.of("METROON_USER", "root:" + PASSWORD), arguments);
+    }
+
+    /** The exit code and all output. */
+    private String run(Map<String, String> login, String... arguments) {
+        Map<String, String> environment = new HashMap<>(login);
+        environment.put("METROON_ENDPOINTS", url);
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
+        InputStream in = new ByteArrayInputStream(PASSWORD.getBytes(StandardCharsets.UTF_8));
+        int code = Main.run(new Terminal(in, out, out, false, false, environment, temporary), arguments);
+        return code + " " + printed.toString(StandardCharsets.UTF_8);
+    }
+}

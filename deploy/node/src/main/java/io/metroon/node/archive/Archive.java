@@ -1,0 +1,290 @@
+package io.metroon.node.archive;
+
+import io.metroon.content.Hashes;
+import io.metroon.content.ObjectStore;
+import io.metroon.namespace.Chunk;
+import io.metroon.namespace.store.NamespaceState;
+import io.metroon.namespace.tree.Namespace;
+import io.metroon.replica.LossOfQuorumRecovery;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The objects of an archive. Bases, segments and chunks never change, and each is written after all that it needs. So a killed
+ * writer leaves nothing that counts, and two writers need no lock. Thread-safe; every method blocks.
+ */
+public final class Archive implements AutoCloseable {
+    static final String BASES = "bases";
+    static final String PARTS = "parts";
+    static final String LOG = "log";
+    static final String CHUNKS = "chunks";
+    static final String LOST = "lost";
+
+    private static final String OWNER = "owner";
+    private static final String DRILL = "drill";
+    private static final int TEXT_BYTES_MAX = 256;
+    private static final int PART_BYTES = 4 << 20;
+    private static final byte[] MARKER = {'\n'};
+    private static final String FORMAT = "metroon archive 1\n";
+    private static final Pattern OWNER_FORM = Pattern.compile(FORMAT + "cluster (\\S+)\nepoch ([0-9]{1,18})\n");
+    private static final Pattern NUMBERED = Pattern.compile("([0-9]{16})-([0-9]{16})-([0-9]{16})");
+
+    private final ObjectStore store;
+
+    /** Receives an object whose name consists of three numbers. */
+    interface NumberedVisitor {
+        void visit(long first, long second, long third, long bytes) throws IOException;
+    }
+
+    Archive(ObjectStore store) {
+        this.store = store;
+    }
+
+    /**
+     * Opens an archive that exists.
+     *
+     * @throws IOException if there is none at the location, or one of another format
+     */
+    public static Archive open(String location) throws IOException {
+        Archive archive = new Archive(ObjectStore.open(location));
+        try {
+            if (archive.owner().isEmpty()) {
+                throw new IOException(location + " is no archive: give the archive.location of the nodes");
+            }
+            return archive;
+        } catch (IOException e) {
+            archive.close();
+            throw e;
+        }
+    }
+
+    ObjectStore store() {
+        return store;
+    }
+
+    private record Owner(String cluster, long epoch) {}
+
+    private Optional<Owner> owner() throws IOException {
+        Optional<String> text = text(OWNER);
+        if (text.isEmpty()) {
+            return Optional.empty();
+        }
+        Matcher fields = OWNER_FORM.matcher(text.get());
+        if (!fields.matches()) {
+            throw new IOException("the archive's object \"owner\" is damaged or of a newer release; this one knows \""
+                    + FORMAT.strip() + '"');
+        }
+        return Optional.of(new Owner(fields.group(1), Long.parseLong(fields.group(2))));
+    }
+
+    /**
+     * Makes sure that the archive has the history of this cluster and no other.
+     *
+     * @return whether it is new
+     */
+    boolean claim(String cluster, long epoch) throws IOException {
+        Owner owner = owner().orElse(null);
+        if (owner == null && catalog().newest() > 0) {
+            throw new IOException(
+                    "it has data but no object \"owner\"; put that back, or set another archive.location");
+        } else if (owner != null && !owner.cluster().equals(cluster)) {
+            throw new IOException("it belongs to cluster " + owner.cluster() + "; set another archive.location");
+        } else if (owner != null && LossOfQuorumRecovery.liesBetween(owner.epoch(), epoch)) {
+            throw new IOException(
+                    "it may have changes that recover-quorum gave up; keep it, and set another archive.location");
+        }
+        if (owner == null || owner.epoch() < epoch) {
+            put(OWNER, FORMAT + "cluster " + cluster + "\nepoch " + epoch + '\n');
+        }
+        return owner == null;
+    }
+
+    List<Base> bases() throws IOException {
+        List<Base> bases = new ArrayList<>();
+        list(BASES, (revision, time, length, bytes) -> bases.add(new Base(revision, time, length)));
+        return bases;
+    }
+
+    Catalog catalog() throws IOException {
+        Catalog catalog = new Catalog(bases(), new ArrayList<>());
+        list(LOG, (first, last, time, bytes) -> catalog.segments().add(new Segment(first, last, time, bytes)));
+        return catalog;
+    }
+
+    void list(String directory, NumberedVisitor visitor) throws IOException {
+        store.list(directory, (name, bytes) -> {
+            Matcher numbers = NUMBERED.matcher(name);
+            if (numbers.matches()) {
+                visitor.visit(
+                        Long.parseLong(numbers.group(1)),
+                        Long.parseLong(numbers.group(2)),
+                        Long.parseLong(numbers.group(3)),
+                        bytes);
+            }
+        });
+    }
+
+    static String name(String directory, long first, long second, long third) {
+        return String.format(Locale.ROOT, "%s/%016d-%016d-%016d", directory, first, second, third);
+    }
+
+    static String name(Base base) {
+        return name(BASES, base.revision(), base.timeMillis(), base.bytes());
+    }
+
+    static String name(Segment segment) {
+        return name(LOG, segment.first(), segment.last(), segment.timeMillis());
+    }
+
+    static String name(String directory, Chunk chunk) {
+        return directory + '/' + chunk.name().substring(0, 2) + '/' + chunk.name();
+    }
+
+    /** Writes entries whose chunks are there already. */
+    Segment append(List<ArchivedEntry> entries) throws IOException {
+        Segment segment = Segment.of(entries);
+        store.put(name(segment), Segment.encode(entries));
+        return segment;
+    }
+
+    List<ArchivedEntry> entries(Segment segment) throws IOException {
+        byte[] bytes = require(name(segment), Segment.BYTES_MAX);
+        try {
+            List<ArchivedEntry> entries = Segment.decode(bytes);
+            if (!Segment.of(entries).equals(segment)) {
+                throw new IOException("it has other entries than its name says");
+            }
+            return entries;
+        } catch (IOException e) {
+            throw new IOException("the archive's " + name(segment) + " is damaged: " + e.getMessage(), e);
+        }
+    }
+
+    /** Writes the parts of a base, which counts only after {@link #commit}. Fails after any part if {@code stopped}. */
+    Base writeParts(NamespaceState state, long timeMillis, BooleanSupplier stopped) throws IOException {
+        PartWriter parts = new PartWriter(state.revision(), timeMillis, stopped);
+        Namespace.writeSnapshot(state, parts);
+        parts.endPart();
+        return new Base(state.revision(), timeMillis, parts.written);
+    }
+
+    /** Cuts a stream into parts. */
+    private final class PartWriter extends OutputStream {
+        private final ByteArrayOutputStream part = new ByteArrayOutputStream();
+        private final long revision;
+        private final long timeMillis;
+        private final BooleanSupplier stopped;
+        private long written;
+
+        PartWriter(long revision, long timeMillis, BooleanSupplier stopped) {
+            this.revision = revision;
+            this.timeMillis = timeMillis;
+            this.stopped = stopped;
+        }
+
+        @Override
+        public void write(int value) throws IOException {
+            write(new byte[] {(byte) value});
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            for (int done = 0; done < length; ) {
+                if (part.size() == PART_BYTES) {
+                    endPart();
+                }
+                int more = Math.min(length - done, PART_BYTES - part.size());
+                part.write(bytes, offset + done, more);
+                done += more;
+            }
+        }
+
+        void endPart() throws IOException {
+            store.put(name(PARTS, revision, timeMillis, written / PART_BYTES), part.toByteArray());
+            written += part.size();
+            part.reset();
+            if (stopped.getAsBoolean()) {
+                throw new IOException("the base was given up");
+            }
+        }
+    }
+
+    /** Deletes the parts of a base for which {@link #commit} was not called. */
+    void discardParts(long revision, long timeMillis) throws IOException {
+        list(PARTS, (of, time, number, bytes) -> {
+            if (of == revision && time == timeMillis) {
+                store.delete(name(PARTS, of, time, number));
+            }
+        });
+    }
+
+    void commit(Base base) throws IOException {
+        store.put(name(base), MARKER);
+    }
+
+    /** The snapshot of the namespace in a base. */
+    InputStream snapshot(Base base) {
+        return new PieceStream(
+                (base.bytes() + PART_BYTES - 1) / PART_BYTES,
+                number -> require(name(PARTS, base.revision(), base.timeMillis(), number), PART_BYTES));
+    }
+
+    /** Notes that the cluster had no copy of a chunk to archive. */
+    void markLost(Chunk chunk) throws IOException {
+        store.put(name(LOST, chunk), MARKER);
+    }
+
+    /**
+     * The bytes of a chunk.
+     *
+     * @throws IOException if it is missing or doesn't have its hash
+     */
+    public byte[] chunk(Chunk chunk) throws IOException {
+        byte[] bytes = require(name(CHUNKS, chunk), chunk.length() + 1);
+        if (!Hashes.match(chunk, bytes)) {
+            throw new IOException("the archive's " + name(CHUNKS, chunk) + " is damaged: its hash differs");
+        }
+        return bytes;
+    }
+
+    /** The bytes of these chunks, each fetched by {@link #chunk} when it is needed. */
+    public InputStream content(List<Chunk> chunks) {
+        return new PieceStream(chunks.size(), number -> chunk(chunks.get(number)));
+    }
+
+    /** Leaves the result of a drill for the leader, which shows it in its metrics. */
+    public void report(DrillResult result) throws IOException {
+        put(DRILL, result.encode());
+    }
+
+    Optional<DrillResult> lastDrill() throws IOException {
+        return text(DRILL).map(DrillResult::decode);
+    }
+
+    private void put(String name, String text) throws IOException {
+        store.put(name, text.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    private Optional<String> text(String name) throws IOException {
+        return store.get(name, TEXT_BYTES_MAX).map(bytes -> new String(bytes, StandardCharsets.US_ASCII));
+    }
+
+    private byte[] require(String name, int bytesMax) throws IOException {
+        return store.get(name, bytesMax).orElseThrow(() -> new IOException("the archive's " + name + " is missing"));
+    }
+
+    @Override
+    public void close() {
+        store.close();
+    }
+}

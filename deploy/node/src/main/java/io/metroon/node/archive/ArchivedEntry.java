@@ -1,0 +1,50 @@
+package io.metroon.node.archive;
+
+import io.metroon.namespace.Chunk;
+import io.metroon.namespace.Command;
+import io.metroon.namespace.codec.CommandCodec;
+import io.metroon.namespace.tree.Namespace;
+import java.util.List;
+
+/**
+ * A log entry as the namespace applied it.
+ *
+ * @param revision its slot
+ * @param stampMillis the leader's wall clock; 0 for some entries without a command
+ * @param digest the low half of the digest of all rows after it, by which a replay is checked
+ * @param executed whether it had a command that was neither refused nor answered from an idempotency key
+ * @param command empty if it has none
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+record ArchivedEntry(long revision, long stampMillis, long digest, boolean executed, byte[] command) {
+    private static final int OVERHEAD_BYTES = 80;
+
+    static long digestOf(Namespace namespace) {
+        return namespace.state().head().rows().low();
+    }
+
+    /** Its size in memory, which is more than in a segment. */
+    long bytes() {
+        return (long) command.length + OVERHEAD_BYTES;
+    }
+
+    /** The chunks that it may have added to the namespace. */
+    List<Chunk> chunks() {
+        return executed ? chunks(CommandCodec.decode(command).command()) : List.of();
+    }
+
+    private static List<Chunk> chunks(Command command) {
+        if (command instanceof Command.PutChunks put) {
+            return put.chunks();
+        } else if (command instanceof Command.StageChunks stage) {
+            return stage.chunks();
+        } else if (command instanceof Command.As as) {
+            return chunks(as.command());
+        } else if (command instanceof Command.Guarded guarded) {
+            return chunks(guarded.command());
+        } else if (command instanceof Command.Transaction all) {
+            return all.commands().stream().flatMap(one -> chunks(one).stream()).toList();
+        }
+        return List.of();
+    }
+}

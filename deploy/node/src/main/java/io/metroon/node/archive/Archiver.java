@@ -1,0 +1,240 @@
+package io.metroon.node.archive;
+
+import io.metroon.content.ContentStore;
+import io.metroon.content.ContentStoreException;
+import io.metroon.content.ObjectStore;
+import io.metroon.namespace.Chunk;
+import io.metroon.namespace.tree.Namespace;
+import io.metroon.node.config.ArchiveSettings;
+import io.metroon.node.content.NodeContent;
+import io.metroon.node.namespace.ReplicatedNamespace;
+import io.metroon.node.status.ArchiveStatus;
+import io.metroon.replica.Replica;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The archiving of one node: it notes each applied entry, and writes the archive while the node leads. Only a node with the section
+ * {@code archive} has one. Thread-safe.
+ */
+public final class Archiver implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
+    private static final long TICK_MILLIS = 100;
+    private static final long CLOSE_SECONDS = 5;
+    private static final int HEAP_TO_TAIL = 16;
+
+    private final ArchiveSettings settings;
+    private final Namespace namespace;
+    private final NodeContent content;
+    private final Archive archive;
+    private final Tail tail = new Tail(Runtime.getRuntime().maxMemory() / HEAP_TO_TAIL);
+    private final ScheduledExecutorService logThread = Executors.newSingleThreadScheduledExecutor(named("archive"));
+    private final ExecutorService baseThread = Executors.newSingleThreadExecutor(named("archive-base"));
+    private volatile @Nullable Replica<?> replica;
+    private volatile @Nullable ArchiveWriter writer;
+    private long steppedNanos;
+
+    /**
+     * Begins to note entries; call it before the log is replayed. The store need not be reachable.
+     *
+     * @throws IOException if the location is invalid
+     */
+    public Archiver(ArchiveSettings settings, Namespace namespace, ReplicatedNamespace machine, NodeContent content)
+            throws IOException {
+        this.settings = settings;
+        this.namespace = namespace;
+        this.content = content;
+        archive = new Archive(ObjectStore.open(settings.location()));
+        machine.listen(tail.noting(namespace));
+    }
+
+    private static ThreadFactory named(String name) {
+        return task -> {
+            Thread thread = new Thread(task, "metroon-" + name);
+            thread.setDaemon(true);
+            return thread;
+        };
+    }
+
+    /** Starts writing whenever the replica leads, and adds the metrics. */
+    public void serve(Replica<?> opened, MeterRegistry registry) {
+        replica = opened;
+        Future<?> unused = logThread.scheduleWithFixedDelay(() -> tick(opened), 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        gauge(registry, "bytes", "size of the archive", now -> now.status().bytes());
+        gauge(registry, "lag.seconds", "time since the archive had every change", now -> now.lagMillis() / 1e3);
+        gauge(
+                registry,
+                "unbroken.since.seconds",
+                "from this time on the archive has no gap",
+                now -> now.status().ranges().stream()
+                        .mapToDouble(range -> range.fromTime().toEpochMilli() / 1e3)
+                        .max()
+                        .orElse(Double.NaN));
+        gauge(
+                registry,
+                "gaps",
+                "spans of revisions that can't be restored",
+                now -> Math.max(0, now.status().ranges().size() - 1));
+        gauge(
+                registry,
+                "drill.passed.seconds",
+                "when the last drill ended; 0 unless it passed",
+                now -> now.passedDrill().map(DrillResult::endMillis).orElse(0L) / 1e3);
+        gauge(
+                registry,
+                "drill.duration.seconds",
+                "how long the last drill took; 0 unless it passed",
+                now -> now.passedDrill().map(DrillResult::durationMillis).orElse(0L) / 1e3);
+    }
+
+    private void gauge(MeterRegistry registry, String name, String description, ToDoubleFunction<ArchiveWriter> value) {
+        Gauge.builder(
+                        "metroon.archive." + name,
+                        () -> writer().map(value::applyAsDouble).orElse(Double.NaN))
+                .description(description + "; only on the leader")
+                .register(registry);
+    }
+
+    private Optional<ArchiveWriter> writer() {
+        return Optional.ofNullable(writer);
+    }
+
+    private void tick(Replica<?> serving) {
+        if (!content.leads() || serving.isQuarantined() || namespace.revision() == 0) {
+            writer().ifPresent(ArchiveWriter::stop);
+            writer = null;
+        } else if (writer == null
+                || writer.hasWork()
+                || System.nanoTime() - steppedNanos >= TimeUnit.SECONDS.toNanos(settings.flushSeconds())) {
+            ArchiveWriter leading = writer().orElseGet(() -> newWriter(serving));
+            writer = leading;
+            steppedNanos = System.nanoTime();
+            leading.step();
+        }
+    }
+
+    private ArchiveWriter newWriter(Replica<?> serving) {
+        // A thread that outlasts the close must not read the closed namespace.
+        Predicate<Chunk> isGarbage = chunk -> !baseThread.isShutdown() && namespace.isGarbage(chunk);
+        return new ArchiveWriter(
+                archive, settings, namespace, tail, new ThisNode(serving, isGarbage, content), baseThread);
+    }
+
+    private record ThisNode(Replica<?> replica, Predicate<Chunk> isGarbage, NodeContent content)
+            implements ArchiveWriter.Source {
+        @Override
+        public String cluster() {
+            return replica.meta().identity().cluster().toString();
+        }
+
+        @Override
+        public long epoch() {
+            return replica.epoch().epoch();
+        }
+
+        @Override
+        public Optional<byte[]> read(Chunk chunk) throws IOException {
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream(chunk.length());
+            try {
+                while (bytes.size() < chunk.length()) {
+                    int length = Math.min(ContentStore.READ_BYTES_MAX, chunk.length() - bytes.size());
+                    bytes.write(content.store()
+                            .read(chunk, bytes.size(), length)
+                            .toCompletableFuture()
+                            .get());
+                }
+                return Optional.of(bytes.toByteArray());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IOException("the node stops", e);
+            } catch (ExecutionException e) {
+                boolean gone = e.getCause() instanceof ContentStoreException failure
+                        && (failure.kind() == ContentStoreException.Kind.MISSING
+                                || failure.kind() == ContentStoreException.Kind.DAMAGED);
+                // A node that doesn't answer deletes garbage when it returns, so waiting for it is of no use.
+                if (gone || isGarbage.test(chunk)) {
+                    return Optional.empty();
+                }
+                throw new IOException(e.getMessage(), e);
+            }
+        }
+
+        @Override
+        public NodeContent.Hold hold() {
+            return content.hold();
+        }
+
+        @Override
+        public long nowMillis() {
+            return System.currentTimeMillis();
+        }
+    }
+
+    /** What this node knows of the archive. */
+    public ArchiveStatus status() {
+        return writer().map(ArchiveWriter::status).orElse(ArchiveStatus.UNKNOWN);
+    }
+
+    /** Alarms for the operator, a sentence each. */
+    public List<String> alarms() {
+        return writer().map(ArchiveWriter::alarms).orElse(List.of());
+    }
+
+    /**
+     * Writes the last entries, for five seconds at most; call it when no more are applied. Followers do so too: when a whole cluster
+     * stops, no node may lead at the end, and none applies these entries again.
+     */
+    @Override
+    public void close() {
+        Replica<?> serving = replica;
+        writer().ifPresent(ArchiveWriter::stop);
+        try {
+            if (serving != null && !serving.isQuarantined()) {
+                Future<?> flushed = logThread.submit(() -> {
+                    newWriter(serving).flush();
+                    return null;
+                });
+                logThread.shutdown();
+                flushed.get(CLOSE_SECONDS, TimeUnit.SECONDS);
+            }
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.warn("the last entries were not archived; unless another node has them, the archive gets a gap", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            stopThreads();
+            archive.close();
+        }
+    }
+
+    private void stopThreads() {
+        // No interrupt: it would close a file of the namespace that the thread is reading.
+        logThread.shutdown();
+        writer().ifPresent(ArchiveWriter::stop);
+        baseThread.shutdown();
+        try {
+            if (!baseThread.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
+                LOG.warn("the archive's store doesn't answer; an unfinished base stays there");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,373 @@
+package io.metroon.node.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.metroon.content.Hashes;
+import io.metroon.content.ObjectStore;
+import io.metroon.namespace.Attributes;
+import io.metroon.namespace.Chunk;
+import io.metroon.namespace.Command;
+import io.metroon.namespace.Condition;
+import io.metroon.namespace.FeatureLevel;
+import io.metroon.namespace.FilePath;
+import io.metroon.namespace.Limits;
+import io.metroon.namespace.codec.CommandCodec;
+import io.metroon.namespace.store.MemoryRunFiles;
+import io.metroon.namespace.store.NamespaceStore;
+import io.metroon.namespace.store.StateHeader;
+import io.metroon.namespace.tree.Namespace;
+import io.metroon.namespace.tree.RandomCommands;
+import io.metroon.node.config.ArchiveSettings;
+import io.metroon.node.content.NodeContent;
+import io.metroon.node.namespace.ReplicatedNamespace;
+import io.metroon.node.status.ArchiveStatus;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A real namespace and a real directory, with a clock that the test moves and a writer that can be killed at any write. */
+class ArchiveTest implements ArchiveWriter.Source {
+    private static final long HOUR = 3_600_000;
+
+    @TempDir
+    Path directory;
+
+    private final Namespace namespace = empty();
+    private final ReplicatedNamespace machine = new ReplicatedNamespace(namespace, Runnable::run, nanos -> {});
+    private final Tail tail = new Tail(64 << 10);
+    private final Map<Chunk, byte[]> content = new HashMap<>();
+    private final Map<Long, StateHeader> states = new HashMap<>();
+    private String cluster = "one";
+    private long epoch = 1;
+    private long nowMillis = 1_800_000_000_000L;
+    private int writesLeft = Integer.MAX_VALUE;
+    private Archive archive;
+    private ArchiveWriter writer;
+
+    @BeforeEach
+    void start() throws IOException {
+        archive = new Archive(new FailingStore(ObjectStore.open(directory.toString())));
+        machine.listen(tail.noting(namespace));
+        apply(new Command.RaiseLevel(FeatureLevel.NEWEST));
+        writer = leader(0);
+        settle();
+    }
+
+    @Test
+    @Tag("full")
+    void everyRevisionThatIsOffered_isRestoredExactly_whereverWritersAreKilled() throws IOException {
+        Random random = new Random(23);
+        RandomCommands commands = new RandomCommands(random);
+        for (int round = 0; round < 60; round++) {
+            for (int i = 0; i < 10; i++) {
+                apply(i == 0 ? commands.snapshot() : commands.next());
+            }
+            put("/large-" + random.nextInt(3), 100);
+            passHours(random.nextInt(2));
+            writesLeft = random.nextInt(16);
+            leader(0).step();
+
+            List<ArchiveStatus.Range> ranges = new History(archive).ranges();
+            assertThat(ranges).hasSize(1);
+            requireExact(ranges.get(0).from());
+            requireExact(random.nextLong(ranges.get(0).from(), ranges.get(0).to() + 1));
+        }
+        assertThat(archive.bases().get(0).revision())
+                .as("old history was deleted")
+                .isGreaterThan(300);
+    }
+
+    @Test
+    void segmentsOfTwoLeaders_mayOverlap() throws IOException {
+        put("/a", 1);
+        ArchivedEntry second = tail.after(0, 1).get(0);
+        put("/b", 1);
+        archive.append(List.of(second));
+        settle();
+
+        assertThat(archive.catalog().segments())
+                .filteredOn(segment -> segment.first() == 2)
+                .hasSize(2);
+        requireExact(3);
+    }
+
+    @Test
+    void anOutage_isAnAlarm_andLeavesAGapOnlyIfTheTailOverflows() throws IOException {
+        writesLeft = 0;
+        put("/a", 1);
+        settle();
+        assertThat(writer.alarms()).singleElement().asString().contains("can't be written");
+        assertThat(writer.lagMillis()).isPositive();
+        writesLeft = Integer.MAX_VALUE;
+        settle();
+        requireExact(2);
+
+        Instant inGap = Instant.ofEpochMilli(nowMillis + 15);
+        for (int i = 0; i < 3; i++) {
+            putInline("/a");
+        }
+        writer.step();
+        assertThat(writer.alarms()).singleElement().asString().contains("gap after revision 2");
+        writer.step();
+
+        assertThat(writer.alarms()).isEmpty();
+        assertThat(writer.status().ranges())
+                .map(range -> range.from() + "-" + range.to())
+                .containsExactly("1-2", "5-5");
+        assertThatThrownBy(() -> requireExact(3)).hasMessageContaining("lacks revision 3; it has the revisions 1 to 2");
+        assertThatThrownBy(() -> new History(archive).revisionAt(inGap)).hasMessageContaining("lacks the moment");
+        requireExact(5);
+    }
+
+    @Test
+    void aTime_meansTheLastRevisionUpToIt_andIsRefusedOutsideTheArchive() throws IOException {
+        Instant first = Instant.ofEpochMilli(nowMillis);
+        put("/a", 1);
+        put("/b", 1);
+        settle();
+        History history = new History(archive);
+
+        assertThat(history.revisionAt(first.plusMillis(9))).isEqualTo(1);
+        assertThat(history.revisionAt(first.plusMillis(10))).isEqualTo(2);
+        assertThatThrownBy(() -> history.revisionAt(first.minusMillis(1))).hasMessageContaining("lacks the moment");
+        assertThatThrownBy(() -> history.revisionAt(first.plusMillis(20))).hasMessageContaining("no entry after");
+    }
+
+    @Test
+    void retention_keepsWhatTheLastHoursNeed_andDeletesTheRest() throws IOException {
+        Chunk stays = put("/stays", 1);
+        Chunk replaced = put("/file", 1);
+        put("/file", 1);
+        for (int hour = 0; hour < 5; hour++) {
+            passHours(1);
+            settle();
+        }
+
+        ArchiveStatus.Range range = writer.status().ranges().get(0);
+        assertThat(range.fromTime().toEpochMilli()).isBetween(nowMillis - 3 * HOUR, nowMillis - 2 * HOUR);
+        requireExact(range.from());
+        assertThat(archive.chunk(stays)).hasSize(1);
+        assertThat(directory.resolve(Archive.name(Archive.CHUNKS, replaced))).doesNotExist();
+        assertThat(archive.catalog().segments()).allMatch(segment -> segment.last() > range.from());
+    }
+
+    @Test
+    void aboveItsSize_theArchiveGivesUpHistory_butNotTheNewestState() throws IOException {
+        writer = leader(1);
+        put("/file", 2 << 20);
+        settle();
+        assertThat(writer.alarms()).singleElement().asString().contains("archive.sizeMibMax");
+        requireExact(2);
+
+        put("/file", 1);
+        passHours(1);
+        settle();
+
+        assertThat(writer.alarms()).isEmpty();
+        assertThat(archive.bases()).hasSize(1);
+        requireExact(namespace.revision());
+    }
+
+    @Test
+    @Tag("full")
+    void aBaseOfSeveralParts_isRestored_andIfDamagedReplacesNoOlderOne() throws IOException {
+        for (int i = 0; i < 110; i++) {
+            putInline("/file-" + i);
+        }
+        settle();
+        requireExact(111);
+        Base base = archive.bases().get(1);
+        damage(Archive.name(Archive.PARTS, base.revision(), base.timeMillis(), 1));
+        nowMillis += 3 * HOUR;
+        settle();
+
+        assertThatThrownBy(() -> requireExact(111)).hasMessageContaining(Archive.name(base) + " is damaged");
+        assertThat(writer.alarms()).isNotEmpty();
+        requireExact(1);
+    }
+
+    @Test
+    void damage_isNamed() throws IOException {
+        Chunk chunk = put("/a", 9);
+        settle();
+        archive.append(List.of(new ArchivedEntry(3, 0, 1, false, new byte[0])));
+        assertThatThrownBy(() -> requireExact(3)).hasMessageContaining("revision 3 has another digest");
+
+        for (String name : List.of(
+                Archive.name(Archive.CHUNKS, chunk),
+                Archive.name(archive.catalog().segments().get(1)))) {
+            damage(name);
+            assertThatThrownBy(() -> requireExact(2)).hasMessageContaining(name + " is damaged");
+        }
+    }
+
+    @Test
+    void aLostChunk_isAnAlarmOfEveryLeader_unlessItsCommandWasRefused() {
+        content.remove(put("/no/such/directory", 1));
+        content.remove(put("/a", 1));
+        settle();
+        writer = leader(0);
+        settle();
+
+        assertThat(writer.alarms()).singleElement().asString().startsWith("1 chunks were on no node");
+        assertThatThrownBy(() -> requireExact(3)).hasMessageContaining("is missing");
+    }
+
+    @Test
+    void anotherHistory_isNotMixedIn() throws IOException {
+        put("/a", 1);
+        epoch += 1_000;
+        settle();
+        assertThat(writer.alarms()).singleElement().asString().contains("recover-quorum");
+        cluster = "two";
+        settle();
+        assertThat(writer.alarms()).singleElement().asString().contains("belongs to cluster one");
+        assertThat(new History(archive).newest()).isEqualTo(1);
+    }
+
+    private static Namespace empty() {
+        return new Namespace(new NamespaceStore(new MemoryRunFiles(), Runnable::run, Long.MAX_VALUE), Limits.DEFAULT);
+    }
+
+    /** Writes a base each hour, and keeps two hours. */
+    private ArchiveWriter leader(int sizeMibMax) {
+        return new ArchiveWriter(
+                archive,
+                new ArchiveSettings(directory.toString(), 1, 1, 2, sizeMibMax),
+                namespace,
+                tail,
+                this,
+                Runnable::run);
+    }
+
+    /** The second step sees what the first did in the background. */
+    private void settle() {
+        writer.step();
+        writer.step();
+    }
+
+    private void apply(Command command) {
+        nowMillis += 10;
+        machine.apply(
+                namespace.revision() + 1,
+                nowMillis,
+                CommandCodec.encode(command, null, nowMillis, namespace.featureLevel()));
+        states.put(namespace.revision(), namespace.state().head());
+    }
+
+    private void passHours(int hours) {
+        nowMillis += hours * HOUR;
+        apply(new Command.Reclaim(1_000));
+    }
+
+    private void putInline(String path) {
+        apply(new Command.PutContent(FilePath.parse(path), new byte[40_000], Attributes.NONE, Condition.NONE));
+    }
+
+    private Chunk put(String path, int length) {
+        byte[] bytes = new byte[length];
+        new Random(nowMillis).nextBytes(bytes);
+        Chunk chunk = new Chunk(Hashes.of(bytes), length, nowMillis + 60_000);
+        content.put(chunk, bytes);
+        apply(new Command.Transaction(List.of(
+                new Command.PutChunks(FilePath.parse(path), null, List.of(chunk), Attributes.NONE, Condition.NONE))));
+        return chunk;
+    }
+
+    private void requireExact(long revision) throws IOException {
+        Namespace restored = empty();
+        new History(archive).replay(revision, restored);
+        assertThat(restored.state().head()).isEqualTo(states.get(revision));
+        for (Chunk chunk : restored.held(new Chunk(new byte[Chunk.HASH_BYTES], 1, 0), Integer.MAX_VALUE)) {
+            assertThat(archive.chunk(chunk)).isEqualTo(content.get(chunk));
+        }
+    }
+
+    private void damage(String name) throws IOException {
+        byte[] bytes = Files.readAllBytes(directory.resolve(name));
+        bytes[bytes.length / 2] ^= 1;
+        Files.write(directory.resolve(name), bytes);
+    }
+
+    @Override
+    public String cluster() {
+        return cluster;
+    }
+
+    @Override
+    public long epoch() {
+        return epoch;
+    }
+
+    @Override
+    public Optional<byte[]> read(Chunk chunk) {
+        return Optional.ofNullable(content.get(chunk));
+    }
+
+    @Override
+    public NodeContent.Hold hold() {
+        return () -> {};
+    }
+
+    @Override
+    public long nowMillis() {
+        return nowMillis;
+    }
+
+    /** Changes nothing more once {@link #writesLeft} is used up. */
+    private final class FailingStore implements ObjectStore {
+        private final ObjectStore real;
+
+        FailingStore(ObjectStore real) {
+            this.real = real;
+        }
+
+        private ObjectStore writing() throws IOException {
+            if (writesLeft-- <= 0) {
+                throw new IOException("out of order");
+            }
+            return real;
+        }
+
+        @Override
+        public void put(String name, byte[] bytes) throws IOException {
+            writing().put(name, bytes);
+        }
+
+        @Override
+        public void delete(String name) throws IOException {
+            writing().delete(name);
+        }
+
+        @Override
+        public Optional<byte[]> get(String name, int bytesMax) throws IOException {
+            return real.get(name, bytesMax);
+        }
+
+        @Override
+        public boolean has(String name) throws IOException {
+            return real.has(name);
+        }
+
+        @Override
+        public void list(String below, ObjectStore.Visitor visitor) throws IOException {
+            real.list(below, visitor);
+        }
+
+        @Override
+        public void close() {
+            real.close();
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package io.metroon.content.s3;
+
+import io.metroon.content.ContentStoreException;
+import io.metroon.content.ObjectStore;
+import io.metroon.content.ObjectStoreProvider;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import software.amazon.awssdk.services.s3.model.S3Object;
+
+/** Opens locations of the form {@code s3://BUCKET/PREFIX?NAME=VALUE&...}, whose parameters are the settings of the content store. */
+public final class S3ObjectStoreProvider implements ObjectStoreProvider {
+    /** Called by the service loader. */
+    public S3ObjectStoreProvider() {}
+
+    @Override
+    public String scheme() {
+        return "s3";
+    }
+
+    @Override
+    public ObjectStore open(URI location) {
+        Map<String, String> settings = new TreeMap<>();
+        if (location.getRawQuery() != null) {
+            for (String parameter : location.getRawQuery().split("&", -1)) {
+                String[] pair = parameter.split("=", 2);
+                settings.put(pair[0], pair.length == 1 ? "" : URLDecoder.decode(pair[1], StandardCharsets.UTF_8));
+            }
+        }
+        settings.put("bucket", Objects.requireNonNullElse(location.getAuthority(), ""));
+        settings.put(
+                "prefix", Objects.requireNonNullElse(location.getPath(), "").replaceFirst("^/", ""));
+        return new BucketObjects(Bucket.open(S3Settings.of("the location's ", settings)));
+    }
+
+    private record BucketObjects(Bucket bucket) implements ObjectStore {
+        @Override
+        public void put(String name, byte[] bytes) throws IOException {
+            bucket.put(name, bytes);
+        }
+
+        @Override
+        public Optional<byte[]> get(String name, int bytesMax) throws IOException {
+            try {
+                return Optional.of(bucket.get(name, bytesMax));
+            } catch (ContentStoreException e) {
+                if (e.kind() == ContentStoreException.Kind.MISSING) {
+                    return Optional.empty();
+                }
+                throw e;
+            }
+        }
+
+        @Override
+        public boolean has(String name) throws IOException {
+            Listing found = bucket.list(name);
+            return found.hasNext() && found.next().key().equals(bucket.prefix() + name);
+        }
+
+        @Override
+        public void list(String directory, ObjectStore.Visitor visitor) throws IOException {
+            int skipped = bucket.prefix().length() + directory.length() + 1;
+            for (Listing found = bucket.list(directory + '/'); found.hasNext(); ) {
+                S3Object object = found.next();
+                visitor.visit(object.key().substring(skipped), object.size());
+            }
+        }
+
+        @Override
+        public void delete(String name) throws IOException {
+            bucket.delete(name);
+        }
+
+        @Override
+        public void close() {
+            bucket.close();
+        }
+    }
+}
