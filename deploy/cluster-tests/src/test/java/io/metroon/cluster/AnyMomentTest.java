@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Random;
@@ -43,26 +44,21 @@ class AnyMomentTest {
                     .filter(Observed::isChange)
                     .mapToLong(Observed::revision)
                     .summaryStatistics();
-            for (long revision : new Random()
+            long[] revisions = new Random()
                     .longs(span.getMin(), span.getMax())
                     .distinct()
                     .limit(20)
-                    .toArray()) {
-                String copy = "/at-" + revision;
-                restore(
-                        archive,
-                        "--at",
-                        "" + revision,
-                        "--path",
-                        "/",
-                        "--to",
-                        copy,
-                        "--endpoints",
-                        String.join(",", cluster.urls()));
+                    .toArray();
+            String urls = String.join(",", cluster.urls());
+            Arrays.stream(revisions)
+                    .parallel()
+                    .forEach(at ->
+                            restore(archive, "--at", "" + at, "--path", "/", "--to", "/at-" + at, "--endpoints", urls));
+            for (long revision : revisions) {
                 List<Observed> before = history.stream()
                         .filter(seen -> seen.revision() <= revision)
                         .toList();
-                HistoryCheck.requireSameBelow(copy, HistoryCheck.replay(before), cluster);
+                HistoryCheck.requireSameBelow("/at-" + revision, HistoryCheck.replay(before), cluster);
             }
         }
 

@@ -3,6 +3,7 @@ package io.metroon.cli.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.client.Cluster;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -11,6 +12,26 @@ class ClusterTextTest {
     private static Cluster.Node node(String id, String role, String member) {
         Cluster.Membership membership = new Cluster.Membership(member, 0, "s");
         return new Cluster.Node(id, "h:1", "h:2", role, membership, false, -1, -1, -1, "", List.of(), Optional.empty());
+    }
+
+    @Test
+    void theArchive_isShownWithItsGaps_andANodeWithoutItIsNamed() {
+        Cluster.Archive archive = new Cluster.Archive(
+                List.of(
+                        new Cluster.Archive.Range(1, 4, Instant.EPOCH, Instant.EPOCH),
+                        new Cluster.Archive.Range(7, 9, Instant.EPOCH, Instant.EPOCH)),
+                1);
+        Cluster.Membership voter = new Cluster.Membership("voter", 0, "");
+        List<Cluster.Node> nodes = List.of(
+                new Cluster.Node("1", "", "", "leader", voter, true, 9, 0, 0, "", List.of(), Optional.of(archive)),
+                new Cluster.Node("2", "", "", "follower", voter, true, 9, 0, 0, "", List.of(), Optional.empty()));
+
+        List<String> lines =
+                ClusterText.lines(new Cluster("c", 1, "raft", 9, Optional.of("1"), new Cluster.Quorums(2, 2), nodes));
+
+        assertThat(String.join("\n", lines))
+                .containsSubsequence(
+                        "  revisions 1 to 4", "after a gap, revisions 7 to 9", "node 2 has no archive.location");
     }
 
     @Test

@@ -15,7 +15,6 @@ import java.util.List;
  * @param executed whether it had a command that was neither refused nor answered from an idempotency key
  * @param command empty if it has none
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared
 record ArchivedEntry(long revision, long stampMillis, long digest, boolean executed, byte[] command) {
     private static final int OVERHEAD_BYTES = 80;
 

@@ -154,7 +154,7 @@ class NodeConfigFileTest {
             delimiter = '|',
             value = {
                 "node: 1             | node: 1\\n"
-                        + "port: 1      | line 2: unknown key \"port\"; known here: content, data, diskHeadroomMib, http,"
+                        + "port: 1      | line 2: unknown key \"port\"; known here: archive, content, data, diskHeadroomMib, http,"
                         + " insecureAllowAnyone, lease, members, node, tls",
                 "node: 1,            | node: 1, htp: x,       | line 4: unknown key \"htp\"; known here: http, node,"
                         + " peer",
