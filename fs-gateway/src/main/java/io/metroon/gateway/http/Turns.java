@@ -7,10 +7,12 @@ import io.vertx.core.Vertx;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A place that becomes free is given on a millisecond later, when the event loop has read from all connections again. Otherwise a
  * client could keep the loop busy with requests that it answers at once.
+ *
+ * <p>A few requests at a time still keep a node busy without a break, and everybody else queues behind them. So a client with a long
+ * queue, a <em>flood</em>, gives way to clients without one: it has one request served at a time, with a pause after each.
  */
 public final class Turns {
     /** How long a client counts after a request. */
@@ -28,12 +33,26 @@ public final class Turns {
     /** Requests aside that wait under one name. They may have no place among the requests in flight, which limits the others. */
     private static final int ASIDE_MAX = 256;
 
+    /** A client floods if this many of its requests wait for each one that may be served. */
+    private static final int FLOOD_FACTOR = 8;
+    /** As many requests as one Java client has in flight are never a flood. */
+    private static final int FLOOD_MIN = 64;
+    /** How long floods give way after the request of another client. */
+    private static final long GIVE_WAY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** The pause after a request of a flood, as a multiple of the time that it took. */
+    private static final int PAUSE_FACTOR = 3;
+
     private final int servedMax;
+    private final LongSupplier clockNanos;
     private final Map<String, Client> clients = new HashMap<>();
     private final Set<Client> due = new HashSet<>();
     private String newest = "";
     private long sharedNanos;
     private boolean shared;
+    /** The last client that sent a request and didn't flood. */
+    private String modest = "";
+
+    private long modestNanos;
     private boolean ticking;
     private int waiting;
 
@@ -43,9 +62,11 @@ public final class Turns {
         /** Oldest first; some may have ended. */
         final Queue<Turn> served = new ArrayDeque<>();
 
-        final Queue<Turn> waiting = new ArrayDeque<>();
+        final Set<Turn> waiting = new LinkedHashSet<>();
         int counted;
         int ended;
+        long endedNanos;
+        long pauseNanos;
 
         Client(String name) {
             this.name = name;
@@ -66,7 +87,12 @@ public final class Turns {
      * @param servedMax requests of one client that are served at a time while others use the node
      */
     public Turns(int servedMax) {
+        this(servedMax, System::nanoTime);
+    }
+
+    Turns(int servedMax, LongSupplier clockNanos) {
         this.servedMax = servedMax;
+        this.clockNanos = clockNanos;
     }
 
     /** The turn of a request, which {@link Turn#take} takes. Call it on the request's event loop. */
@@ -104,6 +130,11 @@ public final class Turns {
          */
         Future<Void> take(String name) {
             synchronized (Turns.this) {
+                Client known = clients.get(name);
+                if (known == null || !floods(known)) {
+                    modest = name;
+                    modestNanos = clockNanos.getAsLong();
+                }
                 return enter(name, isShared(name));
             }
         }
@@ -123,7 +154,7 @@ public final class Turns {
             Client mine = clients.computeIfAbsent(name, Client::new);
             client = mine;
             if (mine.waiting.isEmpty() && (!limited || mine.counted < servedMax)) {
-                begin(mine, System.nanoTime());
+                begin(mine, clockNanos.getAsLong());
                 return Future.succeededFuture();
             }
             if (name.startsWith("/") && mine.waiting.size() >= ASIDE_MAX) {
@@ -150,8 +181,11 @@ public final class Turns {
                 Client mine = client;
                 if (mine != null && state == State.COUNTED) {
                     mine.ended++;
+                    mine.endedNanos = clockNanos.getAsLong();
+                    mine.pauseNanos = PAUSE_FACTOR * (mine.endedNanos - beganNanos);
                     tickFor(mine, context);
-                } else if (state == State.WAITING) {
+                } else if (mine != null && state == State.WAITING) {
+                    mine.waiting.remove(this);
                     waiting--;
                 }
                 state = State.OVER;
@@ -161,7 +195,7 @@ public final class Turns {
 
     /** Whether another client than this one has used the node lately. */
     private boolean isShared(String name) {
-        long now = System.nanoTime();
+        long now = clockNanos.getAsLong();
         if (!name.equals(newest)) {
             shared = !newest.isEmpty();
             sharedNanos = now;
@@ -179,7 +213,7 @@ public final class Turns {
     }
 
     private synchronized void tick(Context context) {
-        long now = System.nanoTime();
+        long now = clockNanos.getAsLong();
         due.removeIf(client -> {
             giveOn(client, now);
             if (client.counted == 0 && client.waiting.isEmpty()) {
@@ -206,13 +240,26 @@ public final class Turns {
             }
             client.served.remove();
         }
-        while (client.counted < servedMax && !client.waiting.isEmpty()) {
-            Turn next = client.waiting.remove();
-            if (next.state == State.WAITING) {
-                waiting--;
-                next.begin(client, nowNanos);
-                next.context.runOnContext(turn -> next.granted.complete());
-            }
+        int places = places(client, nowNanos);
+        while (client.counted < places && !client.waiting.isEmpty()) {
+            Turn next = client.waiting.iterator().next();
+            client.waiting.remove(next);
+            waiting--;
+            next.begin(client, nowNanos);
+            next.context.runOnContext(turn -> next.granted.complete());
         }
+    }
+
+    /** How many requests of a client may be served now. */
+    private int places(Client client, long nowNanos) {
+        boolean othersAsk = !modest.isEmpty() && !modest.equals(client.name) && nowNanos - modestNanos < GIVE_WAY_NANOS;
+        if (!othersAsk || !floods(client)) {
+            return servedMax;
+        }
+        return client.pauseNanos > 0 && nowNanos - client.endedNanos < client.pauseNanos ? 0 : 1;
+    }
+
+    private boolean floods(Client client) {
+        return client.waiting.size() > Math.max(FLOOD_MIN, (long) FLOOD_FACTOR * servedMax);
     }
 }

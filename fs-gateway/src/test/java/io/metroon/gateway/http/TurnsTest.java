@@ -16,6 +16,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -26,7 +28,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 final class TurnsTest {
     private static final int SERVED_MAX = 2;
 
-    private final Turns turns = new Turns(SERVED_MAX);
+    private final AtomicLong clockNanos = new AtomicLong();
+    private Turns turns = new Turns(SERVED_MAX);
     private final List<Turns.Turn> begun = Collections.synchronizedList(new ArrayList<>());
     private final List<Integer> granted = Collections.synchronizedList(new ArrayList<>());
     private Vertx vertx;
@@ -101,6 +104,51 @@ final class TurnsTest {
         });
 
         await().untilAsserted(() -> assertThat(granted).containsExactly(0, 1, 2, 3, 4, 5, 6));
+    }
+
+    @Test
+    void aFlood_hasOneRequestServedAndThenPauses_untilTheOthersAreSilent() {
+        endFirstRequestsAfterTenMillis(100);
+
+        assertThat(waitingAfter(29)).isEqualTo(98);
+        assertThat(waitingAfter(1)).isEqualTo(97);
+        assertThat(waitingAfter(900)).isEqualTo(97);
+        assertThat(waitingAfter(60)).isEqualTo(96);
+    }
+
+    @Test
+    void aShortQueue_isNoFlood() {
+        endFirstRequestsAfterTenMillis(64);
+
+        assertThat(waitingAfter(0)).isEqualTo(60);
+    }
+
+    private void endFirstRequestsAfterTenMillis(int requests) {
+        turns = new Turns(SERVED_MAX, clockNanos::get);
+        atOnce(() -> {
+            take("modest");
+            take("greedy", requests);
+            boolean served = take("modest");
+            clockNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(10));
+            begun.subList(0, 1 + SERVED_MAX).forEach(Turns.Turn::end);
+            return served;
+        });
+    }
+
+    /** Moves the clock, and waits until free places were given on: that is when a place of a third client is. */
+    private int waitingAfter(long millis) {
+        clockNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(millis));
+        atOnce(() -> {
+                    String name = "/" + clockNanos;
+                    for (int place = 0; place < SERVED_MAX; place++) {
+                        Turns.Turn turn = turns.next();
+                        turn.takeAside(name);
+                        turn.end();
+                    }
+                    return turns.next().takeAside(name);
+                })
+                .await();
+        return turns.waiting();
     }
 
     @Test
