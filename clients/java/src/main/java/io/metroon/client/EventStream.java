@@ -46,7 +46,7 @@ final class EventStream {
             }
         }
         line.write(piece, start, piece.length - start);
-        if (line.size() > EVENT_BYTES_MAX) {
+        if (line.size() + data.length() > EVENT_BYTES_MAX) {
             throw new UncheckedIOException(new IOException("an event has more than " + EVENT_BYTES_MAX + " bytes"));
         }
         return events;

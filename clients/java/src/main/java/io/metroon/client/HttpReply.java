@@ -22,6 +22,12 @@ record HttpReply(
     /** The media type of messages of {@code metroon.proto}. */
     static final String PROTOBUF = "application/x-protobuf";
 
+    /** The limit of a body in memory, whoever answers. Content is streamed, and has no limit. */
+    static final int BODY_BYTES_MAX = 128 << 20;
+
+    /** Why a longer body is not read. */
+    static final String TOO_LONG = "the reply has more than " + BODY_BYTES_MAX + " bytes: ask for less at a time";
+
     /** Whether the server guarantees that nothing changed: it is overloaded or has no quorum. */
     boolean nothingHappened() {
         return status == 503 || status == 429;

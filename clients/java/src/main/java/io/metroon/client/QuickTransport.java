@@ -179,7 +179,10 @@ final class QuickTransport implements Transport {
         }
         try (InputStream in = stream) {
             if (sink == null || (status != 200 && status != 206)) {
-                byte[] body = in.readAllBytes();
+                byte[] body = in.readNBytes(HttpReply.BODY_BYTES_MAX + 1);
+                if (body.length > HttpReply.BODY_BYTES_MAX) {
+                    throw new IOException(HttpReply.TOO_LONG);
+                }
                 requireWhole(connection, body.length);
                 return reply(connection, status, body);
             }

@@ -144,10 +144,25 @@ final class VertxTransport implements Transport {
         long length = number(response.getHeader("Content-Length"));
         return length > CHUNK_BYTES / 4 && length <= ONE_ARRAY_BYTES_MAX
                 ? intoOneArray(response, (int) length)
-                : response.body().map(body -> reply(response, body.getBytes()));
+                : growing(response);
     }
 
-    /** Reads a long body of known length, which {@code body()} would copy several times while it grows. */
+    private static Future<HttpReply> growing(HttpClientResponse response) {
+        Buffer body = Buffer.buffer();
+        Promise<HttpReply> reply = Promise.promise();
+        response.exceptionHandler(reply::tryFail)
+                .handler(piece -> {
+                    if (body.length() + piece.length() <= HttpReply.BODY_BYTES_MAX) {
+                        body.appendBuffer(piece);
+                    } else if (reply.tryFail(HttpReply.TOO_LONG)) {
+                        response.request().reset();
+                    }
+                })
+                .endHandler(end -> reply.tryComplete(reply(response, body.getBytes())));
+        return reply.future();
+    }
+
+    /** Reads a long body of known length, which a buffer would copy several times while it grows. */
     private static Future<HttpReply> intoOneArray(HttpClientResponse response, int length) {
         ByteBuffer body = ByteBuffer.allocate(length); // counts what has arrived
         Promise<HttpReply> reply = Promise.promise();

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeProbe {
     private static final int TIMEOUT_MILLIS = 2_000;
+    /** Any program may listen at the port of a node. */
+    private static final int BODY_BYTES_MAX = 1 << 20;
+
     private static final JsonMapper JSON = new JsonMapper();
 
     private final ClusterDirectory directory;
@@ -57,7 +60,7 @@ final class NodeProbe {
     /** The state of the cluster as this node knows it; empty when the node doesn't answer. */
     Optional<JsonNode> cluster(Address http) {
         try (InputStream body = open(http, "/v1/cluster").getInputStream()) {
-            return Optional.of(JSON.readTree(body));
+            return Optional.of(JSON.readTree(body.readNBytes(BODY_BYTES_MAX)));
         } catch (IOException e) {
             return Optional.empty();
         }
@@ -66,7 +69,8 @@ final class NodeProbe {
     /** The node's own status; empty when it doesn't answer. */
     Optional<JsonNode> self(Address http) {
         try (InputStream body = open(http, "/v1/cluster?self").getInputStream()) {
-            return Optional.of(JSON.readTree(body).path("nodes").path(0));
+            return Optional.of(
+                    JSON.readTree(body.readNBytes(BODY_BYTES_MAX)).path("nodes").path(0));
         } catch (IOException e) {
             return Optional.empty();
         }

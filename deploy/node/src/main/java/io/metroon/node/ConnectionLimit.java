@@ -72,7 +72,9 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
     /** A Vert.x whose listening sockets are bounded as this configuration says. */
     static Vertx vertx(NodeConfig config) {
         // Members may move: names are resolved with each connection, also those of /etc/hosts.
-        AddressResolverOptions names = new AddressResolverOptions().setHostsRefreshPeriod(HOSTS_MILLIS);
+        AddressResolverOptions names = new AddressResolverOptions()
+                .setHostsRefreshPeriod(HOSTS_MILLIS)
+                .setHostsRefreshPeriodUnit(TimeUnit.MILLISECONDS);
         return Vertx.builder()
                 .with(new VertxOptions().setAddressResolverOptions(names))
                 .withTransport(transport(config))

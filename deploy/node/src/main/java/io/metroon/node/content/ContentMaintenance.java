@@ -161,7 +161,7 @@ public final class ContentMaintenance implements AutoCloseable {
         repaired.addAndGet(round.repaired());
         if (round.repaired() + round.damaged() > 0) {
             LOG.error(
-                    "scrub: {} damaged chunks were repaired, {} could not be repaired",
+                    "scrub: {} chunks that were damaged or not here yet were fetched, {} could not be repaired",
                     round.repaired(),
                     round.damaged());
         }

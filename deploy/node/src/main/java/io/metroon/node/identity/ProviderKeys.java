@@ -1,12 +1,11 @@
 package io.metroon.node.identity;
 
 import io.metroon.node.config.IdentitySettings;
+import io.metroon.node.runtime.Responses;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
-import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.PemTrustOptions;
@@ -78,23 +77,12 @@ final class ProviderKeys {
                 // Nested, so that the body is awaited on the event loop, before it can arrive.
                 .compose(request -> request.send()
                         .compose(response -> response.statusCode() == OK
-                                ? whole(response)
+                                ? Responses.body(response, BYTES_MAX)
                                 : Future.failedFuture("it answered " + response.statusCode())))
                 .timeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .map(JsonObject::new)
                 .recover(failure -> Future.failedFuture(
                         new IllegalStateException("can't read " + url + ": " + failure.getMessage(), failure)));
-    }
-
-    private static Future<Buffer> whole(HttpClientResponse response) {
-        Buffer body = Buffer.buffer();
-        response.handler(bytes -> {
-            body.appendBuffer(bytes);
-            if (body.length() > BYTES_MAX) {
-                response.request().reset();
-            }
-        });
-        return response.end().map(body);
     }
 
     private static List<JsonObject> usable(JsonObject document) {

@@ -1,17 +1,23 @@
 package io.metroon.node.peer;
 
+import io.metroon.namespace.Chunk;
+import io.metroon.node.runtime.Responses;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.ClientResolverConfig;
 import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientConfig;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Sends requests to the gateways of other nodes, with what {@link PeerGuard} requires. A node must first prove that it is the expected
@@ -19,6 +25,10 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class PeerClient {
     private static final int CONNECT_MILLIS = 1_000;
+    private static final int GREETING_BYTES_MAX = 4 << 10;
+    /** By default, Vert.x keeps the old address of a node that moved for minutes. */
+    private static final Duration ADDRESS_LIFE = Duration.ofSeconds(1);
+
     private static final int OK = 200;
     private static final int REFUSED = 403;
     /** Shorter than a nonce counts. */
@@ -43,12 +53,17 @@ public final class PeerClient {
     public PeerClient(Vertx vertx, PeerKeys keys, int connectionsMax, long timeoutMillis) {
         this.keys = keys;
         this.timeoutMillis = timeoutMillis;
-        client = vertx.createHttpClient(
-                new HttpClientOptions().setConnectTimeout(CONNECT_MILLIS),
-                new PoolOptions().setHttp1MaxSize(connectionsMax));
+        HttpClientConfig config = new HttpClientConfig(new HttpClientOptions().setConnectTimeout(CONNECT_MILLIS))
+                .setResolverConfig(new ClientResolverConfig()
+                        .setKeepAliveTimeout(ADDRESS_LIFE)
+                        .setMaxKeepAlive(ADDRESS_LIFE));
+        client = vertx.httpClientBuilder()
+                .with(config)
+                .with(new PoolOptions().setHttp1MaxSize(connectionsMax))
+                .build();
     }
 
-    /** Sends a request; fails if the node doesn't answer, or can't prove who it is. */
+    /** Sends a request; fails if the node doesn't answer, can't prove who it is, or answers with more bytes than a chunk has. */
     public Future<Reply> send(Peer peer, HttpMethod method, String target, Map<String, String> headers, Buffer body) {
         return proven(peer, method, target, headers, body).compose(reply -> {
             if (reply.statusCode() != REFUSED) {
@@ -67,7 +82,7 @@ public final class PeerClient {
                     .putHeader(PeerGuard.CLUSTER, keys.cluster())
                     .putHeader(PeerGuard.PROOF, keys.ofRequest(nonce, method, target));
             headers.forEach(options::putHeader);
-            return exchange(options, body);
+            return client.request(options).compose(request -> exchange(request, body, Chunk.BYTES_MAX));
         });
     }
 
@@ -78,7 +93,8 @@ public final class PeerClient {
             return Future.succeededFuture(known == null ? "" : known.text());
         }
         String own = PeerKeys.nonce();
-        return exchange(options(peer, HttpMethod.GET, PeerGuard.NONCES + '/' + own), Buffer.buffer())
+        return client.request(options(peer, HttpMethod.GET, PeerGuard.NONCES + '/' + own))
+                .compose(this::greeting)
                 .compose(reply -> {
                     String[] told = reply.body().toString().split(" ", 2);
                     if (reply.statusCode() != OK
@@ -104,18 +120,22 @@ public final class PeerClient {
                 : options.setSsl(true).setSslOptions(keys.certificates().toGateways());
     }
 
-    private Future<Reply> exchange(RequestOptions options, Buffer body) {
-        // Nested, so that the body is awaited on the event loop, before it can arrive.
-        return client.request(options).compose(request -> send(request, body).compose(PeerClient::whole));
+    /** Anybody may answer this request, so its bytes and its whole time are limited. */
+    private Future<Reply> greeting(HttpClientRequest request) {
+        return exchange(request, Buffer.buffer(), GREETING_BYTES_MAX)
+                .timeout(timeoutMillis, TimeUnit.MILLISECONDS)
+                .onFailure(failure -> request.reset());
+    }
+
+    private static Future<Reply> exchange(HttpClientRequest request, Buffer body, int replyBytesMax) {
+        return send(request, body)
+                .compose(response ->
+                        Responses.body(response, replyBytesMax).map(whole -> new Reply(response.statusCode(), whole)));
     }
 
     private static Future<HttpClientResponse> send(HttpClientRequest request, Buffer body) {
         return body.length() == 0
                 ? request.send()
                 : request.putHeader("Content-Type", "application/octet-stream").send(body);
-    }
-
-    private static Future<Reply> whole(HttpClientResponse response) {
-        return response.body().map(body -> new Reply(response.statusCode(), body));
     }
 }

@@ -13,18 +13,28 @@ import io.metroon.node.config.Address;
 import io.metroon.replica.transport.PeerSecret;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.dns.AddressResolverOptions;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServer;
 import io.vertx.junit5.VertxExtension;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How nodes prove to each other's gateways that they are nodes. Node 1 has a resource for the others. */
 @ExtendWith(VertxExtension.class)
@@ -139,6 +149,55 @@ class PeerGuardTest {
         try (RunningGateway older = new RunningGateway(vertx, open, forNodes)) {
             assertThat(put(keys(2, PeerSecret.NONE), new Peer(1, Address.loopback(older.port))))
                     .isEqualTo(204);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, 1000, 60000, more than 4096 bytes",
+        "true, 1, 300, (?i)timeout",
+        "false, 500000, 60000, more than 4194304 bytes"
+    })
+    void aResponseWithoutEnd_fails(boolean hasSecret, int pieceBytes, long timeoutMillis, String reason) {
+        HttpServer stranger = vertx.createHttpServer()
+                .requestHandler(request -> {
+                    Buffer piece = Buffer.buffer(new byte[pieceBytes]);
+                    request.response().setChunked(true);
+                    long timer = vertx.setPeriodic(5, tick -> request.response().write(piece));
+                    request.connection().closeHandler(closed -> vertx.cancelTimer(timer));
+                })
+                .listen(0, "127.0.0.1")
+                .await();
+        PeerClient client = new PeerClient(vertx, keys(2, hasSecret ? SECRET : PeerSecret.NONE), 1, timeoutMillis);
+        Peer impostor = new Peer(1, Address.loopback(stranger.actualPort()));
+
+        // The second request needs the only connection.
+        for (int request = 0; request < 2; request++) {
+            assertThatThrownBy(client.send(impostor, HttpMethod.GET, "/", Map.of(), Buffer.buffer())::await)
+                    .hasMessageFindingMatch(reason);
+        }
+    }
+
+    @Tag("full")
+    @Test
+    void aNodeThatMoves_isFoundByItsName_alsoWhileItIsAskedAllTheTime(@TempDir Path temporary) throws Exception {
+        Path hosts = Files.writeString(temporary.resolve("hosts"), "127.0.0.2 moving\n");
+        Vertx asking = Vertx.vertx(new VertxOptions()
+                .setAddressResolverOptions(new AddressResolverOptions()
+                        .setHostsPath(hosts.toString())
+                        .setHostsRefreshPeriod(10)));
+        try {
+            PeerClient client = new PeerClient(asking, keys(2, PeerSecret.NONE), 1, 5_000);
+            Peer moving = new Peer(1, new Address("moving", node.port));
+            Runnable ask = () -> client.send(moving, HttpMethod.GET, "/", Map.of(), Buffer.buffer())
+                    .await();
+            assertThatThrownBy(ask::run).hasMessageContaining("127.0.0.2");
+
+            Files.writeString(hosts, "127.0.0.1 moving\n");
+
+            Awaitility.await().ignoreExceptions().untilAsserted(ask::run);
+        } finally {
+            asking.close().await();
         }
     }
 }
