@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Base64;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -84,5 +85,27 @@ final class WebHdfsAccessTest {
                         .asText())
                 .isEqualTo("ada");
         assertThat(hdfs(ada, "GET", "/", "GETHOMEDIRECTORY").text()).isEqualTo("{\"Path\":\"/user/ada\"}");
+    }
+
+    @Tag("full")
+    @Test
+    void anAccessControlList_givesRightsWithinItsMask_andOnlyTheOwnerChangesIt() {
+        hdfs(root, "PUT", "/d", "MKDIRS&permission=700");
+        hdfs(root, "PUT", "/d", "MODIFYACLENTRIES&aclspec=user:ada:rwx,mask::r-x");
+
+        assertThat(access(ada, "r-x")).isEqualTo("granted");
+        assertThat(access(ada, "-w-")).isEqualTo("AccessControlException");
+        assertThat(hdfs(ada, "PUT", "/d", "MODIFYACLENTRIES&aclspec=mask::rwx").status())
+                .isEqualTo(403);
+        assertThat(hdfs(ada, "PUT", "/d", "REMOVEACL").status()).isEqualTo(403);
+        for (String spec : new String[] {"", "user:ada", "user:a%0Ab:rwx", "other:ada:r--", "user:a:r--,user:a:rwx"}) {
+            assertThat(hdfs(root, "PUT", "/d", "MODIFYACLENTRIES&aclspec=" + spec)
+                            .status())
+                    .as(spec)
+                    .isEqualTo(400);
+        }
+
+        hdfs(root, "PUT", "/d", "REMOVEACLENTRIES&aclspec=user:ada");
+        assertThat(access(ada, "r--")).isEqualTo("AccessControlException");
     }
 }

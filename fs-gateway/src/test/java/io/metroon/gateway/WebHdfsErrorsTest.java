@@ -89,7 +89,7 @@ final class WebHdfsErrorsTest {
 
     @Test
     void anUnsupportedOperation_isRefusedByName() {
-        for (String query : new String[] {"op=GETACLSTATUS", "op=GETFILECHECKSUM", "op=getecpolicy"}) {
+        for (String query : new String[] {"op=GETSTORAGEPOLICY", "op=GETFILECHECKSUM", "op=getecpolicy"}) {
             Answer answer = hdfs("GET", "/", query);
             assertThat(answer.status()).isEqualTo(400);
             assertThat(remote(answer).path("javaClassName").asText())

@@ -62,6 +62,7 @@ final class ClientRound {
         round.directories();
         round.renames();
         round.attributes();
+        new AclRound(round.fs, new Path(ROOT, "acl")).run();
         round.links();
         round.sums();
         round.changesOfContent();

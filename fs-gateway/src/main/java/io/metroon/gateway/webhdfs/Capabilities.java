@@ -20,7 +20,6 @@ import java.util.Map;
  * them.
  */
 final class Capabilities {
-    private static final String NO_ACLS = "there are no access control lists yet";
     private static final String NO_TOKENS = "tokens of Metroon take the place of passwords instead";
     private static final String NO_QUOTAS = "there are no quotas yet";
     private static final String NO_POLICIES = "there is one way to keep content, for all files";
@@ -48,7 +47,7 @@ final class Capabilities {
                         served(GET, "GETFILELINKSTATUS", 2, StatusOperations::linkStatus),
                         served(GET, "GETFILEBLOCKLOCATIONS", 2, storage::blockLocations),
                         served(GET, "GET_BLOCK_LOCATIONS", 2, storage::locatedBlocks),
-                        refused(GET, "GETACLSTATUS", 2, NO_ACLS),
+                        served(GET, "GETACLSTATUS", 2, AclOperations::status),
                         refused(GET, "GETDELEGATIONTOKEN", 2, NO_TOKENS),
                         served(GET, "GETSNAPSHOTDIFF", 2, SnapshotOperations::diff),
                         refused(GET, "GETSNAPSHOTDIFFLISTING", 2, "GETSNAPSHOTDIFF gives the whole report"),
@@ -71,11 +70,11 @@ final class Capabilities {
                         served(PUT, "CREATESYMLINK", 2, TreeOperations::createSymlink),
                         served(PUT, "SETXATTR", 2, XattrOperations::set),
                         served(PUT, "REMOVEXATTR", 2, XattrOperations::remove),
-                        refused(PUT, "MODIFYACLENTRIES", 2, NO_ACLS),
-                        refused(PUT, "REMOVEACLENTRIES", 2, NO_ACLS),
-                        refused(PUT, "REMOVEDEFAULTACL", 2, NO_ACLS),
-                        refused(PUT, "REMOVEACL", 2, NO_ACLS),
-                        refused(PUT, "SETACL", 2, NO_ACLS),
+                        served(PUT, "MODIFYACLENTRIES", 2, AclOperations::modifyEntries),
+                        served(PUT, "REMOVEACLENTRIES", 2, AclOperations::removeEntries),
+                        served(PUT, "REMOVEDEFAULTACL", 2, AclOperations::removeDefault),
+                        served(PUT, "REMOVEACL", 2, AclOperations::remove),
+                        served(PUT, "SETACL", 2, AclOperations::set),
                         served(PUT, "ALLOWSNAPSHOT", 2, SnapshotOperations::allow),
                         served(PUT, "DISALLOWSNAPSHOT", 2, SnapshotOperations::disallow),
                         served(PUT, "CREATESNAPSHOT", 2, SnapshotOperations::create),

@@ -22,6 +22,7 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.streams.ReadStream;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,14 +58,14 @@ final class CreateOperation {
     }
 
     private Future<Response> redirect() {
-        return check().map(parentMissing -> HdfsResponses.redirect(request));
+        return stat().map(this::isParentMissing).map(parentMissing -> HdfsResponses.redirect(request));
+    }
+
+    private Future<RevisionedReply> stat() {
+        return request.call().query(new Query.GetStat(path, true, false));
     }
 
     /** Refuses what can be refused now. Returns whether a missing parent may be created. */
-    private Future<Boolean> check() {
-        return request.call().query(new Query.GetStat(path, true, false)).map(this::isParentMissing);
-    }
-
     private boolean isParentMissing(RevisionedReply answer) {
         if (answer.reply() instanceof Refusal refusal) {
             boolean parent = refusal.path() != null && !refusal.path().equals(path);
@@ -84,12 +85,13 @@ final class CreateOperation {
 
     private Future<Response> write() {
         Exchange call = request.call();
-        Integer mode = request.mode();
-        ContentWrite write = call.contentWrite(path, overwrite ? Condition.NONE : ABSENT)
-                .with(made(mode == null ? FILE_MODE : mode, request.owner()));
+        int asked = Objects.requireNonNullElse(request.mode(), FILE_MODE);
+        ContentWrite write = call.contentWrite(path, overwrite ? Condition.NONE : ABSENT);
         ReadStream<Buffer> bytes = call.bytes();
-        return check().compose(missing -> missing ? makeParents() : Future.succeededFuture())
-                .compose(ready -> call.write(write, bytes))
+        return stat().compose(
+                        found -> isParentMissing(found) ? makeParents().map(found) : Future.succeededFuture(found))
+                .compose(found -> attributes(found, asked))
+                .compose(attributes -> call.write(write.with(attributes), bytes))
                 .map(answer -> {
                     HdfsResponses.made(answer);
                     Response made = Response.empty(Response.CREATED).with(HttpHeaders.LOCATION, location());
@@ -97,8 +99,17 @@ final class CreateOperation {
                 });
     }
 
+    /** A file with an access control list keeps its mode, which is part of the list. */
+    private Future<Attributes> attributes(RevisionedReply found, int asked) {
+        if (found.reply() instanceof Reply.Stated old) {
+            boolean listed = old.stat().xattrs().containsKey(AclEntries.ACCESS);
+            return Future.succeededFuture(made(listed ? null : asked, request.owner()));
+        }
+        return AclOperations.modeOfNew(request, FILE_MODE).map(mode -> made(mode, request.owner()));
+    }
+
     /** Attributes of a new entry. */
-    static Attributes made(int mode, @Nullable String owner) {
+    static Attributes made(@Nullable Integer mode, @Nullable String owner) {
         return new Attributes(mode, owner, null, null, null, null, Map.of(), null);
     }
 

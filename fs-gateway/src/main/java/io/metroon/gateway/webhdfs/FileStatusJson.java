@@ -33,9 +33,10 @@ final class FileStatusJson {
         writeSuffix(json, name);
         json.writeStringField("type", stat.type().name());
         json.writeNumberField("length", stat.type() == EntryType.FILE ? stat.size() : 0);
-        json.writeStringField("owner", stat.owner());
-        json.writeStringField("group", stat.group());
-        json.writeStringField("permission", Integer.toOctalString(stat.mode() & STICKY_MODE_MAX));
+        writeRights(json, stat);
+        if (stat.xattrs().containsKey(AclEntries.ACCESS) || stat.xattrs().containsKey(AclEntries.DEFAULT)) {
+            json.writeBooleanField("aclBit", true);
+        }
         json.writeNumberField("accessTime", TimeUnit.NANOSECONDS.toMillis(stat.atimeNanos()));
         json.writeNumberField("modificationTime", TimeUnit.NANOSECONDS.toMillis(stat.mtimeNanos()));
         json.writeNumberField("blockSize", stat.type() == EntryType.FILE ? BLOCK_BYTES : 0);
@@ -46,6 +47,12 @@ final class FileStatusJson {
         if (stat.target() != null) {
             json.writeStringField("symlink", new String(stat.target(), StandardCharsets.UTF_8));
         }
+    }
+
+    static void writeRights(JsonGenerator json, Stat stat) throws IOException {
+        json.writeStringField("owner", stat.owner());
+        json.writeStringField("group", stat.group());
+        json.writeStringField("permission", Integer.toOctalString(stat.mode() & STICKY_MODE_MAX));
     }
 
     /**

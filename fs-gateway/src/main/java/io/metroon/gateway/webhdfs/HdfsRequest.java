@@ -76,7 +76,8 @@ final class HdfsRequest {
     }
 
     /** The owner of new entries; absent if no user is given, or if the namespace knows the user. */
-    @Nullable String owner() {
+    @Nullable
+    String owner() {
         if (!call.user().isEmpty()) {
             return null;
         }
@@ -133,13 +134,20 @@ final class HdfsRequest {
     }
 
     /** Permission bits in octal, with the sticky bit; absent if not given. */
-    @Nullable Integer mode() {
-        String value = text("permission", "");
+    @Nullable
+    Integer mode() {
+        return mode("permission");
+    }
+
+    /** The same from another parameter. */
+    @Nullable
+    Integer mode(String name) {
+        String value = text(name, "");
         if (value.isEmpty() || value.equals("null")) {
             return null;
         }
         if (!value.matches("[0-7]{1,5}") || Integer.parseInt(value, 8) > STICKY_MODE_MAX) {
-            throw invalid("permission", "it must be octal, up to 1777");
+            throw invalid(name, "it must be octal, up to 1777");
         }
         return Integer.parseInt(value, 8);
     }

@@ -32,13 +32,16 @@ final class TreeOperations {
 
     static Future<Response> mkdirs(HdfsRequest request) {
         FilePath path = HdfsRequest.requireLegal(request.path());
-        Integer mode = request.mode();
+        return AclOperations.modeOfNew(request, DIRECTORY_MODE).compose(mode -> mkdirs(request, path, mode));
+    }
+
+    private static Future<Response> mkdirs(HdfsRequest request, FilePath path, int mode) {
         Command command = new Command.Create(
                 path,
                 EntryType.DIRECTORY,
                 null,
                 true,
-                CreateOperation.made(mode == null ? DIRECTORY_MODE : mode, request.owner()),
+                CreateOperation.made(mode, request.owner()),
                 IfExists.KEEP,
                 Condition.NONE);
         return execute(request.call(), command).compose(answer -> {

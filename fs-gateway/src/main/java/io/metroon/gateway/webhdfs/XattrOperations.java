@@ -15,6 +15,7 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
@@ -72,11 +73,11 @@ final class XattrOperations {
     }
 
     /** Makes a response from an entry's attributes. */
-    private interface View {
+    interface View {
         Response of(RevisionedReply answer);
     }
 
-    private static Future<Response> shown(HdfsRequest request, View view) {
+    static Future<Response> shown(HdfsRequest request, View view) {
         return request.call()
                 .query(new Query.GetStat(request.path(), true, false))
                 .map(answer -> view.of(answer).at(answer.revision()));
@@ -85,6 +86,8 @@ final class XattrOperations {
     private static Map<String, byte[]> visible(Stat stat) {
         Map<String, byte[]> xattrs = new TreeMap<>(stat.xattrs());
         xattrs.keySet().removeIf(HiddenAttributes::has);
+        xattrs.remove(AclEntries.ACCESS);
+        xattrs.remove(AclEntries.DEFAULT);
         return xattrs;
     }
 
@@ -132,15 +135,22 @@ final class XattrOperations {
     }
 
     private static Future<Response> change(HdfsRequest request, String name, Setting setting, Check check) {
+        return change(request, stat -> {
+            check.pass(stat.xattrs().containsKey(name));
+            return Map.of(name, setting);
+        });
+    }
+
+    /** Sets attributes that depend on the entry, unless it changes in between. */
+    static Future<Response> change(HdfsRequest request, Function<Stat, Map<String, Setting>> settings) {
         return request.call()
                 .query(new Query.GetStat(request.path(), true, false))
                 .compose(answer -> {
                     Stat stat = HdfsResponses.stat(answer);
-                    check.pass(stat.xattrs().containsKey(name));
                     Condition unchanged =
                             new Condition(List.of(new Condition.Tag(stat.inode(), stat.version(), false)), null);
                     Attributes attributes =
-                            new Attributes(null, null, null, null, null, null, Map.of(name, setting), null);
+                            new Attributes(null, null, null, null, null, null, settings.apply(stat), null);
                     Command command = new Command.SetAttributes(request.path(), true, false, attributes, unchanged);
                     return TreeOperations.execute(request.call(), command);
                 })

@@ -356,7 +356,7 @@ final class AccessMatrixTest {
             String parameters =
                     "&data=true&destination=/private/g&owner=root&permission=700&fsaction=r--&overwrite=true"
                             + "&xattr.name=user.a&xattr.value=0x00&flag=CREATE,REPLACE&encoding=hex&sources=/private/h&newlength=0"
-                            + "&oldsnapshotname=a&snapshotname=b";
+                            + "&oldsnapshotname=a&snapshotname=b&aclspec=user:eve:r--";
             matrix.put(operation, new Ask(row, path + "?op=" + operation.split(" ", 2)[1] + parameters, ""));
         });
 
