@@ -26,7 +26,7 @@ final class CommandGroups implements IHelpSectionRenderer {
                 List.of("stat", "find", "du", "tree", "chmod", "chown", "xattr", "lock", "watch", "snapshot"));
         groups.put("Whole directories", List.of("import", "export", "mount", "unmount"));
         groups.put("Backups", List.of("backup", "verify", "restore", "drill"));
-        groups.put("Users", List.of("user", "token", "certs"));
+        groups.put("Users", List.of("user", "group", "token", "certs"));
         groups.put("Clusters on several machines", List.of("members", "engine", "node", "config"));
         return groups;
     }

@@ -25,7 +25,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 /** The command {@code metroon}. */
 public final class Main {
     /** Commands whose subcommand {@code list} can be left out. */
-    private static final Set<String> LISTING = Set.of("members", "user", "token");
+    private static final Set<String> LISTING = Set.of("members", "user", "group", "token");
 
     /** Commands that need the full list of commands. */
     private static final Set<String> OF_SEVERAL = Set.of("help", "completion", "install");

@@ -1,5 +1,6 @@
 package io.metroon.cli;
 
+import io.metroon.cli.account.GroupVerb;
 import io.metroon.cli.account.TokenVerb;
 import io.metroon.cli.account.UserVerb;
 import io.metroon.cli.bench.Bench;
@@ -108,6 +109,7 @@ final class Metroon implements Runnable {
         commands.put("unmount", UnmountVerb.class);
         commands.put("snapshot", SnapshotVerb.class);
         commands.put("user", UserVerb.class);
+        commands.put("group", GroupVerb.class);
         commands.put("token", TokenVerb.class);
         commands.put("backup", BackupVerb.class);
         commands.put("status", StatusVerb.class);

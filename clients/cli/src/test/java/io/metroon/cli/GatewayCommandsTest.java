@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -261,5 +262,30 @@ class GatewayCommandsTest {
                 .filter(line -> line.startsWith("Modify"))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    @Tag("full")
+    @Test
+    void group_addsAndRemovesOneMembership_andRefusesWhatWouldChangeNothing() {
+        gateway.service.raiseLevel();
+        metroon.input("long enough".getBytes(StandardCharsets.UTF_8));
+        done("user", "add", "root", "--password-stdin");
+        assertThat(asRoot("user", "add", "ada", "--no-password")).isZero();
+
+        assertThat(asRoot("group", "add", "staff", "ada")).isZero();
+        assertThat(metroon.out()).isEqualTo("Groups of ada: ada,staff\n");
+        assertThat(asRoot("group", "add", "staff", "root")).isZero();
+        assertThat(asRoot("group", "remove", "ada", "ada")).isZero();
+        assertThat(asRoot("group", "remove", "staff", "ada")).isEqualTo(ExitCode.USAGE);
+        assertThat(asRoot("group", "remove", "stuff", "root")).isEqualTo(ExitCode.USAGE);
+        assertThat(asRoot("group", "add", "staff", "nobody")).isEqualTo(ExitCode.USAGE);
+
+        assertThat(asRoot("group")).isZero();
+        assertThat(metroon.out()).isEqualToNormalizingWhitespace("root root staff ada,root");
+    }
+
+    private int asRoot(String... args) {
+        return metroon.runWith(
+                Map.of("METROON_ENDPOINTS", "127.0.0.1:" + gateway.port, "METROON_USER", "root:long enough"), args);
     }
 }
