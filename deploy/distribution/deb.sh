@@ -33,7 +33,8 @@ done
 file 755 "$1/bin/metroon" usr/share/metroon/bin/metroon
 mkdir -p "$root/usr/bin"
 ln -s ../share/metroon/bin/metroon "$root/usr/bin/metroon"
-file 644 "$1/conf/node.yaml" etc/metroon/node.yaml
+# node.yaml is not in the package: an upgrade would offer to replace the settings of the node by the sample.
+mkdir -p "$root/etc/metroon"
 file 644 "$here/debian/default" etc/default/metroon
 file 644 "$here/debian/metroon.service" lib/systemd/system/metroon.service
 file 644 "$here/debian/copyright" usr/share/doc/metroon/copyright
@@ -44,7 +45,7 @@ printf 'metroon (%s) unstable; urgency=medium\n\n  * See CHANGELOG.md in the sou
 for script in postinst prerm postrm; do
     file 755 "$here/debian/$script" "DEBIAN/$script"
 done
-printf '/etc/default/metroon\n/etc/metroon/node.yaml\n' >"$root/DEBIAN/conffiles"
+printf '/etc/default/metroon\n' >"$root/DEBIAN/conffiles"
 size=$(du -sk --apparent-size "$root" | cut -f1)
 sed "s/@VERSION@/$version/; s/@SIZE@/$size/" "$here/debian/control" >"$root/DEBIAN/control"
 (cd "$root" && find usr lib -type f -exec md5sum {} + | LC_ALL=C sort -k2) >"$root/DEBIAN/md5sums"
@@ -53,4 +54,5 @@ sed "s/@VERSION@/$version/; s/@SIZE@/$size/" "$here/debian/control" >"$root/DEBI
 SOURCE_DATE_EPOCH=1767225600
 export SOURCE_DATE_EPOCH
 find "$root" -exec touch -h -d "@$SOURCE_DATE_EPOCH" {} +
-dpkg-deb --root-owner-group -Zgzip --build "$root" "$here/target/metroon_${version}_all.deb"
+# The jars are compressed already.
+dpkg-deb --root-owner-group -Zgzip -z1 --build "$root" "$here/target/metroon_${version}_all.deb"

@@ -10,6 +10,11 @@
       <source>${project.basedir}/../../LICENSE</source>
       <fileMode>0644</fileMode>
     </file>
+    <file>
+      <source>${project.basedir}/debian/metroon.service</source>
+      <outputDirectory>conf</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
   </files>
   <fileSets>
     <fileSet>

@@ -47,6 +47,20 @@ record Document(Path file, List<Block> blocks) {
         return new Document(file, blocks(Files.readAllLines(file)));
     }
 
+    /** The blocks in a language between a heading of a page and the next heading, for tests that run them elsewhere. */
+    static List<String> section(String page, String heading, String language) throws IOException {
+        Matcher section = Pattern.compile("(?ms)^#+ " + Pattern.quote(heading) + "$(.*?)(^##|\\z)")
+                .matcher(Files.readString(DocumentsTest.CHECKOUT.resolve(page)));
+        if (!section.find()) {
+            throw new IOException(page + " has no section " + heading);
+        }
+        return Pattern.compile("(?s)```" + language + "\n(.*?)```")
+                .matcher(section.group(1))
+                .results()
+                .map(block -> block.group(1))
+                .toList();
+    }
+
     private static List<Block> blocks(List<String> lines) {
         List<Block> blocks = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {

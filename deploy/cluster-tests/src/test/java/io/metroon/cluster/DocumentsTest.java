@@ -97,7 +97,7 @@ class DocumentsTest {
         }
     }
 
-    private static void require(String place, Block block, Launcher.Result result) {
+    static void require(String place, Block block, Launcher.Result result) {
         assertThat(result.exit())
                 .as("exit code of the commands at %s; they printed%n%s%s", place, result.out(), result.err())
                 .isZero();

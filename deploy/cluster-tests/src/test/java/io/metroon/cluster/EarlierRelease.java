@@ -28,6 +28,10 @@ final class EarlierRelease {
         admin.run(1, "tar", "-xf", archive.toString(), "-C", directory.toString());
     }
 
+    Path checkout() {
+        return directory;
+    }
+
     private Path launcher() {
         return directory.resolve("deploy/metroon");
     }

@@ -1,129 +1,161 @@
 package io.metroon.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 
 /**
- * Hosts in network namespaces of their own, which reach each other by name through a switch. They share the file system. As on Debian,
- * each host resolves its own name to 127.0.1.1. Needs root.
+ * Debian hosts in namespaces, each with its own network interface, processes, users and packages ({@code hosts/boot.sh}). They reach each
+ * other by name through a switch. As on Debian, each host resolves its own name to 127.0.1.1. They end with this process at the latest.
  */
 final class Hosts implements AutoCloseable {
-    private static final Path SETTINGS = Path.of("/etc/netns");
+    private static final int MINUTES_MAX = 3;
 
-    private final String label = "metroon-" + ThreadLocalRandom.current().nextInt(10_000, 100_000);
-    private final List<String> names;
+    private final Program shells;
     private final String network;
-    private final Map<String, String> addresses = new HashMap<>();
+    private final Map<String, Host> hosts = new LinkedHashMap<>();
+    private int addresses;
 
-    /** Hosts with IPv4 addresses. */
-    Hosts(List<String> names) throws IOException {
-        this(names, "10.91.0.");
+    /** A running host. */
+    final class Host {
+        private final String name;
+        private final Process process;
+        private final long pid;
+        private String address = "";
+
+        private Host(String name) throws IOException {
+            this.name = name;
+            Files.setPosixFilePermissions(Files.createDirectory(home()), PosixFilePermissions.fromString("rwx------"));
+            process = new ProcessBuilder(
+                            "unshare",
+                            "-mnpuf",
+                            "--kill-child",
+                            "--mount-proc",
+                            Program.script("hosts/boot.sh"),
+                            shells.work().toString(),
+                            name)
+                    .redirectErrorStream(true)
+                    .start();
+            assertThat(process.inputReader(StandardCharsets.UTF_8).readLine()).isEqualTo("booted");
+            pid = process.children().findFirst().orElseThrow().pid();
+        }
+
+        String name() {
+            return name;
+        }
+
+        String address() {
+            return address;
+        }
+
+        /** Its {@code /root}, where commands start. */
+        Path home() {
+            return shells.work().resolve(name);
+        }
+
+        /** Starts commands in a shell of root, which ends at the first failure. */
+        Program.Started begin(String commands) throws IOException {
+            return shells.start(
+                    Map.of(),
+                    "nsenter",
+                    "-t",
+                    "" + pid,
+                    "-m",
+                    "-n",
+                    "-p",
+                    "-u",
+                    "env",
+                    "-i",
+                    "HOME=/root",
+                    "PATH=/usr/local/sbin:/usr/sbin:/usr/bin",
+                    "bash",
+                    "-euc",
+                    "cd; [ ! -e .profile ] || . ./.profile\n" + commands);
+        }
+
+        /** Runs commands, which must succeed; returns their output. */
+        String run(String commands) throws IOException, InterruptedException {
+            return ended(begin(commands));
+        }
+
+        /** Waits for commands, which must succeed; returns their output. */
+        String ended(Program.Started commands) throws IOException, InterruptedException {
+            return shells.ended(commands, MINUTES_MAX);
+        }
+
+        /** Pulls its cable, or plugs it in again. */
+        void plug(boolean in) throws IOException, InterruptedException {
+            first().run("ip link set port" + pid + (in ? " up" : " down"));
+        }
+
+        /** Gives it a new address, and tells all hosts. */
+        void readdress() throws IOException, InterruptedException {
+            address = network + ++addresses;
+            // Without nodad, the address can't be used for a second.
+            run("ip address flush eth0 scope global; ip address add " + address
+                    + (network.contains(":") ? "/64 nodad" : "/24") + " dev eth0");
+            for (Host host : hosts.values()) {
+                StringBuilder known = new StringBuilder("127.0.0.1 localhost\n");
+                hosts.forEach((other, its) -> known.append(its == host ? "127.0.1.1" : its.address)
+                        .append(' ')
+                        .append(other)
+                        .append('\n'));
+                host.run("echo '" + known + "' >/etc/hosts.new; mv /etc/hosts.new /etc/hosts");
+            }
+        }
     }
 
     /**
-     * Hosts with other addresses.
+     * A network without hosts. Skips the test where there can't be any.
      *
-     * @param network the start of each address
+     * @param network the start of each address, IPv4 or IPv6
      */
-    Hosts(List<String> names, String network) throws IOException {
-        this.names = names;
+    Hosts(String network) {
+        Program.require("ip", "unshare", "nsenter", "apt", "curl", "python3");
+        assumeTrue("root".equals(System.getProperty("user.name")), "needs root, for namespaces");
+        assumeTrue(Files.exists(Path.of("/usr/bin/java")), "needs the package default-jre-headless");
         this.network = network;
-        ip("netns", "add", label);
-        ip("-n", label, "link", "add", "switch", "type", "bridge");
-        ip("-n", label, "link", "set", "switch", "up");
-        for (String name : names) {
-            String host = namespace(name);
-            ip("netns", "add", host);
-            ip("link", "add", "eth0", "netns", host, "type", "veth", "peer", "name", name, "netns", label);
-            ip("-n", label, "link", "set", name, "master", "switch", "up");
-            ip("-n", host, "link", "set", "eth0", "up");
-            ip("-n", host, "link", "set", "lo", "up");
-            Files.createDirectories(SETTINGS.resolve(host));
-            address(name, names.indexOf(name) + 1);
+        shells = new Program("hosts");
+    }
+
+    /** Starts a host. The first one is the switch as well. */
+    Host add(String name) throws IOException, InterruptedException {
+        Host host = new Host(name);
+        hosts.put(name, host);
+        if (host == first()) {
+            // Otherwise it would take the hardware address of a port, and change it with each new host.
+            host.run("ip link add eth0 address 02:00:00:00:00:01 type bridge mcast_snooping 0");
+        } else {
+            shells.run(
+                    1,
+                    "sh",
+                    "-c",
+                    "ip link add eth0 netns " + host.pid + " type veth peer name port" + host.pid + " netns "
+                            + first().pid);
+            first().run("ip link set port" + host.pid + " master eth0 up");
         }
-        tellAll();
+        host.run("ip link set eth0 up");
+        host.readdress();
+        return host;
     }
 
-    private void address(String name, int number) throws IOException {
-        boolean isIpv6 = network.contains(":");
-        String address = network + number;
-        String length = isIpv6 ? "/64" : "/24";
-        List<String> add =
-                new ArrayList<>(List.of("-n", namespace(name), "address", "add", address + length, "dev", "eth0"));
-        if (isIpv6) {
-            add.add("nodad"); // Otherwise the address can't be used for a second.
-        }
-        ip(add.toArray(String[]::new));
-        String before = addresses.put(name, address);
-        if (before != null) {
-            ip("-n", namespace(name), "address", "delete", before + length, "dev", "eth0");
-        }
-    }
-
-    /** Gives a host another address, as if another machine had its name now. */
-    void readdress(String name) throws IOException {
-        address(name, names.size() + 1 + names.indexOf(name));
-        tellAll();
-    }
-
-    /** Writes the files in place: running processes see them through a mount. */
-    private void tellAll() throws IOException {
-        for (String name : names) {
-            Files.write(SETTINGS.resolve(namespace(name)).resolve("hosts"), known(name));
-        }
-    }
-
-    private String namespace(String name) {
-        return label + "-" + name;
-    }
-
-    private List<String> known(String own) {
-        List<String> lines = new ArrayList<>(List.of("127.0.0.1 localhost"));
-        for (String name : names) {
-            lines.add((name.equals(own) ? "127.0.1.1" : addresses.get(name)) + " " + name);
-        }
-        return lines;
-    }
-
-    /** The command that runs another one on a host, in the same process. */
-    String[] on(String name, List<String> command) {
-        List<String> all = new ArrayList<>(List.of("ip", "netns", "exec", namespace(name)));
-        all.addAll(command);
-        return all.toArray(String[]::new);
-    }
-
-    /** Pulls the cable of a host. */
-    void cut(String name) throws IOException {
-        ip("-n", label, "link", "set", name, "down");
-    }
-
-    /** Plugs it in again. */
-    void heal(String name) throws IOException {
-        ip("-n", label, "link", "set", name, "up");
-    }
-
-    private static void ip(String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of("ip"));
-        command.addAll(List.of(arguments));
-        Process process = new ProcessBuilder(command).inheritIO().start();
-        if (process.onExit().orTimeout(1, TimeUnit.MINUTES).join().exitValue() != 0) {
-            throw new IOException("failed: " + String.join(" ", command));
-        }
+    private Host first() {
+        return hosts.values().iterator().next();
     }
 
     @Override
     public void close() throws IOException {
-        for (String name : names) {
-            TestCluster.delete(SETTINGS.resolve(namespace(name)));
-            ip("netns", "delete", namespace(name));
+        for (Host host : hosts.values()) {
+            host.process.getOutputStream().close();
+            host.process.onExit().join();
         }
-        ip("netns", "delete", label);
+        shells.close();
     }
 }

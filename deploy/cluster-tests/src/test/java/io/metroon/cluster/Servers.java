@@ -2,198 +2,168 @@ package io.metroon.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.metroon.cluster.Hosts.Host;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 
-/**
- * One node on each of some hosts, with TLS, installed by the commands of {@code docs/operations/install.md}. Only the paths differ, and
- * processes run without systemd.
- */
+/** Three servers and a client. The commands that install them are read from {@code docs/operations/install.md}. */
 final class Servers {
-    static final Duration TIMEOUT = Duration.ofMinutes(2);
+    /** A request of root, from the client. */
+    static final String CURL =
+            "curl -sS --fail-with-body --max-time 30 --cacert ca.crt --oauth2-bearer \"$(cat token)\" ";
+
+    private static final String INSTALL = "Install on Debian";
 
     private final Hosts hosts;
-    private final Program admin;
-    private final List<String> names;
-    private final Map<String, Program.Started> nodes = new HashMap<>();
-    private String made = "";
-    private String login = "";
+    private final Path deb;
+    private final Host client;
+    private final List<Host> servers = new ArrayList<>();
+    private String password = "";
 
-    Servers(Hosts hosts, Program admin, List<String> names) {
+    /** Installs a cluster from a package. */
+    Servers(Hosts hosts, Path deb) throws IOException, InterruptedException {
         this.hosts = hosts;
-        this.admin = admin;
-        this.names = names;
+        this.deb = deb;
+        client = hosts.add("files.example.org");
+        for (int number = 1; number <= 3; number++) {
+            servers.add(withPackage(number));
+        }
+        server(1).run(guide(INSTALL, 1));
+        onEach(guide(INSTALL, 2));
+        trust();
+        String added = server(1).run(guide(INSTALL, 3)).strip();
+        password = added.substring(added.lastIndexOf(' ') + 1);
+        String use = guide(INSTALL, 4);
+        server(2).run(use);
+        for (Host server : servers) {
+            Files.write(
+                    server.home().resolve(".profile"),
+                    use.lines().filter(line -> line.startsWith("export ")).toList());
+        }
+        server(1).run("metroon token create >token; scp -r token root@" + client.name() + ":token");
     }
 
-    /** Makes the files of a new cluster, and puts them in place on each host. */
-    void plan(String directory) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(launcher(), "config", "new", directory));
-        command.addAll(names);
-        admin.run(2, command.toArray(String[]::new));
-        made = directory;
-        for (String name : names) {
-            Path settings = Files.createDirectories(config(name).resolveSibling("."));
-            try (Stream<Path> files = Files.list(admin.work().resolve(made + "/node-" + number(name)))) {
-                for (Path file : files.toList()) {
-                    Files.copy(file, settings.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
-                }
-            }
-            String text = Files.readString(config(name));
-            Files.writeString(
-                    config(name), text.replace("/var/lib/metroon", data(name).toString()));
+    static ConditionFactory await() {
+        return Awaitility.await()
+                .atMost(Duration.ofMinutes(2))
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(300));
+    }
+
+    /** Makes the package of the build under test. */
+    static Path currentPackage() throws IOException, InterruptedException {
+        return packageOf(
+                DocumentsTest.CHECKOUT,
+                DocumentsTest.CHECKOUT
+                        .resolve("deploy/distribution/target/metroon")
+                        .toString());
+    }
+
+    /** Runs the {@code deb.sh} of a checkout. */
+    static Path packageOf(Path checkout, String... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(
+                List.of(checkout.resolve("deploy/distribution/deb.sh").toString()));
+        command.addAll(List.of(arguments));
+        try (Program build = new Program("package")) {
+            String said = build.ended(build.start(Map.of("LC_ALL", "C.UTF-8"), command.toArray(String[]::new)), 10);
+            return Path.of(said.replaceFirst("(?s).*'(/[^']*\\.deb)'.*", "$1"));
         }
     }
 
-    /** Runs a command on each host at the same time, with the configuration of its node. */
-    void onEach(String... words) throws IOException, InterruptedException {
-        List<Program.Started> all = new ArrayList<>();
-        for (String name : names) {
-            all.add(begin(name, configured(name, words)));
+    /** A block of commands in a section of the guide, counted from 0, with the password of root. */
+    String guide(String heading, int block) throws IOException {
+        return Document.section("docs/operations/install.md", heading, "sh")
+                .get(block)
+                .replace("PASSWORD", password);
+    }
+
+    /** Starts the host for a node, and installs the package. */
+    Host withPackage(int number) throws IOException, InterruptedException {
+        Host host = hosts.add("files-" + number + ".example.org");
+        deliver(deb, host);
+        host.run(guide(INSTALL, 0) + "echo 'METROON_JAVA_OPTS=" + Launcher.NODE_OPTIONS + "' >>/etc/default/metroon");
+        return host;
+    }
+
+    static void deliver(Path deb, Host host) throws IOException {
+        Files.copy(deb, host.home().resolve("metroon_next_all.deb"), StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    Host server(int number) {
+        return servers.get(number - 1);
+    }
+
+    List<Host> all() {
+        return servers;
+    }
+
+    Host client() {
+        return client;
+    }
+
+    String password() {
+        return password;
+    }
+
+    /** Runs commands on all three servers at the same time. */
+    void onEach(String commands) throws IOException, InterruptedException {
+        List<Program.Started> started = new ArrayList<>();
+        for (Host server : servers) {
+            started.add(server.begin(commands));
         }
-        for (Program.Started one : all) {
-            admin.ended(one, 2);
+        for (int each = 0; each < started.size(); each++) {
+            servers.get(each).ended(started.get(each));
         }
     }
 
-    /** Until there is a user, a node answers only commands on its own host. */
-    void addRoot() throws IOException, InterruptedException {
-        String added =
-                metroon(names.get(0), "user", "add", "--timeout", "60", "root").strip();
-        login = "root:" + added.substring(added.lastIndexOf(' ') + 1);
+    /** Gives the client the authority of a new cluster, and waits until the nodes are ready. */
+    void trust() throws IOException, InterruptedException {
+        server(1).run("scp -r /etc/metroon/ca.crt root@" + client.name() + ":ca.crt");
+        servers.forEach(this::awaitReady);
     }
 
-    void startAll() throws IOException {
-        for (String name : names) {
-            startUnawaited(name);
-        }
-        for (String name : names) {
-            awaitStart(name);
-        }
+    static String url(Host server) {
+        return "https://" + server.name() + ":8420";
     }
 
-    /** As {@code systemctl start}; waits until the node takes part in its cluster. */
-    void start(String name) throws IOException {
-        startUnawaited(name);
-        awaitStart(name);
+    /** What the node of a server has logged. */
+    static String journal(Host server) throws IOException {
+        Path journal = server.home().resolve("journal");
+        return Files.exists(journal) ? Files.readString(journal) : "";
     }
 
-    void startUnawaited(String name) throws IOException {
-        nodes.put(name, begin(name, configured(name, "node")));
+    void awaitReady(Host server) {
+        await().untilAsserted(() -> assertThat(
+                        client.run("curl -sS -i -m 10 --cacert ca.crt " + url(server) + "/health/ready || true"))
+                .as("%s", journal(server))
+                .startsWith("HTTP/2 200"));
     }
 
-    /** What the node on a host logged since its last start. */
-    String log(String name) throws IOException {
-        return Objects.requireNonNull(nodes.get(name), name).said();
+    /** Waits until the cluster has so many members, and each is a ready voter with all content and without an alarm. */
+    void awaitHealthy(int members) {
+        await().untilAsserted(() -> {
+            JsonNode cluster = new JsonMapper().readTree(client.run(CURL + url(server(1)) + "/v1/cluster"));
+            assertThat(cluster.path("nodes"))
+                    .hasSize(members)
+                    .allMatch(node -> node.path("ready").asBoolean()
+                            && node.path("member").asText().equals("voter")
+                            && node.path("contentLacking").asInt(-1) == 0
+                            && node.path("alarms").isEmpty());
+        });
     }
 
-    private void awaitStart(String name) throws IOException {
-        Program.Started node = Objects.requireNonNull(nodes.get(name), name);
-        Awaitility.await()
-                .atMost(TIMEOUT)
-                .until(() -> node.said().contains("joins its cluster")
-                        || !node.process().isAlive());
-        assertThat(node.said()).contains("joins its cluster");
-    }
-
-    /** Moves a stopped node to another machine that has the name of this one from now on, and starts it there. */
-    void move(String name) throws IOException, InterruptedException {
-        Path data = data(name);
-        Path copy = data.resolveSibling("copy");
-        admin.run(1, "cp", "-r", data.toString(), copy.toString());
-        TestCluster.delete(data);
-        Files.move(copy, data);
-        hosts.readdress(name);
-        nodes.put(name, begin(name, configured(name, "node", "--moved")));
-        awaitStart(name);
-    }
-
-    /** As {@code systemctl stop}. */
-    void stop(String name) throws InterruptedException {
-        Process process = Objects.requireNonNull(nodes.remove(name), name).process();
-        process.destroy();
-        assertThat(process.waitFor()).isZero();
-    }
-
-    /** {@code kill -9}. */
-    void kill(String name) throws InterruptedException {
-        int unused = Objects.requireNonNull(nodes.remove(name), name)
-                .process()
-                .destroyForcibly()
-                .waitFor();
-    }
-
-    /** Kills a node, and destroys its disk. */
-    void lose(String name) throws InterruptedException {
-        kill(name);
-        TestCluster.delete(data(name));
-    }
-
-    /** Adds a node through another one, starts it, and waits until it votes. */
-    void join(String name, String through, String... words) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of("node", "join", "--endpoints", url(through)));
-        command.addAll(List.of(words));
-        metroon(name, configured(name, command.toArray(String[]::new)));
-        start(name);
-        Awaitility.await()
-                .atMost(TIMEOUT)
-                .until(() -> metroon(name, "members", "list")
-                        .lines()
-                        .anyMatch(line -> line.startsWith(number(name) + " ") && line.contains(" voter ")));
-    }
-
-    /** Runs a command on a host, which uses the node there, and must succeed. */
-    String metroon(String name, String... words) throws IOException, InterruptedException {
-        return admin.ended(begin(name, words), 3);
-    }
-
-    Program.Started begin(String name, String... words) throws IOException {
-        List<String> command = new ArrayList<>(List.of(launcher()));
-        command.addAll(List.of(words));
-        Map<String, String> environment = Map.of(
-                "METROON_ENDPOINTS",
-                url(name),
-                "METROON_USER",
-                login,
-                "METROON_CA",
-                admin.work().resolve(made + "/ca.crt").toString(),
-                "METROON_JAVA_OPTS",
-                Launcher.NODE_OPTIONS);
-        return admin.start(environment, hosts.on(name, command));
-    }
-
-    String[] configured(String name, String... words) {
-        return Stream.concat(
-                        Stream.of(words), Stream.of("--config", config(name).toString()))
-                .toArray(String[]::new);
-    }
-
-    private static String launcher() {
-        return Launcher.home().resolve("bin/metroon").toString();
-    }
-
-    private static String url(String name) {
-        return "https://" + name + ":8420";
-    }
-
-    int number(String name) {
-        return names.indexOf(name) + 1;
-    }
-
-    Path config(String name) {
-        return admin.work().resolve(name).resolve("etc").resolve("node.yaml");
-    }
-
-    private Path data(String name) {
-        return admin.work().resolve(name).resolve("data");
+    /** Kills a node, and empties its disk. */
+    static void lose(Host server) throws IOException, InterruptedException {
+        server.run("systemctl kill -s KILL metroon; find /var/lib/metroon -mindepth 1 -delete");
     }
 }

@@ -51,10 +51,10 @@ final class Cluster implements AutoCloseable {
     }
 
     /** Starts a cluster and waits until each node is ready. */
-    static Cluster start(int nodes) throws IOException {
+    static Cluster start(int nodes, String... options) throws IOException {
         Cluster cluster = new Cluster(Files.createTempDirectory("metroon-hadoop"), nodes, freePorts(nodes));
         try {
-            cluster.up();
+            cluster.up(options);
             return cluster;
         } catch (IOException | RuntimeException | AssertionError e) {
             cluster.close();
@@ -63,8 +63,10 @@ final class Cluster implements AutoCloseable {
     }
 
     /** Starts the nodes that don't run. */
-    void up() throws IOException {
-        metroon("up", "--nodes", "" + nodes, "--http-port", "" + port);
+    void up(String... options) throws IOException {
+        List<String> words = new ArrayList<>(List.of("up", "--nodes", "" + nodes, "--http-port", "" + port));
+        words.addAll(List.of(options));
+        metroon(words.toArray(String[]::new));
     }
 
     /** Host and port of each node, the first node first. */
@@ -125,11 +127,11 @@ final class Cluster implements AutoCloseable {
         Files.deleteIfExists(home);
     }
 
-    private Path data() {
+    Path data() {
         return home.resolve("data");
     }
 
-    private void metroon(String... words) throws IOException {
+    void metroon(String... words) throws IOException {
         List<String> command = new ArrayList<>(List.of(METROON.toString()));
         command.addAll(List.of(words));
         command.addAll(List.of("--data", data().toString()));

@@ -25,7 +25,7 @@ final class Program {
     record Result(int exit, String output) {}
 
     /** Runs a main class of this module with one of Hadoop's clients. */
-    static Result run(Client client, Class<?> main, List<String> arguments) {
+    static Result run(Client client, Class<?> main, List<String> arguments, String... jvmOptions) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
@@ -33,6 +33,7 @@ final class Program {
                 "-cp",
                 String.join(File.pathSeparator, client.classPath()),
                 main.getName()));
+        command.addAll(1, List.of(jvmOptions));
         command.addAll(arguments);
         return run(new ProcessBuilder(command));
     }

@@ -1,0 +1,92 @@
+package io.metroon.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Clients of a cluster from {@code metroon up --tls} that has users. All but curl log in as a user without special rights. */
+@Tag("full")
+class SecuredClientsTest {
+    private static final String PASSWORD = "correct-horse";
+    private static final String CURL_HOME = "export CURL_HOME=~/.metroon/default\n";
+
+    @AutoClose
+    private static ReadersHome home;
+
+    private static String token;
+
+    @BeforeAll
+    static void start(@TempDir Path temporary) throws Exception {
+        Program.require("curl");
+        home = new ReadersHome(temporary);
+        run("deploy/metroon up --tls; deploy/metroon user add root --timeout 60");
+        run(Document.section("docs/operations/users.md", "Examples with curl", "sh")
+                .get(0));
+        run(CURL_HOME + """
+                echo http1.1 >>"$CURL_HOME/.curlrc" # as the README shows its responses
+                curl -f 127.0.0.1:8420/v1/users --json '{"name":"ada","password":"PASSWORD"}'
+                curl -f -X PUT '127.0.0.1:8420/v1/fs/ada?type=directory' --json '{"owner":"ada"}'
+                curl -f -X PUT '127.0.0.1:8420/v1/fs/ada/many?type=directory'
+                for batch in $(seq 20); do
+                    creates=$(seq -s , -f '{"op":"create","exists":"ok","path":"/ada/many/'$batch'-%g"}' 500)
+                    curl -f --retry 5 -o /dev/null 127.0.0.1:8420/v1/batch --json '{"operations":['$creates']}'
+                done
+                """.replace("PASSWORD", PASSWORD));
+        token = run("METROON_USER=ada:" + PASSWORD + " deploy/metroon token create --timeout 60")
+                .strip();
+    }
+
+    private static String run(String commands) throws Exception {
+        Launcher.Result result = home.run(commands);
+        assertThat(result.exit())
+                .as("%s%n%s%s", commands, result.out(), result.err())
+                .isZero();
+        return result.out();
+    }
+
+    @Test
+    void theCurlLinesOfTheReadme_printWhatItShows_andAreRefusedWithoutTheToken() throws Exception {
+        Document readme = Document.read(DocumentsTest.CHECKOUT.resolve("README.md"));
+        List<Document.Block> blocks = readme.blocks().stream()
+                .filter(block -> block.commands().startsWith("curl "))
+                .toList();
+        assertThat(blocks).isNotEmpty();
+        for (Document.Block block : blocks) {
+            DocumentsTest.require(readme.place(block), block, home.run(CURL_HOME + block.commands()));
+        }
+        assertThat(run("curl --cacert ~/.metroon/default/certs/ca.crt https://127.0.0.1:8420/v1/fs"))
+                .contains("EAUTH");
+    }
+
+    @Test
+    void theJavaClient_logsInByPasswordAndToken() throws Exception {
+        assertThat(run("'" + System.getProperty("java.home") + "/bin/java' -XX:TieredStopAtLevel=1 -cp '"
+                        + Launcher.home() + "/lib/*' '" + Program.script("sdk/Round.java")
+                        + "' https://127.0.0.1:8421 ~/.metroon/default/certs/ca.crt " + PASSWORD + " " + token))
+                .contains("owner: ada", "equal: true", "outside: EACCES", "stranger: EAUTH");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rclone", "davfs2"})
+    void aWebDavClient_completesItsRound(String client) throws Exception {
+        Program.require(client.equals("davfs2") ? "mount.davfs" : client);
+        if (client.equals("davfs2")) {
+            Program.requireMounts();
+        }
+        try (Program round = new Program("client")) {
+            // davfs2 reads the authority as a user of its own.
+            run("cd '" + round.work()
+                    + "'; chmod 711 .; install -m 644 ~/.metroon/default/certs/ca.crt .; DAV_CA=$PWD/ca.crt DAV_TOKEN="
+                    + token + " '" + Program.script("webdav/" + client + ".sh")
+                    + "' https://127.0.0.1:8422/dav/ada/ \"$PWD\"");
+        }
+    }
+}
