@@ -36,6 +36,10 @@ final class ReadersHome implements AutoCloseable {
         launcher();
     }
 
+    TestCluster cluster() {
+        return cluster;
+    }
+
     private void launcher() throws IOException {
         Path launcher = checkout.resolve("deploy").resolve("metroon");
         Files.writeString(

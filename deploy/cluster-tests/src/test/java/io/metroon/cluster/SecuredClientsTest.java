@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -68,10 +69,20 @@ class SecuredClientsTest {
 
     @Test
     void theJavaClient_logsInByPasswordAndToken() throws Exception {
-        assertThat(run("'" + System.getProperty("java.home") + "/bin/java' -XX:TieredStopAtLevel=1 -cp '"
-                        + Launcher.home() + "/lib/*' '" + Program.script("sdk/Round.java")
-                        + "' https://127.0.0.1:8421 ~/.metroon/default/certs/ca.crt " + PASSWORD + " " + token))
-                .contains("owner: ada", "equal: true", "outside: EACCES", "stranger: EAUTH");
+        try (Program round = new Program("java")) {
+            assertThat(round.run(
+                            3,
+                            System.getProperty("java.home") + "/bin/java",
+                            "-XX:TieredStopAtLevel=1",
+                            "-cp",
+                            Launcher.home() + "/lib/*",
+                            Program.script("sdk/Round.java"),
+                            url(2),
+                            authority(),
+                            PASSWORD,
+                            token))
+                    .contains("owner: ada", "equal: true", "outside: EACCES", "stranger: EAUTH");
+        }
     }
 
     @ParameterizedTest
@@ -83,10 +94,23 @@ class SecuredClientsTest {
         }
         try (Program round = new Program("client")) {
             // davfs2 reads the authority as a user of its own.
-            run("cd '" + round.work()
-                    + "'; chmod 711 .; install -m 644 ~/.metroon/default/certs/ca.crt .; DAV_CA=$PWD/ca.crt DAV_TOKEN="
-                    + token + " '" + Program.script("webdav/" + client + ".sh")
-                    + "' https://127.0.0.1:8422/dav/ada/ \"$PWD\"");
+            round.run(1, "sh", "-c", "chmod 711 . && install -m 644 \"$0\" .", authority());
+            Map<String, String> login = Map.of("DAV_CA", round.work() + "/ca.crt", "DAV_TOKEN", token);
+            round.ended(
+                    round.start(
+                            login,
+                            Program.script("webdav/" + client + ".sh"),
+                            url(3) + "/dav/ada/",
+                            round.work().toString()),
+                    5);
         }
+    }
+
+    private static String url(int node) {
+        return home.cluster().url(node).replace("http:", "https:");
+    }
+
+    private static String authority() {
+        return home.cluster().directory().resolve("certs/ca.crt").toString();
     }
 }
