@@ -108,4 +108,20 @@ final class WebHdfsAccessTest {
         hdfs(root, "PUT", "/d", "REMOVEACLENTRIES&aclspec=user:ada");
         assertThat(access(ada, "r--")).isEqualTo("AccessControlException");
     }
+
+    @Tag("full")
+    @Test
+    void aBodyThatArrivesDuringTheLogin_isWrittenWhole() {
+        try (RawConnection connection = metroon.connect()) {
+            for (int each = 0; each < 5; each++) {
+                String path = "/new-" + each + "/f";
+                connection.say(
+                        "PUT /webhdfs/v1" + path + "?op=CREATE&data=true HTTP/1.1\nHost: localhost\nAuthorization: "
+                                + root + "\nContent-Length: 5\n\nwhole");
+
+                assertThat(connection.hear().status()).isEqualTo(201);
+                assertThat(hdfs(root, "GET", path, "OPEN&data=true").text()).isEqualTo("whole");
+            }
+        }
+    }
 }

@@ -158,9 +158,10 @@ public final class Dispatcher {
     private Future<Response> later(HttpServerRequest request, Resource resource, Future<Exchange> begun) {
         request.pause();
         return begun.compose(call -> {
-            Future<Response> response = perform(resource, call);
+            // Before the action, which pauses the body again if it reads it later. No byte arrives until this task has
+            // ended.
             request.resume();
-            return response;
+            return perform(resource, call);
         });
     }
 
