@@ -68,6 +68,7 @@ paths:
         - $ref: "#/components/parameters/IfUnmodifiedSince"
         - $ref: "#/components/parameters/IfModifiedSince"
         - $ref: "#/components/parameters/Read"
+        - $ref: "#/components/parameters/At"
         - $ref: "#/components/parameters/Prefer"
       responses:
         "200":
@@ -187,6 +188,7 @@ paths:
         - $ref: "#/components/parameters/IfUnmodifiedSince"
         - $ref: "#/components/parameters/IfModifiedSince"
         - $ref: "#/components/parameters/Read"
+        - $ref: "#/components/parameters/At"
         - $ref: "#/components/parameters/Prefer"
       responses:
         "200":
@@ -263,6 +265,7 @@ paths:
       summary: The locks that cover the entry, and those below it
       parameters:
         - $ref: "#/components/parameters/Read"
+        - $ref: "#/components/parameters/At"
         - $ref: "#/components/parameters/Prefer"
       responses:
         "200":
@@ -339,6 +342,10 @@ paths:
         is what differs between that snapshot and another one, or the current state. That takes time in proportion to the
         directories that have changed.
       parameters:
+        - name: name
+          in: query
+          description: Alone, asks what only this snapshot holds. For the owner of the directory and superusers
+          schema: {type: string}
         - name: from
           in: query
           description: The snapshot with the first state
@@ -356,10 +363,11 @@ paths:
           description: From the previous page. All pages show the same states
           schema: {type: string}
         - $ref: "#/components/parameters/Read"
+        - $ref: "#/components/parameters/At"
         - $ref: "#/components/parameters/Prefer"
       responses:
         "200":
-          description: The snapshots, or with `from` the differences
+          description: The snapshots, with `from` the differences, or with `name` the cost
           headers:
             Metroon-Revision: {$ref: "#/components/headers/Revision"}
             Metroon-Epoch: {$ref: "#/components/headers/Epoch"}
@@ -370,6 +378,7 @@ paths:
                 oneOf:
                   - $ref: "#/components/schemas/Snapshots"
                   - $ref: "#/components/schemas/Differences"
+                  - $ref: "#/components/schemas/SnapshotCost"
         default:
           $ref: "#/components/responses/Problem"
     post:
@@ -506,6 +515,123 @@ paths:
               schema: {$ref: "#/components/schemas/Snapshot"}
         default:
           $ref: "#/components/responses/Problem"
+  /v1/restore:
+    post:
+      operationId: restoreFromSnapshot
+      tags: [namespace]
+      summary: Give back a file or directory of a snapshot
+      description: |
+        One step; 413 `E2BIG` if it changes more than 10,000 entries or writes more than 16 MiB of small files. What it replaces is
+        in a new snapshot. Those who aren't superusers must own all that they restore.
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Prefer"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/RestoreRequest"}
+      responses:
+        "200":
+          description: Where it is now
+          headers:
+            Metroon-Revision: {$ref: "#/components/headers/Revision"}
+            Metroon-Epoch: {$ref: "#/components/headers/Epoch"}
+            Metroon-Node: {$ref: "#/components/headers/Node"}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Restored"}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/undelete:
+    post:
+      operationId: undelete
+      tags: [namespace]
+      summary: Give back a directory that was deleted with its entries
+      description: |
+        One step, whatever its size. 404 `ENOENT` if it is not in the trash, 409 `EEXIST` if its path is taken.
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Prefer"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Undelete"}
+      responses:
+        "201":
+          description: The directory
+          headers:
+            Metroon-Revision: {$ref: "#/components/headers/Revision"}
+            Metroon-Epoch: {$ref: "#/components/headers/Epoch"}
+            Metroon-Node: {$ref: "#/components/headers/Node"}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Stat"}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/trash:
+    get:
+      operationId: listTrash
+      tags: [namespace]
+      summary: The directories that the user has deleted, oldest first
+      description: |
+        Superusers see those of all users. A token that is limited to a directory reaches no trash.
+      parameters:
+        - name: after
+          in: query
+          description: The last id of the previous page
+          schema: {type: integer, minimum: 1}
+        - $ref: "#/components/parameters/Read"
+        - $ref: "#/components/parameters/At"
+        - $ref: "#/components/parameters/Prefer"
+      responses:
+        "200":
+          description: Up to 250 of them
+          headers:
+            Metroon-Revision: {$ref: "#/components/headers/Revision"}
+            Metroon-Epoch: {$ref: "#/components/headers/Epoch"}
+            Metroon-Node: {$ref: "#/components/headers/Node"}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Trash"}
+        default:
+          $ref: "#/components/responses/Problem"
+    put:
+      operationId: limitTrash
+      tags: [namespace]
+      summary: Set when the trash of each user empties itself
+      description: |
+        Only superusers may do this.
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Prefer"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/TrashLimits"}
+      responses:
+        "204":
+          $ref: "#/components/responses/Done"
+        default:
+          $ref: "#/components/responses/Problem"
+    delete:
+      operationId: emptyTrash
+      tags: [namespace]
+      summary: Delete for good what the user has deleted
+      parameters:
+        - name: id
+          in: query
+          description: Only this directory; superusers may name one of another user
+          schema: {type: integer, minimum: 1}
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Prefer"
+      responses:
+        "204":
+          $ref: "#/components/responses/Done"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/batch:
     post:
       operationId: batch
@@ -519,6 +645,7 @@ paths:
         - $ref: "#/components/parameters/LockToken"
         - $ref: "#/components/parameters/IdempotencyKey"
         - $ref: "#/components/parameters/Read"
+        - $ref: "#/components/parameters/At"
         - $ref: "#/components/parameters/Prefer"
       requestBody:
         required: true
@@ -1024,6 +1151,15 @@ components:
         type: string
         default: linearizable
         pattern: "^(linearizable|lease|quorum|bounded=0*[1-9][0-9]{0,8}|at-least=[0-9]{1,18}|stale)$"
+    At:
+      name: Metroon-At
+      in: header
+      description: |
+        Reads the state at a revision, which this node then holds for ten minutes; `now` is the newest. 410 `ESTALE` unless the
+        node holds it already, or it is that of a snapshot of the root. Requests that change something are refused with it.
+      schema:
+        type: string
+        pattern: "^(now|[0-9]{1,18})$"
     Prefer:
       name: Prefer
       in: header
@@ -1245,6 +1381,79 @@ components:
         created: {type: string, format: date-time}
         user: {type: string, description: Who took it; absent if the cluster had no users}
         held: {type: boolean, description: Whether it can't be deleted}
+    SnapshotCost:
+      type: object
+      additionalProperties: false
+      required: [entries, bytes, complete]
+      properties:
+        entries: {type: integer, description: "Earlier versions of entries that only this snapshot holds"}
+        bytes: {type: integer, description: "Their content"}
+        complete: {type: boolean, description: "False if there was too much to count, so that these are lower bounds"}
+    RestoreRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        from: {type: string, description: "Such as /projects/.snapshot/monday/plan"}
+        fromBytes: {$ref: "#/components/schemas/EncodedOctets"}
+        to: {type: string, description: "A path that doesn't exist; absent for the entry's own"}
+        toBytes: {$ref: "#/components/schemas/EncodedOctets"}
+    Restored:
+      type: object
+      additionalProperties: false
+      properties:
+        path: {type: string}
+        pathBytes: {$ref: "#/components/schemas/EncodedOctets"}
+        kept: {$ref: "#/components/schemas/Snapshot"}
+    Undelete:
+      type: object
+      additionalProperties: false
+      properties:
+        path: {type: string, description: "As it was deleted"}
+        pathBytes: {$ref: "#/components/schemas/EncodedOctets"}
+        id: {type: integer, description: "Which of those with this path; absent for the one that the user has deleted last"}
+        to: {type: string, description: "Its new path; absent for the same"}
+        toBytes: {$ref: "#/components/schemas/EncodedOctets"}
+    TrashLimits:
+      type: object
+      additionalProperties: false
+      required: [keepSeconds, bytesMax]
+      properties:
+        keepSeconds: {type: integer, description: "How long a directory stays, up to 366 days; 0 turns the trash off"}
+        bytesMax: {type: integer, description: "For each user. Above it the oldest directories go, once they are an hour old"}
+    Trash:
+      type: object
+      additionalProperties: false
+      required: [keepSeconds, bytesMax, items, more]
+      properties:
+        keepSeconds: {type: integer}
+        bytesMax: {type: integer}
+        items: {type: array, items: {$ref: "#/components/schemas/TrashItem"}}
+        more: {type: boolean, description: "Whether another page follows"}
+    TrashItem:
+      type: object
+      additionalProperties: false
+      required: [id, deleted, entries, bytes, counted]
+      properties:
+        id: {type: integer}
+        path: {type: string}
+        pathBytes: {$ref: "#/components/schemas/EncodedOctets"}
+        user: {type: string, description: "Who deleted it; absent if the cluster had no users"}
+        deleted: {type: string, format: date-time}
+        entries: {type: integer}
+        bytes: {type: integer}
+        counted: {type: boolean, description: "False while entries and bytes are still being counted"}
+    Retained:
+      type: object
+      additionalProperties: false
+      required: [snapshots, snapshotEntries, snapshotBytes, trashItems, trashEntries, trashBytes, pins]
+      properties:
+        snapshots: {type: integer, description: "Snapshots of directories"}
+        snapshotEntries: {type: integer, description: "Earlier versions of entries that snapshots keep"}
+        snapshotBytes: {type: integer, description: "Content of the versions that snapshots keep, shared or not"}
+        trashItems: {type: integer, description: "Deleted directories in the trash of all users"}
+        trashEntries: {type: integer, description: "Entries in the trash, as far as they are counted"}
+        trashBytes: {type: integer, description: "Sizes of the files in the trash"}
+        pins: {type: integer, description: "Revisions that this node holds for readers"}
     Snapshots:
       type: object
       additionalProperties: false
@@ -1591,6 +1800,7 @@ components:
         revision: {type: integer}
         leader: {type: [string, "null"]}
         quorums: {$ref: "#/components/schemas/Quorums"}
+        retained: {$ref: "#/components/schemas/Retained"}
         nodes:
           type: array
           description: The members of the epoch; with `self` only the node that answers, even if it is not a member

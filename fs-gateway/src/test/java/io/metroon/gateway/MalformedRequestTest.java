@@ -308,7 +308,7 @@ final class MalformedRequestTest {
                 header("a negative revision", "Metroon-Read: at-least=-1", "400 EINVAL"),
                 header("a revision without end", "Metroon-Read: at-least=" + "9".repeat(40), "400 EINVAL"),
                 header("a revision that nobody reached", "Metroon-Read: at-least=999999999", "503 EAGAIN"),
-                header("a past revision", "Metroon-At: 5", "400 EINVAL"),
+                header("no revision", "Metroon-At: yesterday", "400 EINVAL"),
                 header("too much timeout", "Prefer: wait=61", "400 EINVAL"),
                 header("timeout in words", "Prefer: wait=long", "400 EINVAL"),
                 header("a tag without its end", "If-Match: \"1-2", "400 EINVAL"),

@@ -8,6 +8,7 @@ import io.vertx.junit5.VertxExtension;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -183,5 +184,77 @@ final class SnapshotsTest {
         assertThat(hdfs("DELETE", "/hadoop", "DELETESNAPSHOT&snapshotname=s2").status())
                 .isEqualTo(200);
         assertThat(hdfs("PUT", "/hadoop", "DISALLOWSNAPSHOT").status()).isEqualTo(200);
+    }
+
+    @Test
+    void aRevision_isReadThroughEveryFacade() {
+        make("/then");
+        metroon.send("PUT", "/v1/fs/then/sub/deep?type=directory&parents=true");
+        String ofSnapshot = metroon.send("POST", "/v1/snapshots/?name=all")
+                .json()
+                .path("revision")
+                .asText();
+        String pinned = metroon.send("GET", "/v1/fs/", "Metroon-At", "now").header("metroon-revision");
+        metroon.send("DELETE", "/v1/fs/then?recursive=true");
+        Map<String, String> reads = Map.of(
+                "/v1/fs/then/f",
+                "\"size\":6",
+                "/v1/fs/then?list",
+                "\"sub\"",
+                "/v1/content/then/f",
+                "before",
+                "/v1/locks/then/f",
+                "[]",
+                "/dav/then/f",
+                "before",
+                "/webhdfs/v1/then/f?op=OPEN&data=true",
+                "before",
+                "/webhdfs/v1/then?op=GETCONTENTSUMMARY",
+                "\"directoryCount\":3");
+        String batch = "{\"operations\":[{\"op\":\"stat\",\"path\":\"/then/f\"}]}";
+
+        for (String revision : List.of(pinned, ofSnapshot)) {
+            reads.forEach((target, part) -> {
+                Answer answer = metroon.send("GET", target, "Metroon-At", revision);
+                assertThat(answer.text()).as(target).contains(part);
+                assertThat(answer.header("metroon-revision")).as(target).isEqualTo(revision);
+            });
+            assertThat(metroon.send("PROPFIND", "/dav/then/", "Depth", "1", "Metroon-At", revision)
+                            .text())
+                    .contains("/dav/then/f");
+            assertThat(metroon.sendJson("POST", "/v1/batch", batch, "Metroon-At", revision)
+                            .text())
+                    .contains("\"revision\":" + revision, "\"size\":6");
+            String cursor = metroon.send("GET", "/v1/fs/then?list&limit=1", "Metroon-At", revision)
+                    .json()
+                    .path("cursor")
+                    .asText();
+            assertThat(metroon.send("GET", "/v1/fs/then?list&cursor=" + cursor, "Metroon-At", revision)
+                            .text())
+                    .contains("\"sub\"");
+        }
+        assertThat(metroon.send("GET", "/v1/trash", "Metroon-At", pinned).text())
+                .contains("items")
+                .doesNotContain("/then");
+    }
+
+    @Test
+    void aRevisionThatCannotBeRead_isRefused_andNeverIgnored() {
+        String change = "{\"operations\":[{\"op\":\"create\",\"path\":\"/never\"}]}";
+
+        assertThat(metroon.send("GET", "/v1/fs/", "Metroon-At", "0").problem()).isEqualTo("410 ESTALE");
+        assertThat(metroon.send("GET", "/webhdfs/v1/?op=GETFILESTATUS", "Metroon-At", "0")
+                        .text())
+                .contains("hold revision 0");
+        assertThat(metroon.send("PROPFIND", "/dav/", "Depth", "0", "Metroon-At", "0")
+                        .status())
+                .isEqualTo(410);
+        assertThat(List.of(
+                        metroon.send("GET", "/v1/fs/", "Metroon-At", "999999"),
+                        metroon.send("GET", "/v1/users", "Metroon-At", "now"),
+                        metroon.send("PUT", "/v1/fs/never", "Metroon-At", "now"),
+                        metroon.sendJson("POST", "/v1/batch", change, "Metroon-At", "now")))
+                .extracting(Answer::problem)
+                .containsOnly("400 EINVAL");
     }
 }

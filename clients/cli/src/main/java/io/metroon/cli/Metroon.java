@@ -35,6 +35,7 @@ import io.metroon.cli.lock.LockVerb;
 import io.metroon.cli.mount.MountVerb;
 import io.metroon.cli.mount.UnmountVerb;
 import io.metroon.cli.snapshot.SnapshotVerb;
+import io.metroon.cli.snapshot.TrashVerb;
 import io.metroon.cli.transfer.Export;
 import io.metroon.cli.transfer.Import;
 import java.util.LinkedHashMap;
@@ -107,6 +108,8 @@ final class Metroon implements Runnable {
         commands.put("mount", MountVerb.class);
         commands.put("unmount", UnmountVerb.class);
         commands.put("snapshot", SnapshotVerb.class);
+        commands.put("undelete", TrashVerb.Undelete.class);
+        commands.put("trash", TrashVerb.class);
         commands.put("user", UserVerb.class);
         commands.put("token", TokenVerb.class);
         commands.put("backup", BackupVerb.class);

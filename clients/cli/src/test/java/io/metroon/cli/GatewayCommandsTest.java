@@ -262,4 +262,45 @@ class GatewayCommandsTest {
                 .findFirst()
                 .orElseThrow();
     }
+
+    @Test
+    void undelete_givesBackTheLastDirectory_orTheOneWithAnId() {
+        gateway.service.raiseLevel();
+        for (String version : List.of("first", "second", "third")) {
+            done("mkdir", "/d");
+            write("/d/f", version);
+            done("rm", "-r", "/d");
+        }
+        List<String> ids = done("trash", "list")
+                .lines()
+                .skip(1)
+                .map(line -> line.split(" ", 2)[0])
+                .toList();
+
+        done("undelete", "/d");
+        refused("EEXIST", "undelete", "/d");
+        done("undelete", "--id", ids.get(0), "/d", "/e");
+        done("trash", "empty", "--id", ids.get(1));
+
+        assertThat(done("cat", "/d/f") + done("cat", "/e/f")).isEqualTo("thirdfirst");
+        refused("ENOENT", "undelete", "/d", "/g");
+        done("trash", "limit", "--keep", "7d");
+        assertThat(done("trash", "limit")).contains("7d", "10 GiB");
+    }
+
+    @Test
+    void anOverwrittenFile_isReadAtARevision_andRestored() {
+        gateway.service.raiseLevel();
+        write("/f", "old");
+        String revision = Long.toString(gateway.service.revision());
+        done("snapshot", "create", "/", "s");
+        write("/f", "new");
+
+        assertThat(done("cat", "--at", revision, "/f")).isEqualTo("old");
+        assertThat(done("snapshot", "cost", "/", "s")).startsWith("3 bytes");
+        refused("EINVAL", "snapshot", "restore", "/f");
+        done("snapshot", "restore", "/.snapshot/s/f", "/g");
+        assertThat(done("snapshot", "restore", "/.snapshot/s/f")).contains("is in snapshot s2");
+        assertThat(done("cat", "/f") + done("cat", "/g")).isEqualTo("oldold");
+    }
 }

@@ -120,6 +120,19 @@ public final class BlockingMetroonClient extends BlockingContent implements Auto
         return new Accounts(operations);
     }
 
+    /**
+     * The newest revision, for {@link ReadMode#at}. Only the answering node holds it, until ten minutes after the last read of it, so use
+     * a client with one endpoint and without discovery. A snapshot of the root holds its revision on all nodes.
+     */
+    public long pin() {
+        return operations.pin().await();
+    }
+
+    /** The directories that were deleted with their entries. */
+    public Trash trash() {
+        return new Trash(operations);
+    }
+
     /** The snapshots of directories. */
     public Snapshots snapshots() {
         return new Snapshots(operations);

@@ -118,6 +118,23 @@ final class ClientOperations {
         });
     }
 
+    Pending<Long> pin() {
+        return Pending.ofRead(inFlight.track(() -> calls.pin(deadline())), reply -> {
+            // The revision is held also for a token that doesn't reach the root.
+            if (reply.status() != 403) {
+                OperationReply.of(reply).orThrow();
+            }
+            return reply.revision();
+        });
+    }
+
+    /** Reads a document in this read mode, and waits for it. */
+    JsonNode document(String target) {
+        return read(target)
+                .map(reply -> OperationReply.of(reply).orThrow().json())
+                .await();
+    }
+
     private static boolean found(OperationReply answer) {
         if (answer.isRefusal() && answer.status() != 404) {
             throw answer.refusal();

@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param leader id of the leader; empty if none is known
  * @param quorums sizes of the quorums in this epoch
  * @param nodes members of the cluster
+ * @param retained what the answering node keeps of the past
  */
 public record Cluster(
         String id,
@@ -22,7 +23,30 @@ public record Cluster(
         long revision,
         Optional<String> leader,
         Quorums quorums,
-        List<Node> nodes) {
+        List<Node> nodes,
+        Retained retained) {
+    /**
+     * What snapshots, the trash and readers keep.
+     *
+     * @param snapshots snapshots of directories
+     * @param snapshotEntries earlier versions of entries that snapshots keep
+     * @param snapshotBytes content of the versions that snapshots keep, shared or not
+     * @param trashItems deleted directories in the trash of all users
+     * @param trashEntries entries in the trash, as far as they are counted
+     * @param trashBytes sizes of the files in the trash
+     * @param pins revisions that this node holds for readers
+     */
+    public record Retained(
+            long snapshots,
+            long snapshotEntries,
+            long snapshotBytes,
+            long trashItems,
+            long trashEntries,
+            long trashBytes,
+            long pins) {
+        /** Nothing. */
+        public static final Retained NONE = new Retained(0, 0, 0, 0, 0, 0, 0);
+    }
 
     /**
      * Sizes of the quorums.

@@ -23,7 +23,8 @@ final class ClusterJson {
                 new Cluster.Quorums(
                         json.at("/quorums/phase1").asInt(),
                         json.at("/quorums/phase2").asInt()),
-                List.copyOf(nodes));
+                List.copyOf(nodes),
+                retained(json.path("retained")));
     }
 
     private static Cluster.Node node(JsonNode json) {
@@ -56,5 +57,16 @@ final class ClusterJson {
                         Instant.parse(range.path("fromTime").asText()),
                         Instant.parse(range.path("toTime").asText()))));
         return new Cluster.Archive(List.copyOf(ranges), json.path("bytes").asLong());
+    }
+
+    private static Cluster.Retained retained(JsonNode json) {
+        return new Cluster.Retained(
+                json.path("snapshots").asLong(),
+                json.path("snapshotEntries").asLong(),
+                json.path("snapshotBytes").asLong(),
+                json.path("trashItems").asLong(),
+                json.path("trashEntries").asLong(),
+                json.path("trashBytes").asLong(),
+                json.path("pins").asLong());
     }
 }

@@ -55,6 +55,17 @@ public sealed interface ReadMode {
         return new AtLeast(revision);
     }
 
+    /**
+     * Sees exactly the state at {@code revision}: one from {@link BlockingMetroonClient#pin}, or that of a snapshot of the root. A node
+     * that doesn't hold it refuses with {@code ESTALE}. A batch with a change is refused in this mode.
+     */
+    static ReadMode at(long revision) {
+        return new At(revision);
+    }
+
+    /** {@link ReadMode#at(long)}. */
+    record At(long revision) implements ReadMode {}
+
     /** {@link #LINEARIZABLE}. */
     record Linearizable() implements ReadMode {}
 

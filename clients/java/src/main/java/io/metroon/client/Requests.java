@@ -21,6 +21,7 @@ final class Requests {
     private static final Map<String, String> SENDS_PROTOBUF =
             Map.of("Accept", EITHER, "Content-Type", HttpReply.PROTOBUF);
 
+    private static final String AT = "Metroon-At";
     private static final String LOCK_TOKEN = "Metroon-Lock-Token";
 
     private final RetryingSender sender;
@@ -101,6 +102,9 @@ final class Requests {
 
     /** No header for linearizable reads: they are the server's default. */
     Map<String, String> readHeaders(ReadMode mode) {
+        if (mode instanceof ReadMode.At at) {
+            return Map.of(AT, Long.toString(at.revision()));
+        }
         return mode instanceof ReadMode.Linearizable ? Map.of() : Map.of("Metroon-Read", readHeader(mode));
     }
 
@@ -214,6 +218,11 @@ final class Requests {
     /** Sends a read whose reply is JSON. */
     CompletableFuture<HttpReply> read(String target, ReadMode mode, long deadlineNanos) {
         return sender.send(HttpCall.get(target, with(Map.of(), readHeaders(mode))), deadlineNanos);
+    }
+
+    /** Has a node hold its newest revision. */
+    CompletableFuture<HttpReply> pin(long deadlineNanos) {
+        return sender.send(HttpCall.get("/v1/fs/", with(ACCEPT, Map.of(AT, "now"))), deadlineNanos);
     }
 
     /** Reads a page of a directory. */

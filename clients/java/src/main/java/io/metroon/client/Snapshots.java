@@ -62,6 +62,15 @@ public final class Snapshots {
         }
     }
 
+    /**
+     * What only one snapshot holds, so that deleting it frees this.
+     *
+     * @param entries earlier versions of entries
+     * @param bytes their content
+     * @param complete false if there was too much to count, so that these are lower bounds
+     */
+    public record Cost(long entries, long bytes, boolean complete) {}
+
     Snapshots(ClientOperations operations) {
         this.operations = operations;
     }
@@ -69,10 +78,7 @@ public final class Snapshots {
     /** The snapshots of a directory by name. */
     public List<Snapshot> list(MetroonPath directory) {
         List<Snapshot> snapshots = new ArrayList<>();
-        operations
-                .json("GET", target(directory), HttpCall.NO_BODY)
-                .path("snapshots")
-                .forEach(snapshot -> snapshots.add(read(snapshot)));
+        operations.document(target(directory)).path("snapshots").forEach(snapshot -> snapshots.add(read(snapshot)));
         return snapshots;
     }
 
@@ -95,7 +101,7 @@ public final class Snapshots {
     public List<Schedule> schedules(MetroonPath directory) {
         List<Schedule> schedules = new ArrayList<>();
         operations
-                .json("GET", target(directory), HttpCall.NO_BODY)
+                .document(target(directory))
                 .path("schedules")
                 .forEach(schedule -> schedules.add(new Schedule(
                         StatJson.bytes(schedule, "name"),
@@ -147,6 +153,36 @@ public final class Snapshots {
         return read(operations.json("POST", "/v1/rollback", bytes(body)));
     }
 
+    /**
+     * Gives a file or directory of a snapshot back at its own path, in one step. Those who aren't superusers must own all of it.
+     *
+     * @param from such as {@code /projects/.snapshot/monday/plan}
+     * @return a new snapshot with what was there before; empty if nothing was
+     * @throws RefusedException {@code E2BIG} if that changes more than 10,000 entries
+     */
+    public Optional<Snapshot> restore(MetroonPath from) {
+        ObjectNode body = JSON.createObjectNode().put("fromBytes", from.encoded());
+        return Optional.ofNullable(
+                        operations.json("POST", "/v1/restore", bytes(body)).get("kept"))
+                .map(Snapshots::read);
+    }
+
+    /** The same at another path, which must not exist. */
+    public void restore(MetroonPath from, MetroonPath to) {
+        ObjectNode body =
+                JSON.createObjectNode().put("fromBytes", from.encoded()).put("toBytes", to.encoded());
+        JsonNode unused = operations.json("POST", "/v1/restore", bytes(body));
+    }
+
+    /** Counts what only one snapshot holds. Only the owner of the directory and superusers may do it. */
+    public Cost cost(MetroonPath directory, Octets name) {
+        JsonNode json = operations.document(target(directory, name));
+        return new Cost(
+                json.path("entries").asLong(),
+                json.path("bytes").asLong(),
+                json.path("complete").asBoolean());
+    }
+
     /** Deletes a snapshot. */
     public void delete(MetroonPath directory, Octets name) {
         JsonNode unused = operations.json("DELETE", target(directory, name), HttpCall.NO_BODY);
@@ -160,14 +196,14 @@ public final class Snapshots {
     public void compare(MetroonPath directory, Octets from, Optional<Octets> to, Consumer<Difference> differences) {
         String target = target(directory) + "?from=" + from.encoded()
                 + to.map(other -> "&to=" + other.encoded()).orElse("");
-        JsonNode page = operations.json("GET", target, HttpCall.NO_BODY);
+        JsonNode page = operations.document(target);
         while (true) {
             page.path("differences").forEach(difference -> differences.accept(difference(difference)));
             JsonNode cursor = page.path("cursor");
             if (!cursor.isTextual()) {
                 return;
             }
-            page = operations.json("GET", target + "&cursor=" + cursor.asText(), HttpCall.NO_BODY);
+            page = operations.document(target + "&cursor=" + cursor.asText());
         }
     }
 
@@ -193,7 +229,7 @@ public final class Snapshots {
         return target(directory) + "?name=" + name.encoded();
     }
 
-    private static byte[] bytes(ObjectNode body) {
+    static byte[] bytes(ObjectNode body) {
         return body.toString().getBytes(StandardCharsets.UTF_8);
     }
 

@@ -11,6 +11,7 @@ import io.metroon.client.MetroonClient;
 import io.metroon.client.Octets;
 import io.metroon.client.Operation;
 import io.metroon.client.Precondition;
+import io.metroon.client.ReadMode;
 import io.metroon.client.RefusedException;
 import io.metroon.client.RenameMode;
 import io.metroon.client.Stat;
@@ -258,5 +259,17 @@ class JavaClientTest {
                 .map((MatchResult line) -> line.group(1))
                 .toList();
         assertThat(printed.toString(StandardCharsets.UTF_8).lines()).containsExactlyElementsOf(shown);
+    }
+
+    @Test
+    void aPinnedRevision_showsLargeContentThatWasReplaced() {
+        byte[] large = new byte[200_000];
+        fs.putContent("/pinned", large);
+        BlockingMetroonClient then = fs.reading(ReadMode.at(fs.pin()));
+        fs.putContent("/pinned", "small");
+
+        assertThat(then.stat("/pinned").size()).isEqualTo(large.length);
+        assertThat(then.getContent("/pinned")).isEqualTo(large);
+        assertThat(fs.cluster().retained().pins()).isPositive();
     }
 }

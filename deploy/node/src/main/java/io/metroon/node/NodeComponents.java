@@ -334,6 +334,7 @@ final class NodeComponents {
         opened.findings().forEach(NodeComponents::report);
         network.start().toCompletionStage().toCompletableFuture().join();
         metrics.watch(config.data());
+        metrics.watch(namespace);
         metrics.watch(opened::status, this::alarms);
         metrics.watch(opened::status, surroundings, readers);
         service.serve(opened);

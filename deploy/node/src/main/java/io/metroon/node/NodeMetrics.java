@@ -5,6 +5,8 @@ import io.metroon.consensus.Entry;
 import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.consensus.epoch.Member;
 import io.metroon.consensus.epoch.StoreId;
+import io.metroon.namespace.Retained;
+import io.metroon.namespace.tree.Namespace;
 import io.metroon.node.content.ContentMaintenance;
 import io.metroon.node.content.ContentRedundancy;
 import io.metroon.node.namespace.QueryThreads;
@@ -152,6 +154,34 @@ final class NodeMetrics implements Observer {
         }
     }
 
+    /** Adds gauges for what is kept of the past. */
+    void watch(Namespace namespace) {
+        Supplier<Retained> kept = namespace::retained;
+        gauge("metroon.retained.snapshots", "snapshots of directories", kept, Retained::snapshots);
+        gauge(
+                "metroon.retained.snapshot.entries",
+                "earlier versions of entries that snapshots keep",
+                kept,
+                Retained::snapshotEntries);
+        gauge(
+                "metroon.retained.snapshot.bytes",
+                "content of the versions that snapshots keep, shared or not",
+                kept,
+                Retained::snapshotBytes);
+        gauge(
+                "metroon.retained.trash.items",
+                "deleted directories in the trash of all users",
+                kept,
+                Retained::trashItems);
+        gauge(
+                "metroon.retained.trash.entries",
+                "entries in the trash, as far as they are counted",
+                kept,
+                Retained::trashEntries);
+        gauge("metroon.retained.trash.bytes", "sizes of the files in the trash", kept, Retained::trashBytes);
+        gauge("metroon.retained.pins", "revisions that this node holds for readers", kept, Retained::pins);
+    }
+
     /** Adds gauges for the redundancy of content. */
     void watch(ContentRedundancy holders) {
         Gauge.builder("metroon.content.holders", holders, ContentRedundancy::holders)
@@ -207,8 +237,7 @@ final class NodeMetrics implements Observer {
         return status.view().role() == CoreView.Role.LEADING ? 1 : 0;
     }
 
-    private void gauge(
-            String name, String description, Supplier<ReplicaStatus> status, ToDoubleFunction<ReplicaStatus> value) {
+    private <T> void gauge(String name, String description, Supplier<T> status, ToDoubleFunction<T> value) {
         Gauge.builder(name, status, supplier -> value.applyAsDouble(supplier.get()))
                 .description(description)
                 .strongReference(true)

@@ -252,6 +252,10 @@ class DavContentTest {
         assertThat(dav("GET", "/h").body()).isEqualTo(LARGE);
         awaitChunks(3);
         assertThat(dav("DELETE", "/h").statusCode()).isEqualTo(204);
+        // The trash has /d/g, unless the node was still at its first feature level.
+        Awaitility.await()
+                .atMost(60, TimeUnit.SECONDS)
+                .until(() -> nodes.send(node, "DELETE", "/v1/trash").statusCode() == 204);
         awaitChunks(0);
     }
 

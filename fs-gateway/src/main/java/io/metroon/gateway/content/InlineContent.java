@@ -4,7 +4,6 @@ import io.metroon.gateway.http.ContentRead;
 import io.metroon.gateway.http.ContentService;
 import io.metroon.gateway.http.ContentWrite;
 import io.metroon.gateway.http.HttpErrors;
-import io.metroon.namespace.Caller;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.FilePath;
@@ -32,8 +31,8 @@ public final class InlineContent implements ContentService {
     }
 
     @Override
-    public ContentService as(Caller caller) {
-        return new InlineContent(service.as(caller));
+    public ContentService through(NamespaceService view) {
+        return new InlineContent(view);
     }
 
     @Override

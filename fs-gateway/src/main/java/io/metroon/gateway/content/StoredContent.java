@@ -5,7 +5,6 @@ import io.metroon.gateway.http.ContentService;
 import io.metroon.gateway.http.ContentWrite;
 import io.metroon.gateway.http.HeapBudget;
 import io.metroon.gateway.http.HttpErrors;
-import io.metroon.namespace.Caller;
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.NamespaceService;
 import io.metroon.namespace.Query;
@@ -40,8 +39,8 @@ public final class StoredContent implements ContentService {
     }
 
     @Override
-    public ContentService as(Caller caller) {
-        return new StoredContent(service.as(caller), config, incoming, outgoing);
+    public ContentService through(NamespaceService view) {
+        return new StoredContent(view, config, incoming, outgoing);
     }
 
     @Override

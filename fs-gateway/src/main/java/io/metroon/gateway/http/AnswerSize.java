@@ -6,11 +6,15 @@ import io.metroon.namespace.Reply;
 /** How much memory answers take, about, in bytes. Small ones count as nothing. */
 final class AnswerSize {
     private static final int ENTRY_BYTES = 384;
+    private static final int TRASH_PAGE_BYTES = 1 << 20;
 
     private AnswerSize() {}
 
     /** The most that the answer to a query can take. */
     static long most(Query query) {
+        if (query instanceof Query.GetTrash) {
+            return TRASH_PAGE_BYTES;
+        }
         if (query instanceof Query.GetEncodedPage encoded) {
             return most(encoded.page());
         }
@@ -19,6 +23,11 @@ final class AnswerSize {
 
     /** What an answer takes. */
     static long of(Reply reply) {
+        if (reply instanceof Reply.Trash trash) {
+            return trash.items().stream()
+                    .mapToLong(item -> ENTRY_BYTES + (long) item.path().bytes())
+                    .sum();
+        }
         if (reply instanceof Reply.Results results) {
             return results.items().stream().mapToLong(item -> of(item.reply())).sum();
         }

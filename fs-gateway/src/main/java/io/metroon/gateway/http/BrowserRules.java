@@ -26,7 +26,7 @@ public final class BrowserRules {
                     + " Idempotency-Replayed";
     private static final String REQUESTABLE =
             "Authorization, Content-Type, Last-Event-ID, If-Match, If-None-Match, If-Range, Range, Prefer,"
-                    + " Idempotency-Key, Metroon-Read, Metroon-Lock-Token, Content-Range, Depth, Destination, If, Lock-Token,"
+                    + " Idempotency-Key, Metroon-Read, Metroon-At, Metroon-Lock-Token, Content-Range, Depth, Destination, If, Lock-Token,"
                     + " Overwrite, Timeout";
     private static final String PREFLIGHT_SECONDS = "600";
     private static final CharSequence RESOURCE_POLICY = HttpHeaders.createOptimized("Cross-Origin-Resource-Policy");

@@ -1,7 +1,7 @@
 package io.metroon.gateway.http;
 
-import io.metroon.namespace.Caller;
 import io.metroon.namespace.FilePath;
+import io.metroon.namespace.NamespaceService;
 import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.RevisionedReply;
 import io.vertx.core.Future;
@@ -37,8 +37,8 @@ public interface ContentService {
      */
     Future<ContentRead> read(FilePath path, ReadMode mode, Duration timeout);
 
-    /** This service with the rights of a user. */
-    ContentService as(Caller caller);
+    /** This service on another view of the namespace, such as that of a user. */
+    ContentService through(NamespaceService view);
 
     /** Largest content, in bytes. */
     long bytesMax();

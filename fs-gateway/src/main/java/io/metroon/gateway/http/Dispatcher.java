@@ -186,14 +186,22 @@ public final class Dispatcher {
             Resource resource,
             Optional<Caller> caller,
             Duration timeout) {
+        NamespaceService seen = caller.map(service::as).orElse(service);
+        String at = request.getHeader(HeaderNames.AT);
+        if (at != null) {
+            if (!resource.readsThePast(request.method())) {
+                throw PastNamespace.onlyReads();
+            }
+            seen = new PastNamespace(seen, RequestHeaders.revision(at));
+        }
         return new Exchange(
                 request,
                 sender,
                 place,
                 Vertx.currentContext(),
                 resource,
-                caller.map(service::as).orElse(service),
-                caller.map(contents::as).orElse(contents),
+                seen,
+                caller.isEmpty() && at == null ? contents : contents.through(seen),
                 bounds,
                 timeout,
                 caller.map(Caller::user).orElse(""));

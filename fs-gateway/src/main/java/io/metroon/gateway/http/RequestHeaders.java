@@ -1,6 +1,7 @@
 package io.metroon.gateway.http;
 
 import io.metroon.namespace.IdempotencyKey;
+import io.metroon.namespace.Query;
 import io.metroon.namespace.ReadMode;
 import io.vertx.core.MultiMap;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +26,7 @@ public final class RequestHeaders {
             "lease", new ReadMode.Lease(),
             "quorum", new ReadMode.Quorum(),
             "stale", new ReadMode.Stale());
+    private static final Pattern REVISION = Pattern.compile("\\d{1,18}");
     private static final Pattern AT_LEAST = Pattern.compile("at-least=(\\d{1,18})");
     // Nine digits are eleven days. Use "stale" for older states.
     private static final Pattern BOUNDED = Pattern.compile("bounded=(\\d{1,9})");
@@ -42,15 +44,23 @@ public final class RequestHeaders {
 
     /** {@code Metroon-Read}: the read level, linearizable by default. */
     public static ReadMode readMode(MultiMap headers) {
-        if (headers.contains(HeaderNames.AT)) {
-            throw HttpErrors.invalid("Metroon-At is not supported by this version");
-        }
         String value = headers.get(HeaderNames.READ);
         if (value == null) {
             return LINEARIZABLE;
         }
         ReadMode plain = PLAIN_MODES.get(value);
         return plain == null ? readModeWithFigure(value) : plain;
+    }
+
+    /** The value of {@code Metroon-At}: a revision, or {@link Query.At#NOW}. */
+    static long revision(String value) {
+        if (value.equals("now")) {
+            return Query.At.NOW;
+        }
+        if (!REVISION.matcher(value).matches()) {
+            throw HttpErrors.invalid("Metroon-At must be a revision or \"now\"");
+        }
+        return Long.parseLong(value);
     }
 
     private static ReadMode readModeWithFigure(String value) {

@@ -20,6 +20,7 @@ public final class Resource {
     private final boolean subtree;
     private final Map<HttpMethod, Endpoint> endpoints = new LinkedHashMap<>();
     private boolean urgent;
+    private Set<HttpMethod> pastReads = Set.of();
     private @Nullable Admission admission;
     private @Nullable String otherThanJson;
     private volatile Choice recent = new Choice("*/*", Json.MEDIA_TYPE);
@@ -72,6 +73,21 @@ public final class Resource {
         return this;
     }
 
+    /** Lets the methods that read have {@code Metroon-At}. Otherwise the header is refused. */
+    public Resource atRevisions() {
+        return atRevisions(BrowserRules.READS);
+    }
+
+    /** The same for other methods. */
+    public Resource atRevisions(Set<HttpMethod> methods) {
+        pastReads = methods;
+        return this;
+    }
+
+    boolean readsThePast(HttpMethod method) {
+        return pastReads.contains(method);
+    }
+
     /** Exempts the resource from the limit of requests in flight: for health checks and metrics. */
     public Resource urgent() {
         urgent = true;
@@ -91,7 +107,8 @@ public final class Resource {
     }
 
     /** Which media type a negotiated response has; absent if the client accepts none. */
-    @Nullable String choose(@Nullable String accept) {
+    @Nullable
+    String choose(@Nullable String accept) {
         if (accept == null || otherThanJson == null) {
             return Json.MEDIA_TYPE;
         }

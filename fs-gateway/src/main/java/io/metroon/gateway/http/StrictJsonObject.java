@@ -172,6 +172,11 @@ public final class StrictJsonObject {
         return text != null ? FilePath.parse(text) : PathDecoder.decodePlain(encoded == null ? "" : encoded);
     }
 
+    /** The same; absent if both members are missing. */
+    public @Nullable FilePath optionalPath(String name) {
+        return has(name) || has(name + "Bytes") ? path(name) : null;
+    }
+
     /** Bytes, as text in {@code name} or percent-encoded in {@code nameBytes}; absent if both are missing. */
     public byte @Nullable [] bytes(String name) {
         if (!has(name) && !has(name + "Bytes")) {

@@ -1,6 +1,7 @@
 package io.metroon.gateway.http;
 
 import io.metroon.namespace.EntryType;
+import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.ReadMode;
@@ -115,7 +116,10 @@ public final class TreeWalk {
         Query.GetPage query = new Query.GetPage(level.directory, pageEntries(), level.cursor, null);
         return call.query(query, freshness, call.timeout()).map(answer -> {
             boolean root = levels.size() == 1 && !level.begun;
-            if (answer.reply() instanceof Refusal && !root && !level.begun) {
+            if (answer.reply() instanceof Refusal refusal
+                    && refusal.code() != ErrorCode.ESTALE
+                    && !root
+                    && !level.begun) {
                 // The directory was deleted or replaced after it was listed.
                 level.entries = List.of();
                 level.cursor = null;

@@ -42,6 +42,7 @@ final class BatchRoutes {
 
     Resource resource() {
         return Resource.at(Access.USERS, "/v1/batch")
+                .atRevisions(Set.of(HttpMethod.POST))
                 .changes(HttpMethod.POST, Json.MEDIA_TYPE, this::batch)
                 .orAs(Format.PROTOBUF.mediaType());
     }

@@ -22,6 +22,7 @@ import java.util.Set;
 final class ContentRoutes {
     Resource resource() {
         return Resource.under(Access.USERS, Representation.CONTENT.prefix())
+                .atRevisions()
                 .reads(HttpMethod.GET, ContentResponse.MEDIA_TYPE, this::read)
                 .changes(HttpMethod.PUT, Json.MEDIA_TYPE, this::write)
                 .orAs(Format.PROTOBUF.mediaType());

@@ -38,6 +38,7 @@ final class FileRoutes {
 
     Resource resource() {
         return Resource.under(Access.USERS, Representation.ATTRIBUTES.prefix())
+                .atRevisions()
                 .reads(HttpMethod.GET, Json.MEDIA_TYPE, this::read)
                 .changes(HttpMethod.PUT, Json.MEDIA_TYPE, this::create)
                 .changes(HttpMethod.PATCH, Json.MEDIA_TYPE, this::patch)

@@ -38,6 +38,7 @@ final class LockRoutes {
 
     Resource resource() {
         return Resource.under(Access.USERS, PREFIX)
+                .atRevisions()
                 .reads(HttpMethod.GET, Json.MEDIA_TYPE, this::list)
                 .changes(HttpMethod.POST, Json.MEDIA_TYPE, conditional(this::take))
                 .changes(HttpMethod.DELETE, Json.MEDIA_TYPE, conditional(this::release));

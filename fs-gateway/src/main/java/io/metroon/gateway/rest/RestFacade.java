@@ -37,6 +37,7 @@ public final class RestFacade implements Facade {
         resources.add(new WatchRoute(streams).resource());
         resources.add(new LockRoutes().resource());
         resources.addAll(new SnapshotRoutes().resources());
+        resources.addAll(new TrashRoutes().resources());
         resources.addAll(new AccountRoutes(passwords).resources());
         resources.add(new VersionRoute(version).resource());
         resources.addAll(new HealthRoutes(registry, draining).resources());

@@ -8,6 +8,7 @@ import io.metroon.gateway.http.Json;
 import io.metroon.gateway.http.JsonBodies;
 import io.metroon.gateway.http.PathDecoder;
 import io.metroon.gateway.http.PercentCoding;
+import io.metroon.gateway.http.Preconditions;
 import io.metroon.gateway.http.QueryParameters;
 import io.metroon.gateway.http.Resource;
 import io.metroon.gateway.http.Response;
@@ -33,7 +34,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** {@code /v1/snapshots/PATH} and {@code /v1/rollback}: the snapshots of a directory. What they show is below {@code .snapshot} there. */
+/** {@code /v1/snapshots/PATH}, {@code /v1/rollback} and {@code /v1/restore}: the snapshots of a directory, and the ways back to them. */
 final class SnapshotRoutes {
     private static final Set<String> PARAMETERS = Set.of("name");
     private static final Set<String> SCHEDULE_PARAMETERS = Set.of("schedule");
@@ -41,18 +42,61 @@ final class SnapshotRoutes {
     private static final Set<String> READ_PARAMETERS = Set.of("from", "to", "limit", "cursor");
     private static final Set<String> NEW_MEMBERS = Set.of("held");
     private static final Set<String> ROLLBACK_MEMBERS = Set.of("path", "pathBytes", "snapshot", "snapshotBytes");
+    private static final Set<String> RESTORE_MEMBERS = Set.of("from", "fromBytes", "to", "toBytes");
     private static final Set<String> CHANGED_MEMBERS = Set.of("name", "nameBytes", "held");
 
     List<Resource> resources() {
         return List.of(
                 Resource.under(Access.USERS, "/v1/snapshots")
+                        .atRevisions()
                         .reads(HttpMethod.GET, Json.MEDIA_TYPE, SnapshotRoutes::read)
                         .changes(HttpMethod.POST, Json.MEDIA_TYPE, SnapshotRoutes::create)
                         .changes(HttpMethod.PUT, Json.MEDIA_TYPE, SnapshotRoutes::schedule)
                         .changes(HttpMethod.PATCH, Json.MEDIA_TYPE, SnapshotRoutes::alter)
                         .changes(HttpMethod.DELETE, Json.MEDIA_TYPE, SnapshotRoutes::delete),
                 Resource.at(Access.USERS, "/v1/rollback")
-                        .changes(HttpMethod.POST, Json.MEDIA_TYPE, SnapshotRoutes::rollBack));
+                        .changes(HttpMethod.POST, Json.MEDIA_TYPE, SnapshotRoutes::rollBack),
+                Resource.at(Access.USERS, "/v1/restore")
+                        .changes(HttpMethod.POST, Json.MEDIA_TYPE, SnapshotRoutes::restore));
+    }
+
+    private static Future<Response> restore(Exchange call) {
+        call.parameters().only(Set.of());
+        Preconditions.requireNone(call.headers(), "a restore keeps what it replaces");
+        return JsonBodies.read(call).compose(body -> {
+            StrictJsonObject members = StrictJsonObject.parse(body, RESTORE_MEMBERS);
+            SnapshotChange.Restore change = SnapshotChange.Restore.of(
+                    members.path("from"), members.optionalPath("to"), DirectorySnapshot.nameAt(Instant.now()));
+            return call.execute(new Command.Snapshot(change), body).map(answer -> restored(change.target(), answer));
+        });
+    }
+
+    private static Response restored(FilePath path, RevisionedReply answer) {
+        List<DirectorySnapshot> kept = ((Reply.Snapshots) RestResponses.accepted(answer)).snapshots();
+        return Response.whole(Response.OK, Json.MEDIA_TYPE, Json.document(json -> {
+                    json.writeStartObject();
+                    Json.writePath(json, "path", path);
+                    if (!kept.isEmpty()) {
+                        json.writeFieldName("kept");
+                        write(json, kept.get(0));
+                    }
+                    json.writeEndObject();
+                }))
+                .at(answer);
+    }
+
+    private static Future<Response> cost(Exchange call) {
+        return call.query(new Query.GetSnapshotCost(path(call), name(call))).map(answer -> {
+            Reply.SnapshotCost cost = (Reply.SnapshotCost) RestResponses.accepted(answer);
+            return Response.whole(Response.OK, Json.MEDIA_TYPE, Json.document(json -> {
+                        json.writeStartObject();
+                        json.writeNumberField("entries", cost.entries());
+                        json.writeNumberField("bytes", cost.bytes());
+                        json.writeBooleanField("complete", cost.complete());
+                        json.writeEndObject();
+                    }))
+                    .at(answer.revision());
+        });
     }
 
     private static Future<Response> rollBack(Exchange call) {
@@ -109,6 +153,9 @@ final class SnapshotRoutes {
     }
 
     private static Future<Response> read(Exchange call) {
+        if (call.parameters().has("name")) {
+            return cost(call);
+        }
         QueryParameters parameters = call.parameters().only(READ_PARAMETERS);
         if (parameters.has("from")) {
             return compare(call, parameters);

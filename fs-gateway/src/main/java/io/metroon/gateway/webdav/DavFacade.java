@@ -28,6 +28,7 @@ public final class DavFacade implements Facade {
     public DavFacade(NodeInfo node) {
         PropfindMethod propfind = new PropfindMethod(node);
         tree = Resource.under(Access.USERS, Hrefs.PREFIX)
+                .atRevisions()
                 .serves(HttpMethod.OPTIONS, this::options)
                 .serves(HttpMethod.GET, IfCheck.around(ContentMethods::get))
                 .serves(HttpMethod.HEAD, IfCheck.around(ContentMethods::get))

@@ -26,6 +26,7 @@ public final class WebHdfsFacade implements Facade {
     @Override
     public List<Resource> resources() {
         Resource tree = Resource.under(Access.USERS, PREFIX)
+                .atRevisions()
                 .serves(HttpMethod.GET, call -> answer(call, HttpMethod.GET))
                 .serves(HttpMethod.HEAD, call -> answer(call, HttpMethod.GET))
                 .serves(HttpMethod.PUT, call -> answer(call, HttpMethod.PUT))

@@ -52,7 +52,8 @@ public record ChangeSummary(
     private static final class Summaries
             implements Command.Handler<ChangeSummary>,
                     AccountChange.Handler<ChangeSummary>,
-                    SnapshotChange.Handler<ChangeSummary> {
+                    SnapshotChange.Handler<ChangeSummary>,
+                    TrashChange.Handler<ChangeSummary> {
         @Override
         public ChangeSummary handle(Command.Create create) {
             return on("create", create.path());
@@ -181,6 +182,38 @@ public record ChangeSummary(
         @Override
         public ChangeSummary handle(SnapshotChange.Delete delete) {
             return on("delete-snapshot", delete.path());
+        }
+
+        @Override
+        public ChangeSummary handle(SnapshotChange.Restore restore) {
+            return between("restore", restore.source(), restore.target());
+        }
+
+        @Override
+        public ChangeSummary handle(Command.Trash trash) {
+            return trash.change().dispatch(this);
+        }
+
+        @Override
+        public ChangeSummary handle(TrashChange.Undelete undelete) {
+            return between("undelete", undelete.path(), undelete.to());
+        }
+
+        @Override
+        public ChangeSummary handle(TrashChange.Empty empty) {
+            return only("empty-trash").with("id", empty.id() == TrashChange.NO_ID ? null : empty.id());
+        }
+
+        @Override
+        public ChangeSummary handle(TrashChange.SetLimits set) {
+            return only("limit-trash")
+                    .with("keepMillis", set.limits().keepMillis())
+                    .with("bytesMax", set.limits().bytesMax());
+        }
+
+        @Override
+        public ChangeSummary handle(TrashChange.MakeRoom makeRoom) {
+            return only("make-room");
         }
 
         @Override

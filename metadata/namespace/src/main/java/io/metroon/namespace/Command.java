@@ -72,6 +72,9 @@ public sealed interface Command {
         /** Handles a change of snapshots. */
         R handle(Snapshot snapshot);
 
+        /** Handles a change of the trash. */
+        R handle(Trash trash);
+
         /** Handles a command of a user. */
         R handle(As as);
     }
@@ -161,7 +164,7 @@ public sealed interface Command {
 
     /**
      * Removes an entry; a symlink in the last component is not followed. A recursive delete detaches the subtree at
-     * once; later {@link Reclaim} commands free its entries.
+     * once and puts it in the trash; after its time there, {@link Reclaim} commands free its entries.
      *
      * @param path the entry; the root is refused with EBUSY
      * @param recursive whether a directory may be removed with its entries
@@ -394,11 +397,7 @@ public sealed interface Command {
         }
     }
 
-    /**
-     * Changes users and tokens. Needs {@link FeatureLevel#FOURTH}.
-     *
-     * @param change what to change
-     */
+    /** Changes users and tokens. Needs {@link FeatureLevel#FOURTH}. */
     record Account(AccountChange change) implements Command {
         @Override
         public <R> R dispatch(Handler<R> handler) {
@@ -406,11 +405,15 @@ public sealed interface Command {
         }
     }
 
-    /**
-     * Changes the snapshots of a directory. Needs {@link FeatureLevel#FIFTH}.
-     *
-     * @param change what to change
-     */
+    /** Changes the trash. Needs {@link FeatureLevel#EIGHTH}. */
+    record Trash(TrashChange change) implements Command {
+        @Override
+        public <R> R dispatch(Handler<R> handler) {
+            return handler.handle(this);
+        }
+    }
+
+    /** Changes the snapshots of a directory. Needs {@link FeatureLevel#FIFTH}. */
     record Snapshot(SnapshotChange change) implements Command {
         @Override
         public <R> R dispatch(Handler<R> handler) {

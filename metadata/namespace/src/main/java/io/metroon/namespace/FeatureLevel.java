@@ -31,8 +31,11 @@ public final class FeatureLevel {
     public static final int SIXTH = 6;
     /** Snapshots can be taken regularly. */
     public static final int SEVENTH = 7;
+    /** A recursive delete puts the directory in the trash. Entries can be restored from a snapshot. What snapshots keep is counted. */
+    public static final int EIGHTH = 8;
+
     /** The highest level that this release supports. */
-    public static final int NEWEST = SEVENTH;
+    public static final int NEWEST = EIGHTH;
 
     private FeatureLevel() {}
 
@@ -47,10 +50,16 @@ public final class FeatureLevel {
         if (command instanceof Command.Snapshot snapshot) {
             return of(snapshot.change());
         }
+        if (command instanceof Command.Trash) {
+            return EIGHTH;
+        }
         return command instanceof Command.Account ? FOURTH : FIRST;
     }
 
     private static int of(SnapshotChange change) {
+        if (change instanceof SnapshotChange.Restore) {
+            return EIGHTH;
+        }
         if (change instanceof SnapshotChange.Schedule) {
             return SEVENTH;
         }

@@ -41,6 +41,15 @@ public sealed interface Query {
         /** Handles a read of a directory's snapshots. */
         R handle(GetSnapshots getSnapshots);
 
+        /** Handles a question for what only one snapshot holds. */
+        R handle(GetSnapshotCost getSnapshotCost);
+
+        /** Handles a read of the trash. */
+        R handle(GetTrash getTrash);
+
+        /** Handles a query of an earlier state. */
+        R handle(At at);
+
         /** Handles a comparison of two states of a directory. */
         R handle(GetDifferences getDifferences);
 
@@ -146,7 +155,55 @@ public sealed interface Query {
         }
     }
 
-    /** The usage of the whole namespace. */
+    /**
+     * What deleting a snapshot would free. It takes time in proportion to what the snapshot keeps.
+     *
+     * @param path its directory; symlinks are followed
+     */
+    record GetSnapshotCost(FilePath path, Name name) implements Query {
+        @Override
+        public <R> R dispatch(Handler<R> handler) {
+            return handler.handle(this);
+        }
+    }
+
+    /**
+     * A page of the caller's trash, oldest first; for superusers that of all users.
+     *
+     * @param after the last id of the previous page; 0 for the first
+     */
+    record GetTrash(long after) implements Query {
+        @Override
+        public <R> R dispatch(Handler<R> handler) {
+            return handler.handle(this);
+        }
+    }
+
+    /**
+     * A query of the state at a revision, which this node then holds for ten minutes. ESTALE unless it is the newest one, is held
+     * already, or is that of a snapshot of the root. The rights of then count, and for directories those of now too.
+     *
+     * @param revision {@link #NOW} for the newest
+     * @param query about the tree or the trash, without a caller
+     */
+    record At(long revision, Query query) implements Query {
+        /** The newest revision. */
+        public static final long NOW = -1;
+
+        /** Checks the query. */
+        public At {
+            if (query instanceof As || query instanceof At || query instanceof Account || query instanceof GetChanges) {
+                throw new IllegalArgumentException("this query can't have a revision");
+            }
+        }
+
+        @Override
+        public <R> R dispatch(Handler<R> handler) {
+            return handler.handle(this);
+        }
+    }
+
+    /** The usage of the whole namespace, without the trash. */
     record GetUsage() implements Query {
         @Override
         public <R> R dispatch(Handler<R> handler) {

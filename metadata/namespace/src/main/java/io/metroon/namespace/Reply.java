@@ -19,6 +19,8 @@ public sealed interface Reply
                 Reply.Staged,
                 Reply.Accounts,
                 Reply.Snapshots,
+                Reply.SnapshotCost,
+                Reply.Trash,
                 Reply.Differences,
                 Reply.Changes,
                 Reply.Results {
@@ -139,6 +141,23 @@ public sealed interface Reply
      * @param usage of the whole namespace
      */
     record Counted(Usage usage) implements Reply {}
+
+    /**
+     * What only one snapshot holds.
+     *
+     * @param entries earlier versions of entries
+     * @param bytes their content, unless a file or another snapshot has it too
+     * @param complete false if there was too much to count, so that these are lower bounds
+     */
+    record SnapshotCost(long entries, long bytes, boolean complete) implements Reply {}
+
+    /**
+     * A page of the trash.
+     *
+     * @param items oldest first
+     * @param more whether another page follows
+     */
+    record Trash(List<TrashItem> items, boolean more, TrashLimits limits) implements Reply {}
 
     /**
      * Snapshots and schedules of a directory by name; after a change only the new or changed snapshot.

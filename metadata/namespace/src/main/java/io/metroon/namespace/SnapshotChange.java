@@ -1,5 +1,7 @@
 package io.metroon.namespace;
 
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +35,9 @@ public sealed interface SnapshotChange {
 
         /** Handles the return to a snapshot. */
         R handle(Rollback rollback);
+
+        /** Handles the return of one entry. */
+        R handle(Restore restore);
 
         /** Handles a new or changed schedule, or its end. */
         R handle(Schedule schedule);
@@ -75,6 +80,59 @@ public sealed interface SnapshotChange {
      * @param kept the name of the new snapshot
      */
     record Rollback(FilePath path, Name name, Name kept) implements SnapshotChange {
+        @Override
+        public <R> R dispatch(Handler<R> handler) {
+            return handler.handle(this);
+        }
+    }
+
+    /**
+     * Gives one entry of a snapshot back, with everything below it and all attributes, in one step; E2BIG if that is too much. Those who
+     * aren't superusers must own all of it. The reply has the new snapshot, if one was taken. Needs {@link FeatureLevel#EIGHTH}.
+     *
+     * @param entry its path from the directory on
+     * @param to a path that doesn't exist; absent for the entry's own
+     * @param kept the name of a new snapshot of the directory, which is taken if something is replaced
+     */
+    record Restore(
+            FilePath path,
+            Name name,
+            FilePath entry,
+            @Nullable FilePath to,
+            Name kept) implements SnapshotChange {
+        private static final Name SNAPSHOTS = Name.of(".snapshot");
+
+        /**
+         * Restores {@code DIRECTORY/.snapshot/NAME/ENTRY}.
+         *
+         * @throws RefusedException EINVAL for another kind of path
+         */
+        public static Restore of(FilePath from, @Nullable FilePath to, Name kept) {
+            List<Name> names = from.names();
+            int at = names.indexOf(SNAPSHOTS);
+            if (at < 0 || at == names.size() - 1) {
+                throw RefusedException.at(
+                        ErrorCode.EINVAL, from, from + ": not in a snapshot: use DIRECTORY/.snapshot/NAME/ENTRY");
+            }
+            return new Restore(
+                    from.prefix(at), names.get(at + 1), new FilePath(names.subList(at + 2, names.size())), to, kept);
+        }
+
+        /** The path of the entry in the snapshot. Refused if it is too long. */
+        public FilePath source() {
+            return below(path.child(SNAPSHOTS).child(name));
+        }
+
+        /** The path that it gets. Refused if it is too long. */
+        public FilePath target() {
+            return to == null ? below(path) : to;
+        }
+
+        private FilePath below(FilePath top) {
+            return new FilePath(
+                    Stream.concat(top.names().stream(), entry.names().stream()).toList());
+        }
+
         @Override
         public <R> R dispatch(Handler<R> handler) {
             return handler.handle(this);

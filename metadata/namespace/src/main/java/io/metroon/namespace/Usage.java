@@ -12,6 +12,26 @@ public record Usage(long files, long directories, long symlinks, long bytes) {
     /** Only the root directory. */
     public static final Usage ROOT_ONLY = new Usage(0, 1, 0, 0);
 
+    /** No entries. */
+    public static final Usage NONE = new Usage(0, 0, 0, 0);
+
+    /** The entries of all types. */
+    public long entries() {
+        return files + directories + symlinks;
+    }
+
+    /** These counts without others. */
+    public Usage minus(Usage other) {
+        return new Usage(
+                files - other.files, directories - other.directories, symlinks - other.symlinks, bytes - other.bytes);
+    }
+
+    /** These counts and others. */
+    public Usage plus(Usage other) {
+        return new Usage(
+                files + other.files, directories + other.directories, symlinks + other.symlinks, bytes + other.bytes);
+    }
+
     /** These counts with more inodes of a type, or fewer. */
     public Usage plus(EntryType type, long count) {
         return switch (type) {

@@ -40,6 +40,9 @@ final class ClusterText {
         if (cluster.nodes().stream().anyMatch(node -> node.archive().isPresent())) {
             cluster.nodes().forEach(node -> lines.addAll(archive(node)));
         }
+        if (!cluster.retained().equals(Cluster.Retained.NONE)) {
+            lines.add(line(cluster.retained()));
+        }
         for (Cluster.Node node : cluster.nodes()) {
             node.alarms().forEach(alarm -> lines.add("Alarm of node " + node.id() + ": " + alarm));
         }
@@ -83,6 +86,19 @@ final class ClusterText {
                 + (silent.isEmpty() ? "" : "; start node " + String.join(", ", silent));
     }
 
+    private static String line(Cluster.Retained kept) {
+        return String.format(
+                Locale.ROOT,
+                "Snapshots: %d (%d entries, %s). Trash: %d (%d entries, %s). Pins: %d.",
+                kept.snapshots(),
+                kept.snapshotEntries(),
+                ByteSize.text(kept.snapshotBytes()),
+                kept.trashItems(),
+                kept.trashEntries(),
+                ByteSize.text(kept.trashBytes()),
+                kept.pins());
+    }
+
     private static String line(Cluster.Node node) {
         return String.format(
                 Locale.ROOT,
@@ -108,6 +124,15 @@ final class ClusterText {
         json.putObject("quorums")
                 .put("phase1", cluster.quorums().phase1())
                 .put("phase2", cluster.quorums().phase2());
+        Cluster.Retained kept = cluster.retained();
+        json.putObject("retained")
+                .put("snapshots", kept.snapshots())
+                .put("snapshotEntries", kept.snapshotEntries())
+                .put("snapshotBytes", kept.snapshotBytes())
+                .put("trashItems", kept.trashItems())
+                .put("trashEntries", kept.trashEntries())
+                .put("trashBytes", kept.trashBytes())
+                .put("pins", kept.pins());
         for (Cluster.Node node : cluster.nodes()) {
             ObjectNode one = json.withArray("/nodes").addObject();
             one.put("id", node.id()).put("http", node.http()).put("peer", node.peer());

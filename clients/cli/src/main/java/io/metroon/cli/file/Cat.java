@@ -23,6 +23,9 @@ public final class Cat implements Callable<Integer> {
     @Mixin
     private ClusterOptions cluster;
 
+    @Mixin
+    private AtRevision at;
+
     @Parameters(
             paramLabel = "PATH",
             arity = "1..*",
@@ -51,7 +54,7 @@ public final class Cat implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        try (MetroonClient client = cluster.connect()) {
+        try (MetroonClient client = at.connect(cluster)) {
             for (Input input : inputs) {
                 if (input.path() == null) {
                     terminal.in().transferTo(terminal.out());

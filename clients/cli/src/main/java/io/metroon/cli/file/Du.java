@@ -22,6 +22,9 @@ public final class Du implements Runnable {
     private ClusterOptions cluster;
 
     @Mixin
+    private AtRevision at;
+
+    @Mixin
     private Output print;
 
     @Option(names = "-s", description = "Print only the total of each PATH.")
@@ -58,7 +61,7 @@ public final class Du implements Runnable {
 
     @Override
     public void run() {
-        try (MetroonClient client = cluster.connect()) {
+        try (MetroonClient client = at.connect(cluster)) {
             for (MetroonPath path : paths) {
                 addUp(client, client.blocking().stat(path));
             }

@@ -23,6 +23,9 @@ public final class Find implements Runnable {
     private ClusterOptions cluster;
 
     @Mixin
+    private AtRevision at;
+
+    @Mixin
     private Output print;
 
     @Option(
@@ -69,7 +72,7 @@ public final class Find implements Runnable {
 
     @Override
     public void run() {
-        try (MetroonClient client = cluster.connect()) {
+        try (MetroonClient client = at.connect(cluster)) {
             for (MetroonPath path : paths) {
                 find(client, path);
             }

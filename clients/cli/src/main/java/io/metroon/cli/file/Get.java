@@ -26,6 +26,9 @@ public final class Get implements Callable<Integer> {
     private ClusterOptions cluster;
 
     @Mixin
+    private AtRevision at;
+
+    @Mixin
     private Output print;
 
     @Parameters(index = "0", paramLabel = "PATH", description = "The file.")
@@ -44,7 +47,7 @@ public final class Get implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        try (MetroonClient client = cluster.connect();
+        try (MetroonClient client = at.connect(cluster);
                 Progress progress = print.progress("get", Progress.Unit.BYTES)) {
             if (file.toString().equals("-")) {
                 client.blocking().getContent(path, terminal.out());

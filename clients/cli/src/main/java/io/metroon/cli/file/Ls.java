@@ -24,6 +24,9 @@ public final class Ls implements Runnable {
     private ClusterOptions cluster;
 
     @Mixin
+    private AtRevision at;
+
+    @Mixin
     private Output print;
 
     @Option(names = "-l", description = "Show mode, links, owner, group, size and time.")
@@ -45,7 +48,7 @@ public final class Ls implements Runnable {
 
     @Override
     public void run() {
-        try (MetroonClient client = cluster.connect()) {
+        try (MetroonClient client = at.connect(cluster)) {
             for (MetroonPath path : paths) {
                 list(client, path);
             }

@@ -31,7 +31,7 @@ public final class Rm implements Runnable {
     @Option(
             names = "-r",
             description = {
-                "Remove directories with everything in them, each atomically.",
+                "Remove directories with everything in them, each atomically. \"undelete\" gives one back.",
                 "One with more than 10,000 entries is removed in parts, unless you are a superuser."
             })
     private boolean recursive;

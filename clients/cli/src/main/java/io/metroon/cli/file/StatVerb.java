@@ -21,6 +21,9 @@ public final class StatVerb implements Runnable {
     private ClusterOptions cluster;
 
     @Mixin
+    private AtRevision at;
+
+    @Mixin
     private Output print;
 
     @Option(names = "-L", description = "Follow symbolic links.")
@@ -31,7 +34,7 @@ public final class StatVerb implements Runnable {
 
     @Override
     public void run() {
-        try (MetroonClient client = cluster.connect()) {
+        try (MetroonClient client = at.connect(cluster)) {
             for (MetroonPath path : paths) {
                 show(client.blocking()
                         .execute(new Operation.GetStat(path, follow))

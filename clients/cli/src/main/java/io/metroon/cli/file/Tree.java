@@ -18,6 +18,9 @@ public final class Tree implements Runnable {
     private ClusterOptions cluster;
 
     @Mixin
+    private AtRevision at;
+
+    @Mixin
     private Output print;
 
     @Option(names = "-L", paramLabel = "N", description = "At most N levels.")
@@ -31,7 +34,7 @@ public final class Tree implements Runnable {
 
     @Override
     public void run() {
-        try (MetroonClient client = cluster.connect()) {
+        try (MetroonClient client = at.connect(cluster)) {
             print.line(path);
             TreeWalk walk = new TreeWalk(client, client.blocking().stat(path));
             while (walk.hasNext()) {

@@ -1,5 +1,6 @@
 package io.metroon.cli.snapshot;
 
+import io.metroon.cli.console.ByteSize;
 import io.metroon.cli.console.ClusterOptions;
 import io.metroon.cli.console.Durations;
 import io.metroon.cli.console.Output;
@@ -33,6 +34,8 @@ import picocli.CommandLine.Spec;
             SnapshotVerb.Schedule.class,
             SnapshotVerb.ListVerb.class,
             SnapshotVerb.Diff.class,
+            SnapshotVerb.Cost.class,
+            SnapshotVerb.Restore.class,
             SnapshotVerb.Rollback.class,
             SnapshotVerb.Rename.class,
             SnapshotVerb.Hold.class,
@@ -247,6 +250,57 @@ public final class SnapshotVerb implements Runnable {
 
         private static Octets bytes(MetroonPath path) {
             return Octets.ofEncoded(path.encoded());
+        }
+    }
+
+    /** {@code snapshot cost}. */
+    @Command(name = "cost", description = "Print what only this snapshot holds, so that deleting it frees that.")
+    static final class Cost extends OfSnapshot {
+        @Override
+        public void run() {
+            Snapshots.Cost cost = ask(snapshots -> snapshots.cost(directory, name));
+            print.json(json -> json.put("entries", cost.entries())
+                    .put("bytes", cost.bytes())
+                    .put("complete", cost.complete()));
+            print.line((cost.complete() ? "" : "At least ") + ByteSize.text(cost.bytes()) + " in " + cost.entries()
+                    + " entries");
+        }
+    }
+
+    /** {@code snapshot restore}. */
+    @Command(
+            name = "restore",
+            description = "Give back a file or directory, in one step. What it replaces is in a new snapshot.")
+    static final class Restore implements Runnable {
+        @Mixin
+        private ClusterOptions cluster;
+
+        @Mixin
+        private Output print;
+
+        @Parameters(index = "0", paramLabel = "FROM", description = "Such as /projects/.snapshot/monday/plan.")
+        private MetroonPath from;
+
+        @Parameters(index = "1", arity = "0..1", paramLabel = "TO", description = "A new path; by default its own.")
+        private @Nullable MetroonPath to;
+
+        @Override
+        public void run() {
+            try (MetroonClient client = cluster.connect()) {
+                Snapshots snapshots = client.blocking().snapshots();
+                if (to == null) {
+                    show(snapshots.restore(from).map(Snapshot::name));
+                } else {
+                    snapshots.restore(from, to);
+                    show(Optional.empty());
+                }
+            }
+        }
+
+        private void show(Optional<Octets> kept) {
+            print.json(json -> json.put("kept", kept.map(Octets::toString).orElse(null)));
+            kept.ifPresentOrElse(
+                    name -> print.line("Done. What was there is in snapshot ", name, ""), () -> print.line("Done."));
         }
     }
 

@@ -41,7 +41,8 @@ class ClusterTextTest {
                 node("2", "unreachable", "voter"),
                 node("3", "unreachable", "voter"),
                 node("4", "unreachable", "learner"));
-        Cluster cluster = new Cluster("c", 1, "paxos", 7, Optional.empty(), new Cluster.Quorums(2, 2), nodes);
+        Cluster cluster = new Cluster(
+                "c", 1, "paxos", 7, Optional.empty(), new Cluster.Quorums(2, 2), nodes, Cluster.Retained.NONE);
         assertThat(ClusterText.lines(cluster))
                 .endsWith("No leader: 1 of 3 voters answer, 2 are needed; start node 2, 3");
     }

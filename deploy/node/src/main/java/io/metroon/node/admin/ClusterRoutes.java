@@ -7,6 +7,7 @@ import io.metroon.gateway.http.Json;
 import io.metroon.gateway.http.Resource;
 import io.metroon.gateway.http.Response;
 import io.metroon.node.status.ArchiveStatus;
+import io.metroon.namespace.Retained;
 import io.metroon.node.status.ClusterStatus;
 import io.metroon.node.status.ClusterStatus.Node;
 import io.metroon.node.status.ClusterView;
@@ -49,11 +50,24 @@ final class ClusterRoutes {
         json.writeNumberField("phase1", status.quorums().phase1());
         json.writeNumberField("phase2", status.quorums().phase2());
         json.writeEndObject();
+        write(json, status.retained());
         json.writeArrayFieldStart("nodes");
         for (Node node : status.nodes()) {
             write(json, node);
         }
         json.writeEndArray();
+        json.writeEndObject();
+    }
+
+    private static void write(JsonGenerator json, Retained retained) throws IOException {
+        json.writeObjectFieldStart("retained");
+        json.writeNumberField("snapshots", retained.snapshots());
+        json.writeNumberField("snapshotEntries", retained.snapshotEntries());
+        json.writeNumberField("snapshotBytes", retained.snapshotBytes());
+        json.writeNumberField("trashItems", retained.trashItems());
+        json.writeNumberField("trashEntries", retained.trashEntries());
+        json.writeNumberField("trashBytes", retained.trashBytes());
+        json.writeNumberField("pins", retained.pins());
         json.writeEndObject();
     }
 

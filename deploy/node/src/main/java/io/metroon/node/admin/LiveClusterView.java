@@ -273,6 +273,7 @@ public final class LiveClusterView implements ClusterView, NodeInfo {
                 namespace.revision(),
                 leader == 0 ? null : Integer.toString(leader),
                 new ClusterStatus.Quorums(epoch.phase1Quorum(), epoch.phase2Quorum()),
-                lines);
+                lines,
+                namespace.retained());
     }
 }

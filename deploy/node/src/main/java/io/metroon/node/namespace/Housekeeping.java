@@ -3,9 +3,11 @@ package io.metroon.node.namespace;
 import io.metroon.consensus.CoreView;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.RevisionedReply;
+import io.metroon.namespace.TrashChange;
 import io.metroon.namespace.tree.Namespace;
 import io.metroon.node.content.NodeContent;
 import io.metroon.replica.Replica;
+import io.metroon.replica.health.DiskSpace;
 import io.metroon.replica.health.SpaceEffect;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Commands that the leader itself proposes, as ordinary log entries: {@link Command.Reclaim} while there is something
  * to reclaim, and {@link Command.RaiseLevel} once every member supports a higher feature level. One at a time, so that
- * a large delete never crowds out requests.
+ * a large delete never crowds out requests. Any node whose disk is low has the trash emptied, since such a node stops leading.
  */
 public final class Housekeeping implements Runnable {
     // At 3 microseconds per row, this costs as much as a thousand small commands; a request waits for it at most once.
@@ -49,7 +51,11 @@ public final class Housekeeping implements Runnable {
 
     /** Whether anything may be due. Mostly false on a follower, whose threads can then sleep. Never blocks. */
     public boolean mayBeDue() {
-        return leads() || content.waitsForClock(service.clockMillis());
+        return leads() || needsRoom() || content.waitsForClock(service.clockMillis());
+    }
+
+    private boolean needsRoom() {
+        return replica.status().room() != DiskSpace.AMPLE;
     }
 
     private boolean leads() {
@@ -66,6 +72,8 @@ public final class Housekeeping implements Runnable {
         // A refused or lost proposal is repeated at the next call.
         if (leads && service.commonFeatureLevel() > namespace.featureLevel()) {
             propose(new Command.RaiseLevel(service.commonFeatureLevel()));
+        } else if (needsRoom() && namespace.retained().trashItems() > 0) {
+            propose(new Command.Trash(new TrashChange.MakeRoom()));
         } else if (hasReclaimable(leads) || content.waitsForClock(service.clockMillis())) {
             propose(new Command.Reclaim(ENTRIES_MAX, retentionMillis));
         }

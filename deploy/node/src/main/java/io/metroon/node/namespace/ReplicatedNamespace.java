@@ -17,6 +17,7 @@ import io.metroon.namespace.Refusal;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.ServiceException;
 import io.metroon.namespace.SnapshotChange;
+import io.metroon.namespace.TrashChange;
 import io.metroon.namespace.codec.CommandCodec;
 import io.metroon.namespace.store.Digest;
 import io.metroon.namespace.store.NamespaceState;
@@ -103,7 +104,7 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
         if (FeatureLevel.of(command) > namespace.featureLevel()) {
             return CompletableFuture.failedFuture(new ServiceException(
                     ServiceException.Kind.UNAVAILABLE,
-                    "there can be users and snapshots when every member of the cluster has this release"));
+                    "there can be users, snapshots and a trash when every member of the cluster has this release"));
         }
         long began = System.nanoTime();
         return translated(
@@ -128,6 +129,7 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
         boolean shrinks = command instanceof Command.Delete
                 || (command instanceof Command.Account account && revokes(account.change()))
                 || (command instanceof Command.Snapshot snapshot && snapshot.change() instanceof SnapshotChange.Delete)
+                || (command instanceof Command.Trash trash && !(trash.change() instanceof TrashChange.Undelete))
                 || command instanceof Command.Reclaim
                 || (command instanceof Command.Batch batch
                         && batch.items().stream().allMatch(item -> isHarmless(item.operation())));

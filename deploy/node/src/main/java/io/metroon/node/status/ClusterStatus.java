@@ -1,5 +1,6 @@
 package io.metroon.node.status;
 
+import io.metroon.namespace.Retained;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param leader its node id; absent when unknown
  * @param quorums of the epoch
  * @param nodes the members of the epoch, in order of id
+ * @param retained what the answering node keeps of the past
  */
 public record ClusterStatus(
         String id,
@@ -21,7 +23,8 @@ public record ClusterStatus(
         long revision,
         @Nullable String leader,
         Quorums quorums,
-        List<Node> nodes) {
+        List<Node> nodes,
+        Retained retained) {
 
     /**
      * The quorum sizes.

@@ -77,6 +77,7 @@ final class AccessMatrixTest {
         READ("401 401 401 403 403 ok ok"),
         CHANGE("401 401 401 403 403 403 ok"),
         OWN_TOKEN("401 401 401 ok 403 403 ok"),
+        OWN_TRASH("401 401 401 ok 403 ok ok"),
         REVOKE("401 401 401 ok ok 403 ok");
 
         private final String outcomes;
@@ -279,6 +280,11 @@ final class AccessMatrixTest {
         matrix.put(
                 "POST /v1/batch",
                 new Ask(Row.CHANGE, "/v1/batch", "{\"operations\":[{\"op\":\"create\",\"path\":\"/private/b\"}]}"));
+        matrix.put("POST /v1/restore", new Ask(Row.CHANGE, "/v1/restore", "{\"from\":\"/private/.snapshot/s/f\"}"));
+        matrix.put("POST /v1/undelete", new Ask(Row.OWN_TOKEN, "/v1/undelete", "{\"path\":\"/private/d\"}"));
+        matrix.put("GET /v1/trash", new Ask(Row.OWN_TRASH, "/v1/trash", ""));
+        matrix.put("PUT /v1/trash", new Ask(Row.CHANGE, "/v1/trash", "{\"keepSeconds\":60,\"bytesMax\":1}"));
+        matrix.put("DELETE /v1/trash", new Ask(Row.OWN_TOKEN, "/v1/trash", ""));
         matrix.put("GET /v1/users", new Ask(Row.ANY_USER, "/v1/users", ""));
         matrix.put("POST /v1/users", new Ask(Row.CHANGE, "/v1/users", "{\"name\":\"bob\",\"password\":\"12345678\"}"));
         matrix.put("PATCH /v1/users/{path}", new Ask(Row.CHANGE, "/v1/users/ada", "{\"groups\":[\"staff\"]}"));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.metroon.gateway.http.ProblemException;
+import io.metroon.namespace.Retained;
 import io.metroon.node.status.ClusterStatus;
 import io.metroon.node.status.ClusterStatus.Membership;
 import io.metroon.node.status.ClusterStatus.Node;
@@ -34,7 +35,8 @@ class ContentElsewhereTest {
     }
 
     private static ClusterStatus cluster(Node... nodes) {
-        return new ClusterStatus("c", 1, "paxos", 1, "3", new ClusterStatus.Quorums(2, 2), List.of(nodes));
+        return new ClusterStatus(
+                "c", 1, "paxos", 1, "3", new ClusterStatus.Quorums(2, 2), List.of(nodes), Retained.NONE);
     }
 
     private static void refuses(String reason, Node... nodes) {

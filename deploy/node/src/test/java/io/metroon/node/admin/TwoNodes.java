@@ -7,6 +7,7 @@ import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.consensus.epoch.Member;
 import io.metroon.consensus.epoch.MembershipChange;
 import io.metroon.consensus.epoch.StoreId;
+import io.metroon.namespace.Retained;
 import io.metroon.node.status.ClusterStatus;
 import io.metroon.node.status.ClusterStatus.Membership;
 import io.metroon.node.status.ClusterView;
@@ -57,8 +58,15 @@ final class TwoNodes extends ClusterAdmin implements ClusterView {
                 null,
                 null,
                 null);
-        return CompletableFuture.completedFuture(
-                new ClusterStatus("c-1", 1, "paxos", 42, "n1", new ClusterStatus.Quorums(1, 1), List.of(here, gone)));
+        return CompletableFuture.completedFuture(new ClusterStatus(
+                "c-1",
+                1,
+                "paxos",
+                42,
+                "n1",
+                new ClusterStatus.Quorums(1, 1),
+                List.of(here, gone),
+                new Retained(1, 2, 3, 4, 5, 6, 7)));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.metroon.node.content;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.metroon.namespace.Retained;
 import io.metroon.node.status.ClusterStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,8 +21,8 @@ class ContentRedundancyTest {
 
     private CompletionStage<ClusterStatus> status() {
         return answers
-                ? CompletableFuture.completedFuture(
-                        new ClusterStatus("c", 1, "paxos", 1, "1", new ClusterStatus.Quorums(2, 2), List.copyOf(nodes)))
+                ? CompletableFuture.completedFuture(new ClusterStatus(
+                        "c", 1, "paxos", 1, "1", new ClusterStatus.Quorums(2, 2), List.copyOf(nodes), Retained.NONE))
                 : CompletableFuture.failedFuture(new IllegalStateException("no answer"));
     }
 

@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 class NamespaceSimulationTest {
     private static final int SEEDS = 100;
     private static final int MAPDB_SEEDS = 3;
+    private static final int NESTED_SEEDS = 1;
     private static final int MUTANT_SEEDS = 5;
     private static final int LINES_OF_FAILURE = 200;
 
@@ -63,6 +65,23 @@ class NamespaceSimulationTest {
                 () -> MapDbRunFiles.open(
                         directory.resolve("store-" + stores.incrementAndGet()), failure -> false, damage -> {}),
                 Integer.getInteger("simulation.seeds", MAPDB_SEEDS));
+    }
+
+    @Test
+    @Tag("full")
+    void aHundredNestedSnapshots_showThePlainTreeOfTheirMoment_onAllReplicas() {
+        int wanted = Integer.getInteger("simulation.nested", NESTED_SEEDS);
+        long base = Long.getLong("simulation.seed", FreshSeeds.base());
+        int complete = 0;
+        // With some seeds, faults leave no time for all snapshots.
+        for (long seed = base; complete < wanted && seed < base + 20L * wanted; seed++) {
+            try (SimulatedRun run = new SimulatedRun(MemoryRunFiles::new, UnaryOperator.identity())) {
+                assertThat(run.failure(run.runNested(seed))).as("seed %d", seed).isNull();
+                print("nested: seed=" + seed + " starts=" + run.starts() + " " + run.nested());
+                complete += run.nested().taken() == NestedSnapshots.DEPTH ? 1 : 0;
+            }
+        }
+        assertThat(complete).isEqualTo(wanted);
     }
 
     @Test

@@ -30,6 +30,7 @@ final class SimulatedNamespace implements StateMachine<Heard> {
     private final ReplicatedNamespace machine;
     private final Function<byte[], Request> commands;
     private final SimulatedUsers users;
+    private final NestedSnapshots nested;
     private final Consumer<String> onDifference;
     private @Nullable ModelNamespace model;
     private long modelSlot;
@@ -40,15 +41,18 @@ final class SimulatedNamespace implements StateMachine<Heard> {
      *
      * @param commands decodes commands
      * @param users learn from the replies
+     * @param nested learns from the plain tree
      * @param onDifference receives each reply that differs from the plain tree's
      */
     SimulatedNamespace(
             NamespaceStore store,
             Function<byte[], Request> commands,
             SimulatedUsers users,
+            NestedSnapshots nested,
             Consumer<String> onDifference) {
         this.commands = commands;
         this.users = users;
+        this.nested = nested;
         this.onDifference = onDifference;
         namespace = new Namespace(store, LIMITS, () -> TimeUnit.MILLISECONDS.toNanos(stampMillis));
         machine = new ReplicatedNamespace(namespace, Runnable::run, nanos -> {});
@@ -75,6 +79,10 @@ final class SimulatedNamespace implements StateMachine<Heard> {
             model.at(slot, stamp, namespace.logClockMillis());
             boolean expired = answer.reply() instanceof Refusal refusal && refusal.code() == ErrorCode.EKEYEXPIRED;
             require(model.run(request, expired), ModelNamespace.outcome(answer), "slot " + slot);
+            model.tree().adoptVersions(namespace);
+            if (!(answer.reply() instanceof Refusal)) {
+                nested.applied(slot, request.command(), model.tree());
+            }
         }
         return new Heard(answer.revision(), answer.replayed(), Heard.show(answer.reply()));
     }

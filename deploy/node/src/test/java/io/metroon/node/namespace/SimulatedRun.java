@@ -50,6 +50,9 @@ final class SimulatedRun implements StateMachineFactory<Heard, SimulatedNamespac
     private final List<String> differences = new ArrayList<>();
     private final SimulatedUsers users = new SimulatedUsers();
     private boolean withUsers;
+    private final NestedSnapshots nested = new NestedSnapshots();
+    private final Map<StoreId, SimulatedNamespace> running = new HashMap<>();
+    private boolean nests;
 
     /**
      * A run.
@@ -68,8 +71,21 @@ final class SimulatedRun implements StateMachineFactory<Heard, SimulatedNamespac
         return Simulation.run(seed, options, this, Client::new);
     }
 
+    /** Runs the commands of {@link NestedSnapshots}, and then compares all its snapshots on each replica. */
+    Report runNested(long seed) {
+        nests = true;
+        Report report = Simulation.run(seed, SimulationOptions.DEFAULT, this, Client::new);
+        running.values().forEach(machine -> nested.compareAll(machine.namespace(), this::differs));
+        return report;
+    }
+
+    NestedSnapshots nested() {
+        return nested;
+    }
+
     /** Why the seed failed; absent if it passed. */
-    @Nullable String failure(Report report) {
+    @Nullable
+    String failure(Report report) {
         if (!report.passed()) {
             return String.valueOf(report.violation());
         }
@@ -87,7 +103,7 @@ final class SimulatedRun implements StateMachineFactory<Heard, SimulatedNamespac
 
     @Override
     public SimulatedNamespace create() {
-        return new SimulatedNamespace(NamespaceStore.inMemory(), this::meaning, users, this::differs);
+        return new SimulatedNamespace(NamespaceStore.inMemory(), this::meaning, users, nested, this::differs);
     }
 
     /** With the runs that a crash left. */
@@ -95,8 +111,10 @@ final class SimulatedRun implements StateMachineFactory<Heard, SimulatedNamespac
     public SimulatedNamespace start(StoreId store) {
         starts++;
         RunFiles left = kept.computeIfAbsent(store, id -> new KeptRuns(files.get()));
-        return new SimulatedNamespace(
-                new NamespaceStore(left, Runnable::run, MEMORY_BYTES), this::meaning, users, this::differs);
+        SimulatedNamespace machine = new SimulatedNamespace(
+                new NamespaceStore(left, Runnable::run, MEMORY_BYTES), this::meaning, users, nested, this::differs);
+        running.put(store, machine);
+        return machine;
     }
 
     @Override
@@ -191,7 +209,7 @@ final class SimulatedRun implements StateMachineFactory<Heard, SimulatedNamespac
 
         @Override
         public byte[] nextCommand() {
-            Request keyed = draw();
+            Request keyed = nests ? new Request(nested.next(random), null, 0) : draw();
             byte[] bytes = CommandCodec.encode(keyed.command(), keyed.key(), users.nextMillis(random));
             commands.put(ByteBuffer.wrap(bytes), keyed);
             return bytes;
@@ -208,11 +226,12 @@ final class SimulatedRun implements StateMachineFactory<Heard, SimulatedNamespac
             if (users.any() && random.nextInt(6) == 0) {
                 return keyed(users.loggedIn(users.change(draw, random), random));
             }
-            return switch (random.nextInt(20)) {
+            return switch (random.nextInt(24)) {
                 case 0 -> keyed(ofSomebody(batch()));
                 case 1 -> new Request(new Command.Reclaim(1 + random.nextInt(RECLAIMED_MAX)), null, 0);
                 case 2 -> new Request(ofSomebody(draw.next()), null, 0);
-                case 4 -> keyed(ofSomebody(draw.snapshot()));
+                case 4, 8 -> keyed(ofSomebody(draw.snapshot()));
+                case 5, 6, 7 -> keyed(ofSomebody(draw.recovery()));
                 case 3 -> sent.isEmpty() ? keyed(draw.next()) : sent.get(random.nextInt(sent.size()));
                 default -> keyed(ofSomebody(draw.next()));
             };
@@ -246,6 +265,10 @@ final class SimulatedRun implements StateMachineFactory<Heard, SimulatedNamespac
 
         @Override
         public Query<SimulatedNamespace> nextQuery() {
+            if (nests) {
+                Question deep = nested.question(random);
+                return machine -> machine.ask(deep, null);
+            }
             Question question = question();
             Caller caller = users.asker(random);
             return machine -> machine.ask(question, caller);

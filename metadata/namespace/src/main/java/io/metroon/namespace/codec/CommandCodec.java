@@ -127,6 +127,7 @@ public final class CommandCodec {
                         .toList());
             case ACCOUNT -> new Command.Account(AccountMessages.change(envelope.getAccount()));
             case SNAPSHOT -> new Command.Snapshot(SnapshotMessages.change(envelope.getSnapshot()));
+            case TRASH -> new Command.Trash(TrashMessages.change(envelope.getTrash()));
             case RAISE_LEVEL -> new Command.RaiseLevel(envelope.getRaiseLevel().getLevel());
             case COMMAND_NOT_SET -> throw new IllegalArgumentException("unknown kind of command");
         };
@@ -246,6 +247,11 @@ public final class CommandCodec {
         @Override
         public CommandEnvelope.Builder handle(Command.Snapshot snapshot) {
             return envelope.setSnapshot(SnapshotMessages.change(snapshot.change()));
+        }
+
+        @Override
+        public CommandEnvelope.Builder handle(Command.Trash trash) {
+            return envelope.setTrash(TrashMessages.change(trash.change()));
         }
 
         @Override

@@ -7,6 +7,7 @@ import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.wire.AlterSnapshotMessage;
 import io.metroon.namespace.wire.CreateSnapshotMessage;
 import io.metroon.namespace.wire.DeleteSnapshotMessage;
+import io.metroon.namespace.wire.RestoreMessage;
 import io.metroon.namespace.wire.RollbackMessage;
 import io.metroon.namespace.wire.ScheduleMessage;
 import io.metroon.namespace.wire.SnapshotMessage;
@@ -39,6 +40,7 @@ final class SnapshotMessages {
                         name,
                         message.getSchedule().getEveryMillis(),
                         message.getSchedule().getKeep());
+            case RESTORE -> restore(path, name, message.getRestore());
             case CHANGE_NOT_SET -> throw new IllegalArgumentException("unknown kind of change");
         };
     }
@@ -49,6 +51,15 @@ final class SnapshotMessages {
                 name,
                 message.hasNewName() ? Name.of(message.getNewName().toByteArray()) : null,
                 message.hasHeld() ? message.getHeld() : null);
+    }
+
+    private static SnapshotChange restore(FilePath path, Name name, RestoreMessage message) {
+        return new SnapshotChange.Restore(
+                path,
+                name,
+                OperationMessages.path(message.getEntry()),
+                message.hasTo() ? OperationMessages.path(message.getTo()) : null,
+                Name.of(message.getKept().toByteArray()));
     }
 
     private record MessageBuilder(SnapshotMessage.Builder message)
@@ -74,6 +85,17 @@ final class SnapshotMessages {
         public SnapshotMessage.Builder handle(SnapshotChange.Rollback rollback) {
             return message.setRollback(RollbackMessage.newBuilder()
                     .setKept(ByteString.copyFrom(rollback.kept().bytes())));
+        }
+
+        @Override
+        public SnapshotMessage.Builder handle(SnapshotChange.Restore restore) {
+            RestoreMessage.Builder restored = RestoreMessage.newBuilder()
+                    .setEntry(OperationMessages.path(restore.entry()))
+                    .setKept(ByteString.copyFrom(restore.kept().bytes()));
+            if (restore.to() != null) {
+                restored.setTo(OperationMessages.path(restore.to()));
+            }
+            return message.setRestore(restored);
         }
 
         @Override

@@ -30,7 +30,7 @@ public enum Table {
     /** Expiry in log time (8), key of {@link #KEY} → the client that holds it. Orders keys by expiry. */
     EXPIRY(7, 7),
     /** Inode (8) of a deleted directory whose entries are not freed yet → nothing. */
-    TRASH(8, 8),
+    DETACHED(8, 8),
     /** Content (8), end offset (8) → start offset, chunks: a part of a chunked content. */
     EXTENT(40, 9),
     /** SHA-256 (32), deadline (8) → number of references from extents, length of the chunk. */
@@ -65,7 +65,11 @@ public enum Table {
      */
     PAST(48, 18),
     /** Content (8) → how many files and rows of {@link #PAST} have it, without the first. */
-    SHARED(49, 19);
+    SHARED(49, 19),
+    /** Deleted directories that can be undeleted, in several kinds of rows: see {@code TrashView}. */
+    TRASH(50, 20),
+    /** 0 (1) → how many entries and bytes {@link #PAST} has. */
+    PAST_SUM(51, 21);
 
     /** Every snapshot has the tables up to this code. Later tables are left out while they are empty. */
     private static final int FIRST_VERSION_CODES = 8;

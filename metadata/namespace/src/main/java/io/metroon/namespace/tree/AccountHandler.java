@@ -8,6 +8,7 @@ import io.metroon.namespace.Limits;
 import io.metroon.namespace.RefusedException;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.Token;
+import io.metroon.namespace.TrashChange;
 import io.metroon.namespace.User;
 import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.store.Rows;
@@ -58,7 +59,9 @@ final class AccountHandler implements AccountChange.Handler<Reply> {
     /** Lets the caller of a command in. Housekeeping is always the system's. */
     Admission admit(Command command) {
         Caller caller = command instanceof Command.As as ? as.caller() : null;
-        boolean housekeeping = command instanceof Command.Reclaim || command instanceof Command.RaiseLevel;
+        boolean housekeeping = command instanceof Command.Reclaim
+                || command instanceof Command.RaiseLevel
+                || (command instanceof Command.Trash of && of.change() instanceof TrashChange.MakeRoom);
         return !any || housekeeping ? new Admission(caller, null) : accounts.admit(caller, true, clock.clockMillis());
     }
 

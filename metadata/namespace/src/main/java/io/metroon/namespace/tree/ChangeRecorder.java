@@ -69,7 +69,8 @@ final class ChangeRecorder {
     }
 
     /** The changes of this log entry; null if there are too many to keep. */
-    @Nullable List<PastChange> changes() {
+    @Nullable
+    List<PastChange> changes() {
         return dropped ? null : List.copyOf(changes);
     }
 
@@ -113,8 +114,13 @@ final class ChangeRecorder {
     /** Notes that anything below a directory may be different, as if another one had taken its place. */
     void restored(LookupResult place, Inode directory) {
         deleted(place, directory);
-        add(new PastChange(Kind.MOVED, null, spot(place), directory));
+        arrived(place, directory);
         directories.clear();
+    }
+
+    /** Notes that an entry is back, with everything below it. */
+    void arrived(LookupResult place, Inode inode) {
+        add(new PastChange(Kind.MOVED, null, spot(place), inode));
     }
 
     private void add(PastChange change) {

@@ -31,6 +31,7 @@ final class CommandHandler implements Command.Handler<Reply> {
     private final LockRules lockRules;
     private final AccountHandler accounts;
     private final SnapshotHandler snapshots;
+    private final TrashHandler trash;
     private final Limits limits;
 
     CommandHandler(Rows rows, Tree tree, IdempotencyTable keys, Limits limits) {
@@ -48,10 +49,11 @@ final class CommandHandler implements Command.Handler<Reply> {
         create = new CreateHandler(tree, attributeRules, ownerRules, lockRules, limits);
         content = new ContentHandler(tree, attributeRules, ownerRules, lockRules, limits);
         setAttributes = new SetAttributesHandler(tree, attributeRules, ownerRules, lockRules, limits);
-        delete = new DeleteHandler(tree, lockRules, limits);
-        rename = new RenameHandler(tree, lockRules, limits);
+        trash = new TrashHandler(rows, tree, lockRules, limits);
+        delete = new DeleteHandler(tree, trash, lockRules, limits);
+        rename = new RenameHandler(tree, trash, lockRules, limits);
         batch = new BatchHandler(this, new QueryHandler(tree, locks, limits, rows::revision), limits);
-        reclaim = new ReclaimHandler(tree, keys, locks, snapshots);
+        reclaim = new ReclaimHandler(tree, keys, locks, snapshots, trash);
         lock = new LockHandler(rows, tree, locks, create, limits);
         copy = new CopyHandler(tree, attributeRules, ownerRules, lockRules, limits);
     }
@@ -199,6 +201,11 @@ final class CommandHandler implements Command.Handler<Reply> {
     @Override
     public Reply handle(Command.Snapshot command) {
         return command.change().dispatch(snapshots);
+    }
+
+    @Override
+    public Reply handle(Command.Trash command) {
+        return command.change().dispatch(trash);
     }
 
     @Override

@@ -4,17 +4,16 @@ import io.metroon.namespace.Command;
 import io.metroon.namespace.Limits;
 import io.metroon.namespace.Reply;
 
-/**
- * Removes entries. A directory with entries is only detached, in constant time; {@link ReclaimHandler} frees its
- * entries later.
- */
+/** Removes entries. A directory with entries goes to the trash, in constant time. */
 final class DeleteHandler {
     private final Tree tree;
+    private final TrashHandler trash;
     private final LockRules lockRules;
     private final Limits limits;
 
-    DeleteHandler(Tree tree, LockRules lockRules, Limits limits) {
+    DeleteHandler(Tree tree, TrashHandler trash, LockRules lockRules, Limits limits) {
         this.tree = tree;
+        this.trash = trash;
         this.lockRules = lockRules;
         this.limits = limits;
     }
@@ -38,7 +37,7 @@ final class DeleteHandler {
         lockRules.drop(inode);
         tree.unlink(place.directory(), name);
         tree.namesChanged(place.directory());
-        tree.dispose(inode);
+        trash.dispose(delete.path(), inode);
         tree.changes().deleted(place, inode);
         return new Reply.Done();
     }

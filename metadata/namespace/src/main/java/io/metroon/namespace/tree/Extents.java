@@ -158,11 +158,12 @@ final class Extents {
 
     /** Gives a content one more inode. */
     void share(long number) {
-        setSharers(number, sharers(number) + 1);
+        setSharers(number, sharers(rows, number) + 1);
     }
 
-    private long sharers(long number) {
-        byte[] value = rows.get(Table.SHARED, ByteWriter.key(number));
+    /** How many inodes have a content, without the first. */
+    static long sharers(View view, long number) {
+        byte[] value = view.get(Table.SHARED, ByteWriter.key(number));
         return value == null ? 0 : RowFormat.payload(value).int64();
     }
 
@@ -179,7 +180,7 @@ final class Extents {
      * retention.
      */
     void doom(long number) {
-        long others = sharers(number);
+        long others = sharers(rows, number);
         if (others == 0) {
             doom(number, clockMillis);
         } else {

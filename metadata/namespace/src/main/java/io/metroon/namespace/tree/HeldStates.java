@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the states of unfinished listings: each for ten minutes after its last page, at most {@value #STATES_MAX}, and
+ * Holds the states of unfinished listings and of reads at a revision: each for ten minutes after its last use, at most {@value #STATES_MAX}, and
  * only as long as the heap has room for them. Beyond that the cursors of the oldest become stale. Thread-safe.
  */
 final class HeldStates {
@@ -39,6 +39,12 @@ final class HeldStates {
         expire();
         Held found = held.get(revision);
         return found == null ? null : found.state().get();
+    }
+
+    /** How many states are held. */
+    synchronized int size() {
+        expire();
+        return held.size();
     }
 
     private void expire() {

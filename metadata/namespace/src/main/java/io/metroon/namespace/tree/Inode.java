@@ -72,6 +72,11 @@ record Inode(
         return isFile() && content == ContentState.INLINE && size > 0;
     }
 
+    /** The size of the content that this cluster stores. */
+    long storedBytes() {
+        return content == ContentState.ABSENT ? 0 : size;
+    }
+
     /** Whether the bytes are in chunks. */
     boolean isChunked() {
         return content == ContentState.CHUNKED;

@@ -13,7 +13,6 @@ import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.store.NamespaceState;
 import io.metroon.namespace.tree.KeptPages.EncodedEntries;
 import java.util.List;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Lists directories in pages. All pages of a listing show the state of the first. Thread-safe. */
@@ -25,9 +24,9 @@ final class Listings {
     private final HeldStates held;
     private final KeptPages kept = new KeptPages(Runtime.getRuntime().maxMemory() / HEAP_TO_KEPT_PAGES);
 
-    Listings(Limits limits, LongSupplier nanoTime) {
+    Listings(Limits limits, HeldStates held) {
         this.limits = limits;
-        held = new HeldStates(nanoTime);
+        this.held = held;
     }
 
     /** Where a page begins: the state that it shows, the directory, and the name before; absent for the first page. */
@@ -80,7 +79,10 @@ final class Listings {
     }
 
     private EncodedEntries encoded(Query.GetPage query, EntryFormat format, Start start) {
-        boolean first = !start.found.isPast() && start.after == null && query.after() == null && query.glob() == null;
+        boolean first = start.tree() == start.tree().newest()
+                && start.after == null
+                && query.after() == null
+                && query.glob() == null;
         KeptPages.Key key = new KeptPages.Key(start.directory(), query.limit(), format);
         EncodedEntries known = first ? kept.at(start.state, key) : null;
         if (known != null) {
@@ -139,8 +141,8 @@ final class Listings {
                     state.view(),
                     query.path(),
                     directory,
-                    side(query.path(), found, query.from()),
-                    query.to() == null ? current : side(query.path(), found, query.to()),
+                    side(found, query.from()),
+                    query.to() == null ? current : side(found, query.to()),
                     query.limit());
             Reply.Differences page = differences.page(
                     state.revision(),
@@ -155,13 +157,9 @@ final class Listings {
         }
     }
 
-    private static Differences.Side side(FilePath path, PathWalk.Found found, Name name) {
+    private static Differences.Side side(PathWalk.Found found, Name name) {
         long directory = Checks.requireDentry(found.place()).inode();
-        DirectorySnapshot snapshot =
-                found.isPast() ? null : new Snapshots(found.tree().view()).get(directory, name.bytes());
-        if (snapshot == null) {
-            throw Checks.refused(ErrorCode.ENOENT, path, "has no snapshot " + name);
-        }
+        DirectorySnapshot snapshot = Snapshots.require(found, name);
         return new Differences.Side(
                 new SnapshotTree(found.tree(), directory, snapshot.revision()), snapshot.revision());
     }

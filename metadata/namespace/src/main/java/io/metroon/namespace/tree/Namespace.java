@@ -9,6 +9,7 @@ import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.RefusedException;
 import io.metroon.namespace.Reply;
+import io.metroon.namespace.Retained;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.Usage;
 import io.metroon.namespace.codec.CommandCodec;
@@ -57,7 +58,7 @@ public final class Namespace implements AutoCloseable {
     private final IdempotencyTable keys;
     private final CommandHandler commands;
     private final LogClock clock;
-    private final Listings listings;
+    private final Queries reads;
     private final ChangeFeed changes;
     private volatile NamespaceState state;
 
@@ -79,8 +80,8 @@ public final class Namespace implements AutoCloseable {
         keys = new IdempotencyTable(rows, limits);
         commands = new CommandHandler(rows, tree, keys, limits);
         clock = new LogClock(nanoTime);
-        listings = new Listings(limits, nanoTime);
         changes = new ChangeFeed(tree, limits);
+        reads = new Queries(limits, changes, this::clockMillis, nanoTime);
         state = store.publish(store.reopened().map(this::resume).orElseGet(this::format));
         changes.reset(state.revision());
     }
@@ -188,7 +189,7 @@ public final class Namespace implements AutoCloseable {
 
     private RevisionedReply query(Query query, @Nullable Caller caller, NamespaceState at) {
         try {
-            return answer(query, admit(query, caller, at), at);
+            return reads.answer(query, admit(query, caller, at), at);
         } catch (RefusedException e) {
             return new RevisionedReply(at.revision(), e.refusal(), false);
         }
@@ -203,35 +204,6 @@ public final class Namespace implements AutoCloseable {
     /** The log clock now: it moves only with commands, but tokens expire also while there are none. */
     private long clockMillis(NamespaceState at) {
         return Math.max(at.head().logClockMillis(), nowMillis());
-    }
-
-    private RevisionedReply answer(Query query, Admission admission, NamespaceState at) {
-        if (query instanceof Query.GetPage page) {
-            return listings.answer(page, admission, at);
-        }
-        if (query instanceof Query.GetEncodedPage page) {
-            return listings.answer(page, admission, at);
-        }
-        if (query instanceof Query.GetDifferences differences) {
-            return listings.answer(differences, admission, at);
-        }
-        if (query instanceof Query.GetUsage) {
-            return new RevisionedReply(
-                    at.revision(), new Reply.Counted(at.head().counters().usage()), false);
-        }
-        TreeView newest = new TreeView(at.view());
-        newest.serve(admission);
-        if (query instanceof Query.Account account) {
-            Reply reply =
-                    new Accounts(at.view()).answer(account.about(), admission, newest.permissions(), clockMillis(at));
-            return new RevisionedReply(at.revision(), reply, false);
-        }
-        if (query instanceof Query.GetChanges wanted) {
-            return new RevisionedReply(at.revision(), changes.answer(wanted, newest, at.revision()), false);
-        }
-        LockView locks = new LockView(at.view(), newest, at.head()::logClockMillis);
-        Reply reply = new QueryHandler(newest, locks, limits, at::revision).answer(query);
-        return new RevisionedReply(at.revision(), reply, false);
     }
 
     /** Whether the current state has users, so that every request needs a caller. */
@@ -277,7 +249,22 @@ public final class Namespace implements AutoCloseable {
         return state.digest();
     }
 
-    /** The usage of the current state. */
+    /** What snapshots, the trash and readers keep of the past. Reads two rows. */
+    public Retained retained() {
+        View view = state.view();
+        PastSum kept = PastSum.of(view);
+        TrashView.Sum trash = new TrashView(view).total();
+        return new Retained(
+                tree.past().count(),
+                kept.entries(),
+                kept.bytes(),
+                trash.items(),
+                trash.usage().entries(),
+                trash.usage().bytes(),
+                reads.pins());
+    }
+
+    /** The usage of the current state, with the trash. */
     public Usage usage() {
         return state.head().counters().usage();
     }
@@ -296,9 +283,10 @@ public final class Namespace implements AutoCloseable {
      */
     public boolean hasReclaimable(long nowMillis, long retentionMillis) {
         View view = state.view();
-        return view.scan(Table.TRASH, new byte[0]).hasNext()
+        return view.scan(Table.DETACHED, new byte[0]).hasNext()
                 || IdempotencyTable.hasExpired(view, nowMillis)
                 || LockView.hasExpired(view, nowMillis)
+                || new TrashView(view).hasWork(nowMillis)
                 || Snapshots.firstDeleted(view) != null
                 || new Schedules(view).firstDue(nowMillis) != null
                 || Extents.hasReclaimable(view, nowMillis, retentionMillis);
@@ -388,7 +376,7 @@ public final class Namespace implements AutoCloseable {
     }
 
     private void clear() {
-        listings.clear();
+        reads.clear();
         store.clear();
     }
 
@@ -421,7 +409,7 @@ public final class Namespace implements AutoCloseable {
 
     /** Returns to a kept state. All cursors become stale. Apply thread. */
     public void restore(SavedState kept) {
-        listings.clear();
+        reads.clear();
         state = store.publish(resume(store.restore(kept)));
         changes.reset(state.revision());
     }
@@ -444,7 +432,7 @@ public final class Namespace implements AutoCloseable {
      */
     @Override
     public void close() {
-        listings.clear();
+        reads.clear();
         store.seal();
     }
 }

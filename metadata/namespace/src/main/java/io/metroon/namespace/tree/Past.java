@@ -5,10 +5,12 @@ import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.bytes.ByteReader;
 import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.store.Lookahead;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.Rows;
 import io.metroon.namespace.store.Table;
+import io.metroon.namespace.store.View;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -18,6 +20,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +50,7 @@ final class Past {
     private final TreeView tree;
     private final SortedMap<Long, NavigableSet<Long>> snapshots = new TreeMap<>();
     private long newest;
+    private final AtomicInteger count = new AtomicInteger();
 
     Past(Rows rows, Extents extents) {
         this.rows = rows;
@@ -90,11 +94,26 @@ final class Past {
         return ByteWriter.int64At(key, key.length - NUMBER_BYTES);
     }
 
+    /** The kept names of a directory, for all snapshots. */
+    static Iterator<Row> keptEntries(View view, long directory) {
+        Iterator<Row> kept = view.scan(Table.PAST, start(Table.DENTRY, ByteWriter.key(directory)));
+        return new Lookahead<>() {
+            @Override
+            protected @Nullable Row advance() {
+                Row row = kept.hasNext() ? kept.next() : null;
+                return row != null && isOf(Table.DENTRY, row.key()) && ByteWriter.int64At(row.key(), 1) == directory
+                        ? row
+                        : null;
+            }
+        };
+    }
+
     // ---- the snapshots ----
 
     /** To be called when the rows were replaced. */
     void reset() {
         snapshots.clear();
+        count.set(0);
         newest = 0;
         Iterator<Row> found = rows.scan(Table.SNAPSHOT, ByteWriter.key(TreeView.ROOT));
         found.forEachRemaining(row -> {
@@ -107,6 +126,7 @@ final class Past {
     /** From now on keeps what a new snapshot needs. */
     void add(long directory, DirectorySnapshot snapshot) {
         snapshots.computeIfAbsent(directory, of -> new TreeSet<>()).add(snapshot.revision());
+        count.incrementAndGet();
         newest = Math.max(newest, snapshot.revision());
     }
 
@@ -120,6 +140,7 @@ final class Past {
     void forget(long directory, DirectorySnapshot snapshot) {
         NavigableSet<Long> left = Objects.requireNonNull(snapshots.get(directory));
         left.remove(snapshot.revision());
+        count.decrementAndGet();
         if (left.isEmpty()) {
             snapshots.remove(directory);
         }
@@ -129,7 +150,12 @@ final class Past {
 
     /** Whether there may be one more snapshot. */
     boolean hasRoom() {
-        return snapshots.values().stream().mapToLong(NavigableSet::size).sum() < SNAPSHOTS_MAX;
+        return count() < SNAPSHOTS_MAX;
+    }
+
+    /** The number of snapshots. Thread-safe. */
+    int count() {
+        return count.get();
     }
 
     /** Refuses one more snapshot than the limit. */
@@ -178,7 +204,7 @@ final class Past {
             found.add(at, floor(at, Long.MAX_VALUE));
             inode.holders().map(this::floor).revisions().forEach(found::add);
             // The parent of a deleted directory may not exist any more.
-            if (at == TreeView.ROOT || rows.get(Table.TRASH, ByteWriter.key(at)) != null) {
+            if (at == TreeView.ROOT || tree.isDetached(at)) {
                 return found.done();
             }
             at = inode.parent();
@@ -264,6 +290,7 @@ final class Past {
     }
 
     private void keepRows(Inode inode, long snapshot) {
+        PastSum.add(rows, snapshot, inode, 1);
         byte[] key = ByteWriter.key(inode.number());
         for (Table table : tables(inode)) {
             rows.put(Table.PAST, key(table, key, snapshot), Objects.requireNonNull(rows.get(table, key)));
@@ -372,37 +399,44 @@ final class Past {
             return;
         }
         long snapshot = snapshotOf(place);
-        Table table = isOf(Table.DENTRY, place) ? Table.DENTRY : Table.INODE;
-        byte[] key = keyOf(place);
-        byte[] next = key(table, key, heirs.newest());
-        boolean shown = !heirs.isEmpty() && RowFormat.revision(value) <= heirs.newest();
-        boolean stays = shown && rows.get(Table.PAST, next) == null;
-        Inode inode = inode(table, key, value, snapshot);
+        byte[] next = inherited(rows, place, value, heirs);
+        boolean stays = next != null;
+        Inode inode = inode(rows, place, value);
         if (inode != null) {
             byte[] number = ByteWriter.key(inode.number());
             for (Table of : tables(inode)) {
                 move(key(of, number, snapshot), stays ? key(of, number, heirs.newest()) : null);
             }
-            if (!stays && inode.isChunked()) {
+            PastSum.add(rows, snapshot, inode, -1);
+            if (stays) {
+                PastSum.add(rows, heirs.newest(), inode, 1);
+            } else if (inode.isChunked()) {
                 extents.doom(inode.contentNumber());
             }
         }
-        move(place, stays ? next : null);
+        move(place, next);
         if (stays) {
             remember(directory, heirs);
         }
     }
 
+    /** Where a kept row goes when its snapshot is deleted; null if no other one needs it. */
+    static byte @Nullable [] inherited(View view, byte[] place, byte[] value, Holders heirs) {
+        byte[] next = key(isOf(Table.DENTRY, place) ? Table.DENTRY : Table.INODE, keyOf(place), heirs.newest());
+        boolean shown = !heirs.isEmpty() && RowFormat.revision(value) <= heirs.newest();
+        return shown && view.get(Table.PAST, next) == null ? next : null;
+    }
+
     /** The inode whose rows were kept with a row; null for the name of a directory. */
-    private @Nullable Inode inode(Table table, byte[] key, byte[] value, long snapshot) {
-        if (table == Table.INODE) {
-            return Inode.decode(ByteWriter.int64At(key, 0), value);
+    static @Nullable Inode inode(View view, byte[] place, byte[] value) {
+        if (isOf(Table.INODE, place)) {
+            return Inode.decode(ByteWriter.int64At(place, 1), value);
         }
         Dentry dentry = Dentry.decode(value);
         if (dentry.isDirectory() || dentry.embedded() != null) {
             return dentry.embedded();
         }
-        byte[] row = rows.get(Table.PAST, key(Table.INODE, ByteWriter.key(dentry.inode()), snapshot));
+        byte[] row = view.get(Table.PAST, key(Table.INODE, ByteWriter.key(dentry.inode()), snapshotOf(place)));
         return Inode.decode(dentry.inode(), Objects.requireNonNull(row));
     }
 

@@ -30,6 +30,7 @@ record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
 
     private static final String TRUSTED = "trusted.";
     private static final String SECURITY = "security.";
+    private static final int SET_GROUP = 02000;
     private static final int STICKY = 01000;
     private static final int GROUP_CLASS = 070;
 
@@ -46,9 +47,9 @@ record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
 
     /** Whoever closes a directory closes it in its snapshots too. */
     private boolean grantsToday(Caller who, Inode inode, int wanted) {
-        TreeView today = tree.today();
+        TreeView today = tree.newest();
         Inode now = today == tree || !inode.isDirectory() ? null : today.find(inode.number());
-        return now == null || grants(who, today, now, wanted);
+        return now == null || grants(who, today, now, wanted) || today.isDeleted(now.number());
     }
 
     private static boolean grants(Caller who, TreeView tree, Inode inode, int wanted) {
@@ -79,7 +80,7 @@ record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
         if (caller == null || caller.user().equals(Caller.ROOT)) {
             return true;
         }
-        TreeView today = tree.today();
+        TreeView today = tree.newest();
         Inode root = today.directory(TreeView.ROOT);
         byte[] group = root.hasXattrs() ? today.xattrs(root).get(SUPERUSERS) : null;
         return group != null && caller.isIn(new String(group, StandardCharsets.UTF_8));
@@ -95,6 +96,31 @@ record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
         if (!isOperator()) {
             throw new RefusedException(
                     ErrorCode.EPERM, "only superusers may do this, with a password or a token without --path");
+        }
+    }
+
+    /** Requires that no token limits the caller to a directory: EPERM. */
+    void requireWholeTree() {
+        if (scope != TreeView.ROOT) {
+            throw new RefusedException(ErrorCode.EPERM, "this needs a password or a token without --path");
+        }
+    }
+
+    /** Requires that the caller could have made an entry with these attributes, and may list it if it is a directory. */
+    void requireRestorable(FilePath path, Inode inode) {
+        if (isSuperuser()) {
+            return;
+        }
+        if (!isOwner(inode)
+                || (has(inode.mode(), SET_GROUP) && !isMember(inode.group()))
+                || tree.xattrs(inode).keySet().stream().anyMatch(Permissions::isPrivileged)) {
+            throw Checks.refused(
+                    ErrorCode.EPERM,
+                    path,
+                    "only superusers restore entries of others, or with privileges: copy them instead");
+        }
+        if (inode.isDirectory()) {
+            requireListable(path, inode);
         }
     }
 

@@ -141,6 +141,26 @@ final class QueryHandler implements Query.Handler<Reply> {
     }
 
     @Override
+    public Reply handle(Query.GetSnapshotCost cost) {
+        PathWalk.Found found = PathWalk.directory(tree, cost.path(), limits.linksFollowedMax());
+        // The sum tells about entries that others may not see.
+        found.tree().permissions().requireOwner(cost.path(), found.inode());
+        return new SnapshotCost(
+                        tree.view(), Snapshots.require(found, cost.name()).revision())
+                .count();
+    }
+
+    @Override
+    public Reply handle(Query.GetTrash getTrash) {
+        return new TrashView(tree.view()).page(tree.permissions(), getTrash.after());
+    }
+
+    @Override
+    public Reply handle(Query.At at) {
+        throw new IllegalStateException("the state is chosen before");
+    }
+
+    @Override
     public Reply handle(Query.GetDifferences getDifferences) {
         throw new IllegalStateException("a comparison needs a whole state");
     }

@@ -3,22 +3,22 @@ package io.metroon.namespace.tree;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.store.Row;
-import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.OptionalLong;
 
 /**
  * Frees deleted subtrees, snapshots and contents, expired keys and expired locks, a limited number at a time. Or takes a snapshot that is
- * due.
+ * due. Also counts and empties the trash.
  */
 final class ReclaimHandler {
     private final Tree tree;
     private final IdempotencyTable keys;
     private final LockTable locks;
     private final SnapshotHandler snapshots;
+    private final TrashHandler trash;
 
-    ReclaimHandler(Tree tree, IdempotencyTable keys, LockTable locks, SnapshotHandler snapshots) {
+    ReclaimHandler(Tree tree, IdempotencyTable keys, LockTable locks, SnapshotHandler snapshots, TrashHandler trash) {
+        this.trash = trash;
         this.snapshots = snapshots;
         this.tree = tree;
         this.keys = keys;
@@ -31,6 +31,7 @@ final class ReclaimHandler {
         if (snapshots.takeDue()) {
             return new Reply.Done();
         }
+        trash.expire();
         int left = reclaim.entriesMax();
         OptionalLong detached = tree.firstDetached();
         while (left > 0 && detached.isPresent()) {
@@ -39,6 +40,7 @@ final class ReclaimHandler {
         }
         left = tree.past().reclaim(left);
         left = tree.extents().reclaim(left, reclaim.retentionMillis());
+        left = trash.count(left);
         keys.expire(left);
         locks.expire(left);
         return new Reply.Done();
@@ -48,22 +50,13 @@ final class ReclaimHandler {
      * Frees entries of a detached directory, then the directory itself. Returns how many inodes were freed or detached.
      */
     private int free(long directory, int entriesMax) {
-        List<Row> children = firstChildren(directory, entriesMax);
+        List<Row> children = tree.children(directory, new byte[0], entriesMax);
         children.forEach(child -> free(directory, child));
         if (children.size() == entriesMax) {
             return entriesMax;
         }
         tree.freeDetached(directory);
         return children.size() + 1;
-    }
-
-    private List<Row> firstChildren(long directory, int entriesMax) {
-        Iterator<Row> rows = tree.children(directory, new byte[0]);
-        List<Row> children = new ArrayList<>();
-        while (children.size() < entriesMax && rows.hasNext()) {
-            children.add(rows.next());
-        }
-        return children;
     }
 
     private void free(long directory, Row child) {

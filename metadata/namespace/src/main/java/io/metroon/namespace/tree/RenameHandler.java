@@ -15,11 +15,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class RenameHandler {
     private final Tree tree;
+    private final TrashHandler trash;
     private final LockRules lockRules;
     private final Limits limits;
 
-    RenameHandler(Tree tree, LockRules lockRules, Limits limits) {
+    RenameHandler(Tree tree, TrashHandler trash, LockRules lockRules, Limits limits) {
         this.tree = tree;
+        this.trash = trash;
         this.lockRules = lockRules;
         this.limits = limits;
     }
@@ -108,7 +110,7 @@ final class RenameHandler {
         tree.past().requireNoneIn(to.path(), other);
         tree.changes().deleted(to, other);
         Inode result = relocate(from, moved, to);
-        tree.dispose(other);
+        trash.dispose(to.path(), other);
         return result;
     }
 

@@ -1,7 +1,5 @@
 package io.metroon.namespace.tree;
 
-import io.metroon.namespace.EntryType;
-import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.store.Row;
@@ -28,17 +26,13 @@ import java.util.TreeSet;
  *   <li>what is new is deleted.
  * </ul>
  *
- * It runs between log entries, where all others wait, so it is limited. Apply thread only.
+ * {@link Restorer} has its limits. Apply thread only.
  */
 final class Rollback {
-    /** About 50 ms. */
-    private static final int CHANGES_MAX = 10_000;
-    /** Rows that are only looked at: about 30 ms. */
-    private static final int ROWS_MAX = 100_000;
 
     private final Rows rows;
     private final Tree tree;
-    private final AttributeRules attributeRules;
+    private final Restorer restorer;
     private final FilePath path;
     private final long top;
     private final SnapshotTree then;
@@ -46,17 +40,15 @@ final class Rollback {
     /** Directories without a name, which are deleted unless the snapshot has them further down. */
     private final Set<Long> loose = new LinkedHashSet<>();
 
-    private int changes;
-    private int visited;
-
-    Rollback(Rows rows, Tree tree, AttributeRules attributeRules, FilePath path, long top, long revision) {
+    /** A rollback of {@code top}: the directory of the snapshot, or one that was below it. */
+    Rollback(Rows rows, Tree tree, AttributeRules attributeRules, FilePath path, SnapshotTree then, long top) {
         this.rows = rows;
         this.tree = tree;
-        this.attributeRules = attributeRules;
         this.path = path;
         this.top = top;
-        this.revision = revision;
-        then = new SnapshotTree(tree, top, revision);
+        this.then = then;
+        revision = then.revision();
+        restorer = new Restorer(tree, attributeRules, path, then, true);
     }
 
     private record Changed(long directory, int depth) {}
@@ -68,19 +60,15 @@ final class Rollback {
                 restoreEntries(changed.directory());
             }
         }
-        for (long directory : loose) {
-            Inode inode = tree.directory(directory);
+        // The deepest first, since each looks at those above it, which may be loose too.
+        List<Changed> deleted = loose.stream()
+                .map(directory -> new Changed(directory, depthNow(directory)))
+                .sorted(Comparator.comparingInt(Changed::depth).reversed())
+                .toList();
+        for (Changed changed : deleted) {
+            Inode inode = tree.directory(changed.directory());
             tree.past().requireNoneIn(path, inode);
             tree.dispose(inode);
-        }
-    }
-
-    private void requireBound() {
-        if (changes > CHANGES_MAX || visited > ROWS_MAX) {
-            throw Checks.refused(
-                    ErrorCode.E2BIG,
-                    path,
-                    "too much has changed to set it back in one step: copy what you need from the snapshot");
         }
     }
 
@@ -90,9 +78,8 @@ final class Rollback {
         Iterator<Row> kept = rows.scan(Table.PAST_DIRECTORY, ByteWriter.key(revision));
         while (kept.hasNext()) {
             Row row = kept.next();
-            visited++;
-            requireBound();
-            if (Past.KeptDirectory.decode(row.value()).holders().revisions().containsKey(top)) {
+            restorer.countRow();
+            if (Past.KeptDirectory.decode(row.value()).holders().revisions().containsKey(then.top())) {
                 numbers.add(ByteWriter.int64At(row.key(), 8));
             }
         }
@@ -105,6 +92,14 @@ final class Rollback {
         }
         changed.sort(Comparator.comparingInt(Changed::depth).thenComparingLong(Changed::directory));
         return changed;
+    }
+
+    private int depthNow(long directory) {
+        int depth = 0;
+        for (long at = directory; at != top; at = tree.parent(at)) {
+            depth++;
+        }
+        return depth;
     }
 
     /** How deep a directory was below the top; -1 if it wasn't there. */
@@ -137,22 +132,18 @@ final class Rollback {
         if (changed || now.version() != before.version()) {
             LookupResult itself = LookupResult.itself(path, directory);
             Inode.Draft draft = tree.change(itself, tree.directory(directory));
-            restoreAttributes(draft, before);
+            restorer.countBytes(tree, now);
+            restorer.restoreAttributes(draft, before);
             tree.save(itself, draft.done());
         }
     }
 
     private Iterable<byte[]> changedNames(long directory, boolean renamed) {
         Set<byte[]> names = new TreeSet<>(Arrays::compareUnsigned);
-        byte[] first = ByteWriter.key(directory);
-        Iterator<Row> kept = rows.scan(Table.PAST, Past.start(Table.DENTRY, first));
+        Iterator<Row> kept = Past.keptEntries(rows, directory);
         while (kept.hasNext()) {
             byte[] key = kept.next().key();
-            if (!Past.isOf(Table.DENTRY, key) || ByteWriter.int64At(key, 1) != directory) {
-                break;
-            }
-            visited++;
-            requireBound();
+            restorer.countRow();
             if (Past.snapshotOf(key) >= revision) {
                 names.add(Dentry.name(Past.keyOf(key)));
             }
@@ -161,8 +152,7 @@ final class Rollback {
                 renamed ? tree.children(directory, new byte[0]) : List.<Row>of().iterator();
         while (children.hasNext()) {
             Row child = children.next();
-            visited++;
-            requireBound();
+            restorer.countRow();
             if (RowFormat.revision(child.value()) > revision) {
                 names.add(Dentry.name(child.key()));
             }
@@ -174,13 +164,14 @@ final class Rollback {
     private boolean restoreEntry(long directory, byte[] name) {
         Dentry now = tree.lookup(directory, name);
         Dentry before = then.lookup(directory, name);
-        changes++;
-        requireBound();
+        restorer.countChange();
         if (now != null && before != null && now.inode() == before.inode()) {
-            return !now.isDirectory() && restoreFile(new LookupResult(path, directory, name, now), then.inode(before));
+            return !now.isDirectory()
+                    && restorer.restoreFile(new LookupResult(path, directory, name, now), then.inode(before));
         }
         if (now != null) {
             Inode inode = tree.inode(now);
+            restorer.countBytes(tree, inode);
             tree.unlink(directory, name);
             if (now.isDirectory()) {
                 loose.add(now.inode());
@@ -189,10 +180,14 @@ final class Rollback {
             }
         }
         LookupResult free = new LookupResult(path, directory, name, null);
-        if (before != null && before.isDirectory() && isHere(before.inode())) {
+        // Below a directory that was copied, two may have swapped places. Moving one back would form a cycle.
+        if (before != null
+                && before.isDirectory()
+                && isHere(before.inode())
+                && !tree.isAttached(directory, before.inode())) {
             bringBack(before.inode(), free);
         } else if (before != null) {
-            copy(then.inode(before), free);
+            restorer.copy(then.inode(before), free);
         }
         return now != null || before != null;
     }
@@ -208,69 +203,5 @@ final class Rollback {
             tree.namesChanged(inode.parent());
         }
         tree.extendPaths(to, moved);
-    }
-
-    private boolean restoreFile(LookupResult place, Inode before) {
-        Inode now = tree.inode(Checks.requireDentry(place));
-        if (now.version() == before.version()) {
-            return false;
-        }
-        Inode.Draft draft = tree.change(place, now);
-        if (now.contentVersion() != before.contentVersion()) {
-            restoreContent(draft, before);
-        }
-        restoreAttributes(draft, before);
-        tree.save(place, draft.done());
-        return true;
-    }
-
-    private void restoreContent(Inode.Draft draft, Inode before) {
-        if (before.isChunked()) {
-            tree.extents().share(before.contentNumber());
-            attributeRules.setChunked(draft, new Extents.Whole(before.contentNumber(), before.size()));
-        } else if (before.isFile()) {
-            attributeRules.restore(path, draft, before, then.content(before));
-        }
-        byte[] layout = then.layout(before);
-        if (layout != null) {
-            tree.putLayout(draft.number(), layout);
-        } else if (draft.hasLayout) {
-            tree.removeLayout(draft.number());
-        }
-        draft.hasLayout = layout != null;
-    }
-
-    private void restoreAttributes(Inode.Draft draft, Inode before) {
-        draft.mode = before.mode();
-        draft.owner = before.owner();
-        draft.group = before.group();
-        draft.atimeNanos = before.atimeNanos();
-        draft.mtimeNanos = before.mtimeNanos();
-        if (before.hasXattrs() || draft.hasXattrs) {
-            tree.putXattrs(draft.number(), then.xattrs(before));
-            draft.hasXattrs = before.hasXattrs();
-        }
-    }
-
-    /** Copies an entry of the snapshot, with everything below it. */
-    private void copy(Inode before, LookupResult to) {
-        changes++;
-        requireBound();
-        Inode.Draft draft = tree.create(before.type());
-        draft.parent = before.isDirectory() ? to.directory() : 0;
-        draft.target = before.target();
-        restoreContent(draft, before);
-        restoreAttributes(draft, before);
-        Inode made = draft.done();
-        tree.link(to, made);
-        tree.extendPaths(to, made);
-        if (before.type() == EntryType.DIRECTORY) {
-            Iterator<Row> children = then.children(before.number(), new byte[0]);
-            while (children.hasNext()) {
-                Row child = children.next();
-                LookupResult place = new LookupResult(path, made.number(), Dentry.name(child.key()), null);
-                copy(then.inode(Dentry.decode(child.value())), place);
-            }
-        }
     }
 }

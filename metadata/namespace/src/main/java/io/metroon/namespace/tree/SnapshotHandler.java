@@ -57,6 +57,7 @@ final class SnapshotHandler implements SnapshotChange.Handler<Reply> {
                 name, rows.revision() - 1, tree.nowNanos(), tree.permissions().user(), held);
         put(directory, taken);
         tree.past().add(directory, taken);
+        PastSum.begin(rows, taken.revision());
         return taken;
     }
 
@@ -67,14 +68,78 @@ final class SnapshotHandler implements SnapshotChange.Handler<Reply> {
         long directory = Checks.requireDirectory(place).inode();
         tree.permissions().require(path, tree.permissions().isSuperuser());
         long revision = requireThere(rollback, directory).revision();
-        Inode top = tree.directory(directory);
-        lockRules.requireRemovable(place, top);
-        lockRules.drop(top);
-        DirectorySnapshot kept = take(path, directory, rollback.kept(), false);
+        return rollBack(new SnapshotTree(tree, directory, revision), place, rollback.kept());
+    }
+
+    private Reply rollBack(SnapshotTree then, LookupResult place, Name kept) {
+        long top = Checks.requireDentry(place).inode();
+        return replace(place, then.top(), kept, () -> {
+            new Rollback(rows, tree, attributeRules, place.path(), then, top).run();
+            tree.changes().restored(place, tree.directory(top));
+        });
+    }
+
+    @Override
+    public Reply handle(SnapshotChange.Restore restore) {
+        PathWalk.Found from = PathWalk.find(tree, restore.source(), false, limits.linksFollowedMax());
+        Inode before = from.inode();
+        if (!(from.tree() instanceof SnapshotTree then)) {
+            throw Checks.refused(ErrorCode.EINVAL, restore.source(), "a symlink leads out of the snapshot");
+        }
+        boolean inPlace = restore.to() == null;
+        LookupResult to = PathWalk.resolve(
+                tree, restore.target(), inPlace && restore.entry().isRoot(), limits.linksFollowedMax());
+        Restorer restorer = new Restorer(tree, attributeRules, restore.source(), then, inPlace);
+        if (to.dentry() == null) {
+            tree.permissions().requireAddable(to);
+            lockRules.requireNamesUnlocked(to.path(), to.directory());
+            added(to, restorer.copy(before, to));
+            return new Reply.Snapshots(List.of());
+        }
+        Inode now = tree.inode(to.dentry());
+        // Behind a symlink that leads out, the new snapshot would not show what is replaced.
+        if (!inPlace || !tree.isWithin(now.isDirectory() ? now.number() : to.directory(), then.top())) {
+            throw Checks.refused(ErrorCode.EEXIST, to.path(), "exists already: restore to another path");
+        }
+        tree.permissions().require(to.path(), requireOwn(restore.path()) == then.top());
+        if (now.isDirectory()
+                && now.number() == before.number()
+                && tree.permissions().isSuperuser()) {
+            return rollBack(then, to, restore.kept());
+        }
+        tree.permissions().require(to.path(), now.number() != then.top());
+        requireRemovable(to, now);
+        return replace(to, then.top(), restore.kept(), () -> {
+            tree.unlink(to.directory(), Checks.requireName(to));
+            tree.dispose(now);
+            tree.changes().deleted(to, now);
+            added(to, restorer.copy(before, to));
+        });
+    }
+
+    /** Requires what a recursive delete does. */
+    private void requireRemovable(LookupResult place, Inode inode) {
+        tree.permissions().requireRemovable(place, inode);
+        tree.past().requireNoneIn(place.path(), inode);
+        if (inode.isDirectory()) {
+            SubtreeCheck.requireDeletable(tree, place.path(), inode);
+        }
+    }
+
+    private void added(LookupResult place, Inode inode) {
+        tree.namesChanged(place.directory());
+        tree.changes().arrived(place, inode);
+    }
+
+    /** Changes an entry and what is below it, after taking a snapshot of a directory at or above it. */
+    private Reply replace(LookupResult place, long directory, Name name, Runnable change) {
+        Inode replaced = tree.inode(Checks.requireDentry(place));
+        lockRules.requireRemovable(place, replaced);
+        lockRules.drop(replaced);
+        DirectorySnapshot kept = take(place.path(), directory, name, false);
         boolean done = false;
         try {
-            new Rollback(rows, tree, attributeRules, path, directory, revision).run();
-            tree.changes().restored(place, tree.directory(directory));
+            change.run();
             done = true;
         } finally {
             if (!done) {

@@ -7,6 +7,7 @@ package io.metroon.namespace.tree;
 final class SnapshotTree extends TreeView {
     private final TreeView today;
     private final long top;
+    private final long revision;
 
     /**
      * A snapshot.
@@ -17,7 +18,18 @@ final class SnapshotTree extends TreeView {
         super(new PastView(today.view(), revision));
         this.today = today;
         this.top = top;
+        this.revision = revision;
         serve(today.admission());
+    }
+
+    /** The directory of the snapshot. */
+    long top() {
+        return top;
+    }
+
+    /** The revision that it shows. */
+    long revision() {
+        return revision;
     }
 
     @Override

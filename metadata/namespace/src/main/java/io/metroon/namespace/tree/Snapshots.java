@@ -1,6 +1,7 @@
 package io.metroon.namespace.tree;
 
 import io.metroon.namespace.DirectorySnapshot;
+import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.Name;
 import io.metroon.namespace.bytes.ByteReader;
 import io.metroon.namespace.bytes.ByteWriter;
@@ -67,13 +68,15 @@ record Snapshots(View view) {
     }
 
     /** When the snapshots of a directory changed last, in nanoseconds since 1970; null if it has none. */
-    @Nullable Row changed(long directory) {
+    @Nullable
+    Row changed(long directory) {
         byte[] key = ByteWriter.key(directory);
         byte[] value = view.get(Table.SNAPSHOT, key);
         return value == null ? null : new Row(key, value);
     }
 
-    @Nullable DirectorySnapshot get(long directory, byte[] name) {
+    @Nullable
+    DirectorySnapshot get(long directory, byte[] name) {
         byte[] key = key(directory, name);
         byte[] value = view.get(Table.SNAPSHOT, key);
         return value == null ? null : decode(new Row(key, value));
@@ -104,5 +107,16 @@ record Snapshots(View view) {
         Iterator<Row> rows = view.scan(Table.SNAPSHOT, deletedKey(0));
         Row first = rows.hasNext() ? rows.next() : null;
         return first != null && directory(first) == DELETED ? first.key() : null;
+    }
+
+    /** A snapshot of a directory: ENOENT. */
+    static DirectorySnapshot require(PathWalk.Found found, Name name) {
+        long directory = Checks.requireDentry(found.place()).inode();
+        DirectorySnapshot snapshot =
+                found.isPast() ? null : new Snapshots(found.tree().view()).get(directory, name.bytes());
+        if (snapshot == null) {
+            throw Checks.refused(ErrorCode.ENOENT, found.place().path(), "has no snapshot " + name);
+        }
+        return snapshot;
     }
 }

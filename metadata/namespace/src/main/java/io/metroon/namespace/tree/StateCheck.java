@@ -4,6 +4,7 @@ import io.metroon.namespace.Caller;
 import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.Name;
 import io.metroon.namespace.Token;
+import io.metroon.namespace.TrashItem;
 import io.metroon.namespace.Usage;
 import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.store.Counters;
@@ -49,6 +50,7 @@ final class StateCheck implements SnapshotReader.RowCheck {
     private long expiries;
     private long shares;
     private long lockRows;
+    private long trashRows;
 
     private Usage usage = new Usage(0, 0, 0, 0);
     private long keys;
@@ -114,7 +116,7 @@ final class StateCheck implements SnapshotReader.RowCheck {
                 byte[] client = IdempotencyTable.client(row);
                 shares += client.length == 0 ? 0 : hash(IdempotencyTable.shareKey(client));
             }
-            case TRASH -> addDetached(ByteWriter.int64At(row.key(), 0));
+            case DETACHED -> addDetached(ByteWriter.int64At(row.key(), 0));
             case EXTENT -> Extents.chunks(row.value()).forEach(chunk -> chunks += hash(chunk.key()));
             case CHUNK ->
                 chunks -= hash(row.key()) * RowFormat.payload(row.value()).int64();
@@ -135,8 +137,35 @@ final class StateCheck implements SnapshotReader.RowCheck {
             }
             case PAST -> addPast(row);
             case SHARED -> require(RowFormat.payload(row.value()).int64() > 0, "a shared content has no further owner");
+            case TRASH -> addTrash(row);
+            case PAST_SUM -> PastSum.decode(row.value());
             case UPLOAD, DOOMED, META -> {}
         }
+    }
+
+    private void addTrash(Row row) {
+        switch (row.key()[0]) {
+            case TrashView.ITEM -> {
+                TrashItem item = TrashView.decode(TrashView.lastNumber(row), row.value());
+                addDetached(item.inode());
+                trashRows += hash(TrashView.key(TrashView.DIRECTORY, item.inode()))
+                        + hash(TrashView.key(TrashView.OF_USER, item.user(), item.id()));
+                long sums = hash(TrashView.key(TrashView.SUM, item.user())) + hash(TrashView.key(TrashView.TOTAL));
+                trashRows += sums * weight(new TrashView.Sum(1, item.usage()));
+            }
+            case TrashView.DIRECTORY, TrashView.OF_USER -> trashRows -= hash(row.key());
+            case TrashView.SUM, TrashView.TOTAL ->
+                trashRows -= hash(row.key()) * weight(TrashView.Sum.decode(row.value()));
+            case TrashView.UNCOUNTED, TrashView.LIMITS -> {}
+            default -> throw new IllegalArgumentException("unknown kind of trash row");
+        }
+    }
+
+    /** A hash that adds up as the sums do. */
+    private long weight(TrashView.Sum sum) {
+        return hash(1) * sum.items()
+                + hash(2) * sum.usage().entries()
+                + hash(3) * sum.usage().bytes();
     }
 
     private void addSnapshot(Row row) {
@@ -275,6 +304,7 @@ final class StateCheck implements SnapshotReader.RowCheck {
         require(
                 content == 0 && xattrs == 0 && layouts == 0,
                 "the rows of content, attributes or layouts don't match the inodes");
+        require(trashRows == 0, "the rows of the trash don't match each other");
         require(chunks == 0, "the reference counts of chunks are wrong");
         require(
                 expiries == 0 && shares == 0 && keys == counters.keys(),

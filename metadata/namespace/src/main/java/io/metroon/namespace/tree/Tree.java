@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * <ul>
  *   <li>every dentry has an embedded inode or leads to one in {@link Table#INODE};
  *   <li>every inode but the root has {@code nlink} dentries or is a detached directory with a row in
- *       {@link Table#TRASH};
+ *       {@link Table#DETACHED} or {@link Table#TRASH};
  *   <li>a directory has one dentry, in its {@code parent};
  *   <li>no directory is its own ancestor;
  *   <li>a directory's {@link Reach} covers everything linked below it since the second feature level;
@@ -123,6 +123,11 @@ final class Tree extends TreeView {
     /** Gives an entry another name, whose entry it replaces. The caller removes the old name, or gives it to the other entry. */
     Inode move(LookupResult from, Inode inode, LookupResult to) {
         past.keepEntry(from.directory(), Checks.requireName(from));
+        return attach(inode, to);
+    }
+
+    /** Gives an inode that exists a name, whose entry it replaces. */
+    Inode attach(Inode inode, LookupResult to) {
         past.keepEntry(to.directory(), Checks.requireName(to));
         Inode.Draft draft = change(inode);
         if (inode.isDirectory()) {
@@ -270,42 +275,35 @@ final class Tree extends TreeView {
         }
     }
 
-    /** Whether a directory waits for {@link ReclaimHandler}. */
-    boolean isDetached(long directory) {
-        return rows.get(Table.TRASH, ByteWriter.key(directory)) != null;
-    }
-
-    /** Whether a directory is at or below another one, and nothing between them waits for {@link ReclaimHandler}. */
-    boolean isAttached(long directory, long top) {
-        long at = directory;
-        while (at != top) {
-            Inode inode = at == ROOT || isDetached(at) ? null : find(at);
-            if (inode == null) {
-                return false;
-            }
-            at = inode.parent();
-        }
-        return true;
-    }
-
     /** Marks a directory without a name for {@link ReclaimHandler}. */
     void detach(long directory) {
+        noteHolders(directory);
+        rows.put(Table.DETACHED, ByteWriter.key(directory), RowFormat.empty(rows.revision()));
+    }
+
+    /** Stores in a directory that loses its parent whose snapshots still need it. */
+    void noteHolders(long directory) {
         Holders holders = past.holders(directory);
         if (!holders.isEmpty()) {
             saveRow(directory(directory).with(holders));
         }
-        rows.put(Table.TRASH, ByteWriter.key(directory), RowFormat.empty(rows.revision()));
+    }
+
+    /** At earlier levels a deleted directory counts until it is freed. */
+    @Override
+    boolean isDeleted(long directory) {
+        return level() >= FeatureLevel.EIGHTH && super.isDeleted(directory);
     }
 
     /** Frees a detached directory without entries. */
     void freeDetached(long directory) {
         free(directory(directory));
-        rows.remove(Table.TRASH, ByteWriter.key(directory));
+        rows.remove(Table.DETACHED, ByteWriter.key(directory));
     }
 
     /** The next detached directory to free, if any. */
     java.util.OptionalLong firstDetached() {
-        var trash = rows.scan(Table.TRASH, new byte[0]);
+        var trash = rows.scan(Table.DETACHED, new byte[0]);
         return trash.hasNext()
                 ? java.util.OptionalLong.of(ByteWriter.int64At(trash.next().key(), 0))
                 : java.util.OptionalLong.empty();

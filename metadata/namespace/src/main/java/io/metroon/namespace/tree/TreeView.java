@@ -13,7 +13,9 @@ import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.Table;
 import io.metroon.namespace.store.View;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -70,6 +72,35 @@ class TreeView {
         return at == other;
     }
 
+    /** Whether a directory was deleted itself, and is in the trash or waits for {@link ReclaimHandler}. */
+    final boolean isDetached(long directory) {
+        return view.get(Table.DETACHED, ByteWriter.key(directory)) != null || new TrashView(view).has(directory);
+    }
+
+    /** Whether a directory is at or below another one, and nothing between them is detached. */
+    final boolean isAttached(long directory, long top) {
+        long at = directory;
+        while (at != top) {
+            Inode inode = at == ROOT || isDetached(at) ? null : find(at);
+            if (inode == null) {
+                return false;
+            }
+            at = inode.parent();
+        }
+        return true;
+    }
+
+    /** Whether a directory, or one above it, was deleted. */
+    boolean isDeleted(long directory) {
+        return !isAttached(directory, ROOT);
+    }
+
+    /** The tree with the rights that are in force. */
+    final TreeView newest() {
+        TreeView newest = admission.newest();
+        return newest == null ? today() : newest;
+    }
+
     /** Whether {@code .snapshot} stands for the snapshots of a directory, so that no entry can have this name. */
     boolean reservesSnapshots() {
         return false;
@@ -81,7 +112,8 @@ class TreeView {
     }
 
     /** The entry of a name, or null. */
-    @Nullable Dentry lookup(long directory, byte[] name) {
+    @Nullable
+    Dentry lookup(long directory, byte[] name) {
         byte[] value = view.get(Table.DENTRY, Dentry.key(directory, name));
         return value == null ? null : Dentry.decode(value);
     }
@@ -126,6 +158,16 @@ class TreeView {
         };
     }
 
+    /** The first of these rows as a new list. */
+    final List<Row> children(long directory, byte[] from, int entriesMax) {
+        Iterator<Row> rows = children(directory, from);
+        List<Row> children = new ArrayList<>();
+        while (children.size() < entriesMax && rows.hasNext()) {
+            children.add(rows.next());
+        }
+        return children;
+    }
+
     /** The content of an inline file. */
     byte[] content(Inode file) {
         return file.hasContentRow() ? required(Table.CONTENT, file) : new byte[0];
@@ -166,7 +208,8 @@ class TreeView {
     }
 
     /** A directory, or null if there is none with this number. */
-    @Nullable Inode find(long number) {
+    @Nullable
+    Inode find(long number) {
         byte[] value = view.get(Table.INODE, ByteWriter.key(number));
         return value == null ? null : Inode.decode(number, value);
     }

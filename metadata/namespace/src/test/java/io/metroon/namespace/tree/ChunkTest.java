@@ -164,7 +164,8 @@ class ChunkTest {
         }
         tester.must(Tester.directory("/d"), put("/d/g", null, chunk(6)));
         tester.must(delete("/f1"), content("/f2", "inline"), change("/f3", size(0)));
-        tester.must(Tester.rename("/f5", "/f4", Command.RenameMode.REPLACE), Tester.deleteAll("/d"));
+        tester.must(
+                Tester.rename("/f5", "/f4", Command.RenameMode.REPLACE), Tester.deleteAll("/d"), Tester.emptyTrash());
         tester.stampMillis += RETENTION;
         tester.reclaim();
         tester.stampMillis += RETENTION;

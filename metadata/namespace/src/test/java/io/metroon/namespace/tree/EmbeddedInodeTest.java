@@ -167,7 +167,7 @@ class EmbeddedInodeTest {
     void deletedTrees_leaveNoRows_ofEitherKind() throws IOException {
         tester.must(directory("/d"), directory("/d/e"), content("/d/e/old", "content"));
         raiseLevel();
-        tester.must(content("/d/e/new", "content"), deleteAll("/d"));
+        tester.must(content("/d/e/new", "content"), deleteAll("/d"), Tester.emptyTrash());
         tester.reclaim();
 
         assertThat(rowsOfInodes()).isEmpty();

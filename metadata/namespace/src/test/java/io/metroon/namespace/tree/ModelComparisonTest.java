@@ -15,9 +15,11 @@ import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
+import io.metroon.namespace.Retained;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.Stat;
+import io.metroon.namespace.TrashLimits;
 import io.metroon.namespace.Usage;
 import io.metroon.namespace.codec.CommandCodec;
 import io.metroon.namespace.codec.ReplyCodec;
@@ -58,7 +60,10 @@ public class ModelComparisonTest {
 
     static LongStream seeds() {
         Long one = Long.getLong("namespace.seed");
-        return one != null ? LongStream.of(one) : LongStream.concat(LongStream.range(1, 5), new Random().longs(4));
+        return one != null
+                ? LongStream.of(one)
+                : LongStream.concat(
+                        LongStream.range(1, 5), new Random().longs(Integer.getInteger("namespace.seeds", 4)));
     }
 
     /** With so little memory that most rows are in runs, for half of the seeds. */
@@ -95,6 +100,7 @@ public class ModelComparisonTest {
             level = FeatureLevel.FIRST + random.nextInt(FeatureLevel.NEWEST);
             raisedAt = random.nextInt(STEPS);
             tester = new Tester(store, LIMITS, level);
+            model.run(new Command.RaiseLevel(level));
         }
 
         void run() throws IOException {
@@ -116,17 +122,18 @@ public class ModelComparisonTest {
         }
 
         private void step() {
-            switch (random.nextInt(31)) {
+            switch (random.nextInt(35)) {
                 case 0 -> batch();
                 case 1, 2 -> keyed();
                 case 3 -> repeat();
-                case 4 -> apply(new Command.Reclaim(1 + random.nextInt(5)), null);
+                case 4 -> single(new Command.Reclaim(1 + random.nextInt(5)), null);
                 case 5 -> kept.add(new Kept(tester.namespace.state(), model.lines()));
                 case 6, 7 -> single(ofSomebody(commands.chunks(tester.stampMillis)), null);
                 case 8, 9 -> single(ofSomebody(commands.transaction()), null);
                 case 10, 11 -> numbered();
                 case 12, 13 -> repeatNumbered();
                 case 14, 15, 16 -> snapshot();
+                case 17, 18, 19, 20 -> recovery();
                 default -> single(ofSomebody(commands.next()), null);
             }
         }
@@ -134,6 +141,13 @@ public class ModelComparisonTest {
         private void snapshot() {
             if (tester.namespace.featureLevel() >= FeatureLevel.FIFTH) {
                 single(ofSomebody(commands.snapshot()), null);
+            }
+        }
+
+        private void recovery() {
+            if (tester.namespace.featureLevel() >= FeatureLevel.EIGHTH) {
+                single(ofSomebody(commands.recovery()), null);
+                model.adoptVersions(tester.namespace);
             }
         }
 
@@ -146,6 +160,7 @@ public class ModelComparisonTest {
             long revision = tester.namespace.revision() + 1 + random.nextInt(2);
             log.add(new Entry(revision, tester.stampMillis, bytes));
             model.at(revision, tester.stampMillis);
+            model.clock(tester.stampMillis);
             return tester.namespace.apply(revision, tester.stampMillis, bytes);
         }
 
@@ -262,9 +277,9 @@ public class ModelComparisonTest {
 
         private void compareSnapshots(Namespace namespace) {
             model.snapshotLines().forEach((path, expected) -> {
-                Map<String, String> lines = new TreeMap<>();
-                addLines(namespace, null, path(path), lines);
-                assertThat(lines).as("seed %d: %s", seed, path).isEqualTo(expected);
+                assertThat(linesBelow(namespace, path))
+                        .as("seed %d: %s", seed, path)
+                        .isEqualTo(expected);
             });
             model.differences().forEach((path, expected) -> {
                 FilePath directory = path(path).parent().parent();
@@ -323,11 +338,12 @@ public class ModelComparisonTest {
             }
             // The retention of content begins when its file is freed.
             for (int times = 0; times < 2; times++) {
-                tester.stampMillis += 1_000_000;
+                tester.stampMillis += TrashLimits.DEFAULT.keepMillis();
                 tester.reclaim();
             }
             assertThat(tester.namespace.usage()).as("seed %d", seed).isEqualTo(new Usage(0, 1, 0, 0));
             assertThat(tester.keys()).isZero();
+            assertThat(tester.namespace.retained()).as("seed %d", seed).isEqualTo(Retained.NONE);
             assertThat(tester.held()).as("seed %d", seed).isEmpty();
             for (Table table : List.of(Table.SNAPSHOT, Table.PAST, Table.PAST_DIRECTORY, Table.SHARED)) {
                 assertThat(tester.namespace.state().view().scan(table, new byte[0]))
@@ -340,6 +356,13 @@ public class ModelComparisonTest {
     private static Map<String, String> lines(Namespace namespace, @Nullable NamespaceState state) {
         Map<String, String> lines = new TreeMap<>();
         addLines(namespace, state, FilePath.ROOT, lines);
+        return lines;
+    }
+
+    /** A line for a directory and each entry below it, as the model has them. */
+    public static Map<String, String> linesBelow(Namespace namespace, String path) {
+        Map<String, String> lines = new TreeMap<>();
+        addLines(namespace, null, path(path), lines);
         return lines;
     }
 

@@ -23,7 +23,7 @@ record ModelRights(Caller caller, boolean system, ModelAccounts.@Nullable Token 
     private static final int STICKY = 01000;
     private static final int GROUP_CLASS = 070;
 
-    private boolean all() {
+    boolean all() {
         return caller.user().equals(Caller.ROOT);
     }
 
@@ -64,7 +64,7 @@ record ModelRights(Caller caller, boolean system, ModelAccounts.@Nullable Token 
     }
 
     /** Requires that the caller may add and remove names. */
-    private void needNames(Node directory) {
+    void needNames(Node directory) {
         if (!covers(directory, null)) {
             throw new Refused(ErrorCode.EACCES);
         }
@@ -86,6 +86,17 @@ record ModelRights(Caller caller, boolean system, ModelAccounts.@Nullable Token 
     private static void permitted(boolean condition) {
         if (!condition) {
             throw new Refused(ErrorCode.EPERM);
+        }
+    }
+
+    void needWholeTree() {
+        permitted(token == null || token.top() == null);
+    }
+
+    void restore(Node node) {
+        permitted(owns(node) && ((node.mode & SET_GROUP) == 0 || in(node.group)));
+        if (node.isDirectory()) {
+            needList(node);
         }
     }
 

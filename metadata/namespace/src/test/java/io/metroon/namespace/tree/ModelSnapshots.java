@@ -6,6 +6,7 @@ import io.metroon.namespace.FilePath;
 import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.tree.ModelTree.Node;
 import io.metroon.namespace.tree.ModelTree.Refused;
+import io.metroon.namespace.tree.ModelTree.Spot;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -21,6 +22,9 @@ final class ModelSnapshots implements SnapshotChange.Handler<String> {
 
     private final ModelTree tree;
     private final Map<Object, Taken> ofDirectories = new HashMap<>();
+
+    /** What the last command has restored. */
+    private @Nullable Node restored;
 
     private static final class Taken {
         final TreeMap<String, Node> copies = new TreeMap<>();
@@ -40,7 +44,7 @@ final class ModelSnapshots implements SnapshotChange.Handler<String> {
         return node;
     }
 
-    private static void require(boolean condition, ErrorCode code) {
+    static void require(boolean condition, ErrorCode code) {
         if (!condition) {
             throw new Refused(code);
         }
@@ -85,7 +89,113 @@ final class ModelSnapshots implements SnapshotChange.Handler<String> {
 
     @Override
     public String handle(SnapshotChange.Rollback rollback) {
-        throw new IllegalStateException("see RollbackTest");
+        Node top = tree.existing(rollback.path());
+        require(top.isDirectory(), ErrorCode.ENOTDIR);
+        require(tree.rights.all(), ErrorCode.EPERM);
+        Node then = Objects.requireNonNull(
+                existing(rollback).copies.get(rollback.name().toString()));
+        return rollBack(top, then, new SnapshotChange.Create(rollback.path(), rollback.kept(), false));
+    }
+
+    private void requireFree(SnapshotChange.Create kept) {
+        Taken taken = Objects.requireNonNull(ofDirectories.get(own(kept.path()).identity));
+        require(!taken.copies.containsKey(kept.name().toString()), ErrorCode.EEXIST);
+    }
+
+    private String rollBack(Node now, Node then, SnapshotChange.Create kept) {
+        requireFree(kept);
+        Map<Object, Node> gone = new HashMap<>();
+        collect(now, gone);
+        Node back = then.copy(now == tree.root ? null : now.parent);
+        identify(back, gone);
+        gone.values().forEach(this::requireNone);
+        handle(kept);
+        now.parent.children.replaceAll((name, child) -> child == now ? back : child);
+        tree.root = now == tree.root ? back : tree.root;
+        restored = back;
+        return ModelTree.DONE;
+    }
+
+    /** Directories that are still there stay who they are, and so do the files that still have their names in them. */
+    private static void identify(Node directory, Map<Object, Node> unclaimed) {
+        Node now = Objects.requireNonNull(unclaimed.remove(directory.identity));
+        directory.children.forEach((name, child) -> {
+            Node there = now.children.get(name);
+            if (child.isDirectory() && unclaimed.containsKey(child.identity)) {
+                identify(child, unclaimed);
+            } else if (there == null || there.identity != child.identity) {
+                renew(child);
+            }
+        });
+    }
+
+    private static void renew(Node node) {
+        node.identity = new Object();
+        node.children.values().forEach(ModelSnapshots::renew);
+    }
+
+    @Override
+    public String handle(SnapshotChange.Restore restore) {
+        Node then = ModelTree.there(tree.walk(restore.source(), false, false));
+        require(then.past, ErrorCode.EINVAL);
+        boolean inPlace = restore.to() == null;
+        Spot to = tree.walk(restore.target(), inPlace && restore.entry().isRoot(), false);
+        Node now = to.node();
+        SnapshotChange.Create kept = new SnapshotChange.Create(restore.path(), restore.kept(), false);
+        if (now == null) {
+            tree.rights.needNames(to.directory());
+        } else {
+            require(inPlace, ErrorCode.EEXIST);
+            Node top = ModelTree.there(tree.walkAll(restore.path(), true, false));
+            Map<Object, Node> below = new HashMap<>();
+            collect(top, below);
+            require(below.containsKey(now.identity), ErrorCode.EEXIST);
+            require(
+                    own(restore.path()) != now || (tree.rights.all() && now.identity == then.identity),
+                    ErrorCode.EPERM);
+            if (now.isDirectory() && now.identity == then.identity && tree.rights.all()) {
+                return rollBack(now, then, kept);
+            }
+            tree.rights.remove(to.directory(), now);
+            requireNoneIn(now);
+            tree.rights.removeBelow(now);
+            requireFree(kept);
+        }
+        requireRestorable(then, inPlace);
+        if (now != null) {
+            handle(kept);
+        }
+        Node back = then.copy(null);
+        renew(back);
+        tree.put(to, back);
+        restored = back;
+        return ModelTree.DONE;
+    }
+
+    private void requireRestorable(Node node, boolean inPlace) {
+        tree.rights.restore(node);
+        require(inPlace || node.layout == null, ErrorCode.ENODATA);
+        node.children.values().forEach(child -> requireRestorable(child, inPlace));
+    }
+
+    void adoptVersions(TreeView real) {
+        if (restored != null) {
+            adoptVersions(real, real.directory(TreeView.ROOT), tree.root, false);
+            restored = null;
+        }
+    }
+
+    private void adoptVersions(TreeView real, Inode inode, Node node, boolean below) {
+        boolean adopts = below || node == restored;
+        if (adopts) {
+            node.version = inode.version();
+            node.contentVersion = inode.contentVersion();
+        }
+        node.children.forEach((name, child) -> {
+            Dentry dentry = Objects.requireNonNull(
+                    real.lookup(inode.number(), Tester.bytes(name)), "the namespace lacks " + name);
+            adoptVersions(real, real.inode(dentry), child, adopts);
+        });
     }
 
     @Override
@@ -105,13 +215,18 @@ final class ModelSnapshots implements SnapshotChange.Handler<String> {
 
     /** Refuses to delete a directory with snapshots, or above one. */
     void requireNoneIn(Node node) {
-        Taken taken = ofDirectories.get(node.identity);
-        require(taken == null || taken.copies.isEmpty(), ErrorCode.EBUSY);
+        requireNone(node);
         node.children.values().forEach(this::requireNoneIn);
     }
 
+    private void requireNone(Node node) {
+        Taken taken = ofDirectories.get(node.identity);
+        require(taken == null || taken.copies.isEmpty(), ErrorCode.EBUSY);
+    }
+
     /** The directory with the snapshots of a directory; null if it has none. */
-    @Nullable Node directory(Node of) {
+    @Nullable
+    Node directory(Node of) {
         Taken taken = ofDirectories.get(of.identity);
         if (taken == null || taken.copies.isEmpty() || of.past) {
             return null;

@@ -7,9 +7,11 @@ import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
 import io.metroon.namespace.EntryType;
 import io.metroon.namespace.ErrorCode;
+import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Limits;
 import io.metroon.namespace.Stat;
+import io.metroon.namespace.TrashChange;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -59,7 +61,8 @@ public final class ModelTree implements Command.Handler<String> {
         /** Whether it is in a snapshot. */
         boolean past;
         /** A directory in a snapshot as it is now; null if it was deleted. */
-        @Nullable Node today;
+        @Nullable
+        Node today;
 
         Node(EntryType type, @Nullable Node parent, long version, long mtime) {
             this.type = type;
@@ -102,7 +105,7 @@ public final class ModelTree implements Command.Handler<String> {
         }
     }
 
-    private record Spot(
+    record Spot(
             Node directory, @Nullable String name, @Nullable Node node) {}
 
     /**
@@ -119,6 +122,7 @@ public final class ModelTree implements Command.Handler<String> {
     Node root = new Node(EntryType.DIRECTORY, null, 0, 0);
     private final ModelAccounts accounts = new ModelAccounts(this);
     private final ModelSnapshots snapshots = new ModelSnapshots(this);
+    private final ModelTrash trash = new ModelTrash(this);
     ModelRights rights = ModelRights.SYSTEM;
     private @Nullable Seen seen;
     private boolean lastWritten;
@@ -140,6 +144,12 @@ public final class ModelTree implements Command.Handler<String> {
     /** Sets the time of the log clock, by which tokens expire. */
     public void clock(long logClockMillis) {
         accounts.clockMillis = logClockMillis;
+        trash.clockMillis = logClockMillis;
+    }
+
+    /** To be called after a command. The model doesn't predict the versions of restored entries, so it takes those of the namespace. */
+    public void adoptVersions(Namespace namespace) {
+        snapshots.adoptVersions(new TreeView(namespace.state().view()));
     }
 
     ModelTree copy() {
@@ -167,7 +177,7 @@ public final class ModelTree implements Command.Handler<String> {
         }
     }
 
-    private String saw(FilePath path, Node node) {
+    String saw(FilePath path, Node node) {
         seen = new Seen(path, node.type != EntryType.SYMLINK);
         return DONE;
     }
@@ -175,18 +185,22 @@ public final class ModelTree implements Command.Handler<String> {
     /** Executes a command other than a batch. Returns {@link #DONE} or the name of an error code. */
     public String run(Command command) {
         Node before = root.copy(null);
+        List<ModelTrash.Item> deleted = new ArrayList<>(trash.items);
         seen = null;
         try {
             return command.dispatch(this);
         } catch (Refused e) {
             root = before;
+            trash.items = deleted;
             return e.code.name();
         }
     }
 
     /** Whether the sender of a command is let in: {@link #DONE} or the name of an error code. */
     public String admit(Command command) {
-        boolean housekeeping = command instanceof Command.Reclaim || command instanceof Command.RaiseLevel;
+        boolean housekeeping = command instanceof Command.Reclaim
+                || command instanceof Command.RaiseLevel
+                || (command instanceof Command.Trash of && of.change() instanceof TrashChange.MakeRoom);
         Caller caller = command instanceof Command.As as ? as.caller() : null;
         return ask(() -> {
             if (!housekeeping) {
@@ -251,13 +265,14 @@ public final class ModelTree implements Command.Handler<String> {
     // Path lookup: a list of remaining steps, in front of which the text of a symlink is inserted.
 
     /** The identity of an entry, for a token that is limited to it; null for the root, which is no limit. */
-    @Nullable Object limitAt(FilePath path) {
+    @Nullable
+    Object limitAt(FilePath path) {
         Node node = there(walk(path, true, false));
         return node == root ? null : node.identity;
     }
 
     /** Outside the limit of a token, nothing tells what is there. */
-    private Spot walk(FilePath path, boolean follow, boolean makeParents) {
+    Spot walk(FilePath path, boolean follow, boolean makeParents) {
         entered = new Spot(root, null, root);
         try {
             Spot spot = walkAll(path, follow, makeParents);
@@ -272,7 +287,7 @@ public final class ModelTree implements Command.Handler<String> {
         throw new Refused(ErrorCode.EACCES);
     }
 
-    private Spot walkAll(FilePath path, boolean follow, boolean makeParents) {
+    Spot walkAll(FilePath path, boolean follow, boolean makeParents) {
         Deque<Step> todo = new ArrayDeque<>();
         path.names().forEach(name -> todo.add(new Step(name.toString(), true)));
         Spot spot = new Spot(root, null, root);
@@ -339,7 +354,7 @@ public final class ModelTree implements Command.Handler<String> {
         return there(walk(path, true, false));
     }
 
-    private static Node there(Spot spot) {
+    static Node there(Spot spot) {
         if (spot.node() == null) {
             throw new Refused(ErrorCode.ENOENT);
         }
@@ -348,7 +363,7 @@ public final class ModelTree implements Command.Handler<String> {
 
     // Changing
 
-    private void touch(Node node) {
+    void touch(Node node) {
         node.version = Math.max(revision, node.version + 1);
     }
 
@@ -365,9 +380,14 @@ public final class ModelTree implements Command.Handler<String> {
     private Node create(Spot spot, EntryType type, Attributes attributes) {
         Node node = new Node(type, spot.directory(), revision, now);
         rights.own(spot.directory(), node, attributes);
+        put(spot, node);
+        return node;
+    }
+
+    void put(Spot spot, Node node) {
+        node.parent = spot.directory();
         spot.directory().children.put(spot.name(), node);
         names(spot.directory());
-        return node;
     }
 
     private static void check(Condition condition, @Nullable Node node) {
@@ -453,7 +473,13 @@ public final class ModelTree implements Command.Handler<String> {
 
     @Override
     public String handle(Command.RaiseLevel raiseLevel) {
+        trash.enabled |= raiseLevel.level() >= FeatureLevel.EIGHTH;
         return DONE;
+    }
+
+    @Override
+    public String handle(Command.Trash command) {
+        return command.change().dispatch(trash);
     }
 
     @Override
@@ -552,6 +578,7 @@ public final class ModelTree implements Command.Handler<String> {
         if (!node.children.isEmpty() && !delete.recursive()) {
             return refuse(ErrorCode.ENOTEMPTY);
         }
+        trash.add(delete.path(), node);
         spot.directory().children.remove(spot.name());
         names(spot.directory());
         return DONE;
@@ -578,7 +605,7 @@ public final class ModelTree implements Command.Handler<String> {
             case NOREPLACE -> to.node() != null ? refuse(ErrorCode.EEXIST) : move(from, to);
             case REPLACE -> replace(from, to);
             case EXCHANGE -> to.node() == null ? refuse(ErrorCode.ENOENT) : exchange(from, to);
-            case OVERWRITE -> overwrite(from, to);
+            case OVERWRITE -> overwrite(from, to, rename.to());
         };
         saw(rename.to(), moved);
         return done;
@@ -607,7 +634,7 @@ public final class ModelTree implements Command.Handler<String> {
         return relocate(from, to);
     }
 
-    private String overwrite(Spot from, Spot to) {
+    private String overwrite(Spot from, Spot to, FilePath path) {
         if (to.node() == null || to.node() == there(from)) {
             return replace(from, to);
         }
@@ -616,6 +643,7 @@ public final class ModelTree implements Command.Handler<String> {
         rights.move(from.directory(), there(from), to.directory(), to.node(), false);
         rights.removeBelow(to.node());
         snapshots.requireNoneIn(to.node());
+        trash.add(path, to.node());
         return relocate(from, to);
     }
 
@@ -763,12 +791,18 @@ public final class ModelTree implements Command.Handler<String> {
 
     @Override
     public String handle(Command.Reclaim reclaim) {
+        trash.expire();
         return DONE;
     }
 
     /** One line for each entry, with all its attributes and bytes. */
     Map<String, String> lines() {
         return lines("", root);
+    }
+
+    /** The same for a directory, as if it had another path. */
+    public Map<String, String> lines(FilePath directory, String shownAs) {
+        return lines(shownAs, existing(directory));
     }
 
     /** The same for each snapshot, by its path. */

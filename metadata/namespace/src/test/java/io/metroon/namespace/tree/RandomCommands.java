@@ -9,6 +9,8 @@ import io.metroon.namespace.EntryType;
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Name;
 import io.metroon.namespace.SnapshotChange;
+import io.metroon.namespace.TrashChange;
+import io.metroon.namespace.TrashLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,17 +25,24 @@ public final class RandomCommands {
     private static final String[] SNAPSHOTS = {"s1", "s2", "s3", "s4"};
 
     private final RandomGenerator random;
+    private final String top;
 
     /** Draws only from this generator, so that a seed can be repeated. */
     public RandomCommands(RandomGenerator random) {
+        this(random, "");
+    }
+
+    /** The same with paths below a directory. */
+    public RandomCommands(RandomGenerator random, String top) {
         this.random = random;
+        this.top = top;
     }
 
     private String text() {
-        if (random.nextInt(40) == 0) {
+        if (top.isEmpty() && random.nextInt(40) == 0) {
             return "/";
         }
-        StringBuilder text = new StringBuilder();
+        StringBuilder text = new StringBuilder(top);
         for (int depth = 1 + random.nextInt(4); depth > 0; depth--) {
             text.append('/').append(pick(NAMES));
         }
@@ -71,6 +80,31 @@ public final class RandomCommands {
                                 path, name, oneIn(2) ? Name.of(pick(SNAPSHOTS)) : null, oneIn(3) ? null : oneIn(4));
                     default -> new SnapshotChange.Delete(path, name);
                 });
+    }
+
+    /** A recursive delete, a change of the trash, a rollback or a restore, on so few paths that many succeed. */
+    public Command recovery() {
+        FilePath path = FilePath.parse(top + pick("/a", "/b", "/c", "/a/b"));
+        FilePath directory = oneIn(2) ? path : path.parent();
+        Name name = Name.of(pick(SNAPSHOTS));
+        Name kept = Name.of(oneIn(2) ? pick(SNAPSHOTS) : "kept" + random.nextInt(4));
+        FilePath entry = FilePath.parse(pick("/", "/a", "/b", "/c", "/d", "/a/b", "/c/d"));
+        return switch (random.nextInt(16)) {
+            case 0, 1, 2 -> new Command.Delete(path, true, false, Condition.NONE);
+            case 3, 4, 5, 6 ->
+                new Command.Trash(new TrashChange.Undelete(path, TrashChange.NO_ID, oneIn(2) ? somewhere() : path));
+            case 7 ->
+                new Command.Trash(
+                        oneIn(2)
+                                ? new TrashChange.Empty(TrashChange.NO_ID)
+                                : new TrashChange.SetLimits(
+                                        new TrashLimits(pick(0, 1_000, 20_000, 500_000), Long.MAX_VALUE)));
+            case 8, 9 -> new Command.Snapshot(new SnapshotChange.Rollback(directory, name, kept));
+            case 10 -> new Command.Snapshot(new SnapshotChange.Delete(directory, kept));
+            default ->
+                new Command.Snapshot(
+                        new SnapshotChange.Restore(directory, name, entry, oneIn(2) ? somewhere() : null, kept));
+        };
     }
 
     @SafeVarargs

@@ -3,6 +3,7 @@ package io.metroon.namespace.tree;
 import static io.metroon.namespace.tree.Tester.content;
 import static io.metroon.namespace.tree.Tester.deleteAll;
 import static io.metroon.namespace.tree.Tester.directory;
+import static io.metroon.namespace.tree.Tester.emptyTrash;
 import static io.metroon.namespace.tree.Tester.file;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,7 +26,7 @@ class ReclaimTest {
     @Test
     void reclaim_freesABoundedNumberOfEntriesEachTime() {
         makeTree();
-        tester.must(deleteAll("/d"));
+        tester.must(deleteAll("/d"), emptyTrash());
         assertThat(tester.namespace.usage()).isEqualTo(new Usage(20, 4, 0, 30));
 
         tester.must(new Command.Reclaim(4));
@@ -43,7 +44,7 @@ class ReclaimTest {
     @Test
     void theNameOfADeletedTree_canBeReusedAtOnce() {
         makeTree();
-        tester.must(deleteAll("/d"), directory("/d"), file("/d/new"));
+        tester.must(deleteAll("/d"), emptyTrash(), directory("/d"), file("/d/new"));
         while (tester.hasReclaimable()) {
             tester.must(new Command.Reclaim(1));
         }

@@ -7,7 +7,10 @@ import static io.metroon.namespace.tree.Tester.directory;
 import static io.metroon.namespace.tree.Tester.file;
 import static io.metroon.namespace.tree.Tester.path;
 import static io.metroon.namespace.tree.Tester.rename;
+import static io.metroon.namespace.tree.Tester.take;
+import static io.metroon.namespace.tree.Tester.undelete;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.metroon.namespace.Caller;
 import io.metroon.namespace.Command;
@@ -22,14 +25,19 @@ import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.Stat;
+import io.metroon.namespace.TrashItem;
+import io.metroon.namespace.TrashLimits;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -37,10 +45,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Directories that are set back to a snapshot. To repeat one seed: {@code -Dnamespace.seed=N}. */
 class RollbackTest {
     private final Tester tester = new Tester();
-
-    private static Command take(String path, String name) {
-        return new Command.Snapshot(new SnapshotChange.Create(path(path), Name.of(name), false));
-    }
 
     private static Command back(String path, String name, String kept) {
         return new Command.Snapshot(new SnapshotChange.Rollback(path(path), Name.of(name), Name.of(kept)));
@@ -82,6 +86,34 @@ class RollbackTest {
     }
 
     @Test
+    void directoriesThatSwappedPlaces_belowADeletedOne_formNoCycle() {
+        tester.must(directory("/d"), directory("/d/p"), directory("/d/p/x"), directory("/d/p/x/y"), take("/d", "s"));
+        tester.must(
+                rename("/d/p/x/y", "/d/y", RenameMode.REPLACE),
+                rename("/d/p/x", "/d/y/x", RenameMode.REPLACE),
+                delete("/d/p"));
+
+        assertTimeoutPreemptively(Duration.ofMinutes(1), () -> tester.must(back("/d", "s", "undo")));
+
+        assertThat(lines(tester, path("/d"))).isEqualTo(lines(tester, path("/d/.snapshot/s")));
+    }
+
+    @Test
+    @Tag("full")
+    void aTreeThatIsTooLargeToCopy_isSetBackAfterItWasUndeleted() {
+        tester.must(directory("/d"), directory("/d/large"));
+        for (int i = 0; i < 260; i++) {
+            tester.must(content("/d/large/" + i, "x".repeat(64 << 10)));
+        }
+        tester.must(take("/d", "s"), delete("/d/large/0"), deleteAll("/d/large"));
+        assertThat(tester.refused(back("/d", "s", "undo")).detail()).contains("16777216 bytes", "undelete");
+
+        tester.must(undelete("/d/large", "/d/large"), back("/d", "s", "undo"));
+
+        assertThat(tester.names("/d/large")).hasSize(260);
+    }
+
+    @Test
     void tooMuchForOneStep_isRefused() {
         tester.must(directory("/d"), take("/d", "s"));
         for (int i = 0; i <= 10_000; i++) {
@@ -93,7 +125,10 @@ class RollbackTest {
 
     static LongStream seeds() {
         Long one = Long.getLong("namespace.seed");
-        return one != null ? LongStream.of(one) : LongStream.concat(LongStream.range(1, 30), new Random().longs(10));
+        return one != null
+                ? LongStream.of(one)
+                : LongStream.concat(
+                        LongStream.range(1, 30), new Random().longs(Integer.getInteger("namespace.seeds", 10)));
     }
 
     @ParameterizedTest
@@ -124,6 +159,53 @@ class RollbackTest {
             }
             Namespace.checkSnapshot(new ByteArrayInputStream(any.snapshot()));
         }
+    }
+
+    /** Random commands seldom move directories into each other. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    @Tag("full")
+    void afterDirectoriesWereShuffled_everySnapshotIsAsItWas_andCanBeReturnedTo(long seed) throws IOException {
+        Random random = new Random(seed);
+        List<Map<String, String>> taken = new ArrayList<>();
+        tester.must(directory("/d"));
+        for (int round = 0; round < 12; round++) {
+            for (int step = 0; step < 25; step++) {
+                tester.stampMillis++;
+                tester.run(shuffle(random));
+            }
+            taken.add(lines(tester, path("/d")));
+            if (round % 2 == 0) {
+                tester.must(take("/d", "s" + round));
+            } else {
+                int wanted = random.nextInt(round);
+                tester.must(back("/d", "s" + wanted, "s" + round));
+                assertThat(lines(tester, path("/d"))).as("seed %d", seed).isEqualTo(taken.get(wanted));
+            }
+        }
+        tester.pass(TrashLimits.DEFAULT.keepMillis());
+        for (int round = 0; round < taken.size(); round++) {
+            assertThat(lines(tester, path("/d/.snapshot/s" + round)))
+                    .as("seed %d", seed)
+                    .isEqualTo(taken.get(round));
+        }
+        Namespace.checkSnapshot(new ByteArrayInputStream(tester.snapshot()));
+    }
+
+    private Command shuffle(Random random) {
+        List<String> all = lines(tester, FilePath.ROOT).keySet().stream()
+                .filter(one -> !one.equals("/"))
+                .toList();
+        String some = all.get(random.nextInt(all.size())).replaceFirst("/$", "");
+        String other = (random.nextInt(15) == 0 ? "/" : all.get(random.nextInt(all.size()))) + random.nextInt(4);
+        List<TrashItem> trash = ((Reply.Trash) tester.ask(new Query.GetTrash(0))).items();
+        return switch (some.equals("/d") ? 0 : random.nextInt(10)) {
+            case 0, 1, 2 -> directory(other);
+            case 3 -> deleteAll(some);
+            case 4 -> undelete(trash.isEmpty() ? some : trash.get(0).path().toString(), other);
+            case 5 -> random.nextInt(4) == 0 ? Tester.emptyTrash() : new Command.Reclaim(3);
+            default -> rename(some, other, RenameMode.NOREPLACE);
+        };
     }
 
     private static void change(Tester any, RandomCommands commands, Random random) {

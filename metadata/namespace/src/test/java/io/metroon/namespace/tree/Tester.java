@@ -3,6 +3,7 @@ package io.metroon.namespace.tree;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.namespace.Attributes;
+import io.metroon.namespace.Caller;
 import io.metroon.namespace.Chunk;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Command.Create;
@@ -14,11 +15,15 @@ import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.IdempotencyKey;
 import io.metroon.namespace.Limits;
+import io.metroon.namespace.Name;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
+import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.Stat;
+import io.metroon.namespace.TrashChange;
+import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.codec.CommandCodec;
 import io.metroon.namespace.store.Digest;
 import io.metroon.namespace.store.NamespaceState;
@@ -27,7 +32,9 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -101,7 +108,7 @@ public final class Tester {
     }
 
     /** Reclaims until nothing is left to free. */
-    void reclaim() {
+    public void reclaim() {
         while (hasReclaimable()) {
             must(new Command.Reclaim(100));
         }
@@ -141,6 +148,44 @@ public final class Tester {
 
     public static Command.Delete deleteAll(String path) {
         return new Command.Delete(path(path), true, false, Condition.NONE);
+    }
+
+    /** Deletes for good what the system has in its trash. */
+    public static Command emptyTrash() {
+        return new Command.Trash(new TrashChange.Empty(TrashChange.NO_ID));
+    }
+
+    public static Command undelete(String path, String to) {
+        return new Command.Trash(new TrashChange.Undelete(path(path), TrashChange.NO_ID, path(to)));
+    }
+
+    public static Command take(String path, String name) {
+        return new Command.Snapshot(new SnapshotChange.Create(path(path), Name.of(name), false));
+    }
+
+    static Command by(String user, Command command) {
+        return new Command.As(new Caller(user, List.of()), command);
+    }
+
+    static Command chmod(String path, int mode) {
+        return change(path, new Attributes(mode, null, null, null, null, null, Map.of(), null));
+    }
+
+    /** Writes a file of one chunk, whose length tells it from others. */
+    Command chunked(String path, int length) {
+        byte[] hash = Arrays.copyOf(ByteWriter.key(length), Chunk.HASH_BYTES);
+        return new Command.PutChunks(
+                path(path),
+                null,
+                List.of(new Chunk(hash, length, stampMillis + 1_000)),
+                Attributes.NONE,
+                Condition.NONE);
+    }
+
+    /** Lets time pass, and reclaims. */
+    void pass(long millis) {
+        stampMillis += millis;
+        reclaim();
     }
 
     public static Command.Rename rename(String from, String to, RenameMode mode) {

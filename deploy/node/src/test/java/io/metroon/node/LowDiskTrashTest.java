@@ -1,0 +1,39 @@
+package io.metroon.node;
+
+import io.metroon.node.config.NodeConfig;
+import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxExtension;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The trash of a real node. */
+@Tag("full")
+@ExtendWith(VertxExtension.class)
+class LowDiskTrashTest {
+    @Test
+    void theTrash_isShownInMetrics_andEmptiesItselfWhenTheDiskIsLow(Vertx vertx, @TempDir Path directory)
+            throws Exception {
+        InProcessNodes nodes = new InProcessNodes(vertx, directory);
+        NodeConfig node = nodes.found(1).get(0);
+        String deployed = nodes.deploy(node);
+        ConditionFactory soon = Awaitility.await().atMost(60, TimeUnit.SECONDS).ignoreExceptions();
+        soon.until(() -> nodes.send(node, "DELETE", "/v1/trash").statusCode() == 204);
+        nodes.send(node, "PUT", "/v1/fs/a/b/c?type=directory&parents=true");
+        nodes.send(node, "DELETE", "/v1/fs/a?recursive=true");
+        soon.until(() -> nodes.send(node, "GET", "/metrics").body().contains("metroon_retained_trash_entries 3"));
+        vertx.undeploy(deployed).await();
+
+        // No disk has so much headroom.
+        String low =
+                nodes.deploy(new NodeConfig(1, node.data(), node.members(), Integer.MAX_VALUE, null, node.content()));
+
+        soon.until(() -> nodes.send(node, "GET", "/v1/trash").body().contains("\"items\":[]"));
+        vertx.undeploy(low).await();
+    }
+}

@@ -1,0 +1,154 @@
+package io.metroon.namespace.tree;
+
+import io.metroon.namespace.EntryType;
+import io.metroon.namespace.ErrorCode;
+import io.metroon.namespace.FeatureLevel;
+import io.metroon.namespace.FilePath;
+import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.store.Row;
+import io.metroon.namespace.store.Table;
+import java.util.Iterator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives entries what they had in a snapshot. Content in chunks is shared, not copied. All other commands wait for it and all its rows
+ * are in memory, so it refuses too much with E2BIG. For one command; apply thread only.
+ */
+final class Restorer {
+    private static final int CHANGES_MAX = 10_000;
+
+    /** Rows that are only looked at. */
+    private static final int ROWS_MAX = 100_000;
+
+    /** Inline content, extended attributes and layouts that are written, since the eighth feature level. */
+    private static final long BYTES_MAX = 16 << 20;
+
+    private final Tree tree;
+    private final AttributeRules attributeRules;
+    private final FilePath path;
+    private final SnapshotTree then;
+    private final boolean inPlace;
+    private int changes;
+    private int visited;
+    private long bytes;
+
+    /**
+     * A restorer.
+     *
+     * @param path for refusals
+     * @param inPlace whether the entries get their own paths back
+     */
+    Restorer(Tree tree, AttributeRules attributeRules, FilePath path, SnapshotTree then, boolean inPlace) {
+        this.tree = tree;
+        this.attributeRules = attributeRules;
+        this.path = path;
+        this.then = then;
+        this.inPlace = inPlace;
+    }
+
+    /** Counts a changed entry. */
+    void countChange() {
+        requireBound(++changes, CHANGES_MAX, "changed entries");
+    }
+
+    /** Counts a row that is read. */
+    void countRow() {
+        requireBound(++visited, ROWS_MAX, "entries to compare");
+    }
+
+    /** Counts the rows of an entry that is restored, or is replaced and so kept for the new snapshot. */
+    void countBytes(TreeView of, Inode inode) {
+        if (tree.level() >= FeatureLevel.EIGHTH) {
+            bytes += inode.hasContentRow() ? inode.size() : 0;
+            bytes += length(inode.target()) + length(of.layout(inode));
+            bytes += inode.hasXattrs() ? length(of.view().get(Table.XATTR, ByteWriter.key(inode.number()))) : 0;
+            requireBound(bytes, BYTES_MAX, "bytes of small files and attributes");
+        }
+    }
+
+    private static long length(byte @Nullable [] value) {
+        return value == null ? 0 : value.length;
+    }
+
+    private void requireBound(long count, long most, String what) {
+        if (count > most) {
+            throw Checks.refused(
+                    ErrorCode.E2BIG,
+                    path,
+                    "more than " + most + " " + what + " are too much for one step: undelete deleted directories first,"
+                            + " restore it in parts, or copy it from the snapshot");
+        }
+    }
+
+    /** Sets a file back, which keeps its inode. Returns whether it was different. */
+    boolean restoreFile(LookupResult place, Inode before) {
+        Inode now = tree.inode(Checks.requireDentry(place));
+        if (now.version() == before.version()) {
+            return false;
+        }
+        countBytes(tree, now);
+        Inode.Draft draft = tree.change(place, now);
+        if (now.contentVersion() != before.contentVersion()) {
+            restoreContent(draft, before);
+        }
+        restoreAttributes(draft, before);
+        tree.save(place, draft.done());
+        return true;
+    }
+
+    private void restoreContent(Inode.Draft draft, Inode before) {
+        if (before.isChunked()) {
+            tree.extents().share(before.contentNumber());
+            attributeRules.setChunked(draft, new Extents.Whole(before.contentNumber(), before.size()));
+        } else if (before.isFile()) {
+            attributeRules.restore(path, draft, before, then.content(before));
+        }
+        byte[] layout = then.layout(before);
+        if (layout != null) {
+            tree.putLayout(draft.number(), layout);
+        } else if (draft.hasLayout) {
+            tree.removeLayout(draft.number());
+        }
+        draft.hasLayout = layout != null;
+    }
+
+    void restoreAttributes(Inode.Draft draft, Inode before) {
+        countBytes(then, before);
+        draft.mode = before.mode();
+        draft.owner = before.owner();
+        draft.group = before.group();
+        draft.atimeNanos = before.atimeNanos();
+        draft.mtimeNanos = before.mtimeNanos();
+        if (before.hasXattrs() || draft.hasXattrs) {
+            tree.putXattrs(draft.number(), then.xattrs(before));
+            draft.hasXattrs = before.hasXattrs();
+        }
+    }
+
+    /** Copies an entry of the snapshot, with everything below it. */
+    Inode copy(Inode before, LookupResult to) {
+        countChange();
+        then.permissions().requireRestorable(path, before);
+        if (before.hasLayout() && !inPlace) {
+            throw Checks.refused(
+                    ErrorCode.ENODATA, path, "two files must not have the same layout: restore it in place");
+        }
+        Inode.Draft draft = tree.create(before.type());
+        draft.parent = before.isDirectory() ? to.directory() : 0;
+        draft.target = before.target();
+        restoreContent(draft, before);
+        restoreAttributes(draft, before);
+        Inode made = draft.done();
+        tree.link(to, made);
+        tree.extendPaths(to, made);
+        if (before.type() == EntryType.DIRECTORY) {
+            Iterator<Row> children = then.children(before.number(), new byte[0]);
+            while (children.hasNext()) {
+                Row child = children.next();
+                LookupResult place = new LookupResult(path, made.number(), Dentry.name(child.key()), null);
+                copy(then.inode(Dentry.decode(child.value())), place);
+            }
+        }
+        return made;
+    }
+}
