@@ -39,7 +39,9 @@ final class Layers implements View {
 
     @Override
     public TableScan scan(Table table, byte[] from) {
-        return new TableScan(table, new MergedRows(newestFirst, empty.skip(table.place(from)), false));
+        // A removed row of a later table ends the scan too. Otherwise it would pass all of them.
+        return new TableScan(
+                table, new MergedRows(newestFirst, empty.skip(table.place(from)), key -> !table.hasPlace(key)));
     }
 
     /** The rows of one table, without the table's code in their keys. */

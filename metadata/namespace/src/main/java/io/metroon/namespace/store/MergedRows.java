@@ -3,12 +3,13 @@ package io.metroon.namespace.store;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The rows of several layers in one order. Of rows with equal keys the newest layer's counts. */
 final class MergedRows extends Lookahead<Row> {
     private final Layer[] newestFirst;
-    private final boolean keepsRemoved;
+    private final Predicate<byte[]> keepsRemoved;
     private int removedRows;
 
     private static final class Layer extends Lookahead<Row> {
@@ -26,6 +27,11 @@ final class MergedRows extends Lookahead<Row> {
 
     /** With {@code keepsRemoved} the result can hide rows of older layers. */
     MergedRows(List<? extends SortedRows> newestFirst, byte[] from, boolean keepsRemoved) {
+        this(newestFirst, from, key -> keepsRemoved);
+    }
+
+    /** The same with only some of the removed rows, by key. */
+    MergedRows(List<? extends SortedRows> newestFirst, byte[] from, Predicate<byte[]> keepsRemoved) {
         this.newestFirst =
                 newestFirst.stream().map(layer -> new Layer(layer.scan(from))).toArray(Layer[]::new);
         this.keepsRemoved = keepsRemoved;
@@ -40,7 +46,7 @@ final class MergedRows extends Lookahead<Row> {
     protected @Nullable Row advance() {
         while (true) {
             Row next = takeLowest();
-            if (next == null || next.value().length > 0 || keepsRemoved) {
+            if (next == null || next.value().length > 0 || keepsRemoved.test(next.key())) {
                 return next;
             }
             removedRows++;
