@@ -171,6 +171,22 @@
                   <version>${hadoop.shaded.version}</version>
                 </artifactItem>
                 <artifactItem>
+                  <groupId>org.apache.hadoop</groupId>
+                  <artifactId>hadoop-distcp</artifactId>
+                  <version>${hadoop.shaded.version}</version>
+                </artifactItem>
+                <!-- distcp is not shaded, and needs these two. -->
+                <artifactItem>
+                  <groupId>commons-cli</groupId>
+                  <artifactId>commons-cli</artifactId>
+                  <version>1.9.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.commons</groupId>
+                  <artifactId>commons-lang3</artifactId>
+                  <version>3.18.0</version>
+                </artifactItem>
+                <artifactItem>
                   <groupId>org.slf4j</groupId>
                   <artifactId>slf4j-api</artifactId>
                   <version>${hadoop.slf4j.version}</version>

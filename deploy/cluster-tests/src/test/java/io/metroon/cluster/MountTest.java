@@ -65,6 +65,28 @@ class MountTest {
     }
 
     @Test
+    void davfs2_browsesSnapshots() throws Exception {
+        Program.require("mount.davfs");
+        Program.requireMounts();
+        makeDirectory("/browsed");
+        try (Program user = new Program("mount")) {
+            int node = follower();
+            String tree = checkout() + "/docs/formats";
+            metroon(user, node, "import", tree, "/browsed/tree");
+            metroon(user, node, "snapshot", "create", "/browsed", "before");
+            metroon(user, node, "rm", "-r", "/browsed/tree");
+            Path mounted = Files.createDirectory(user.work().resolve("mounted"));
+            // davfs2 knows only names that a listing shows, so the snapshots get a mount of their own.
+            metroon(user, node, "mount", "--webdav", "/browsed/.snapshot", mounted.toString());
+
+            user.run(1, "diff", "-r", tree, mounted + "/before/tree");
+            assertThatThrownBy(() -> Files.createDirectory(mounted.resolve("before/new")))
+                    .isInstanceOf(FileSystemException.class);
+            unmount(user, node, mounted);
+        }
+    }
+
+    @Test
     void rclone_showsATree_andRefusesWrites() throws Exception {
         Program.require("rclone");
         Program.requireMounts();

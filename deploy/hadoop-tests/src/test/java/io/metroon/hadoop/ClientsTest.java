@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -32,6 +33,11 @@ class ClientsTest {
     @EnumSource(Program.Client.class)
     void hadoopFs_completesItsRound(Program.Client client) throws IOException {
         succeeds(client, ShellRound.class);
+    }
+
+    @Test
+    void snapshots_work_andDistcpCopiesWhatChangedBetweenTwo() throws IOException {
+        succeeds(Program.Client.SHADED, SnapshotRound.class);
     }
 
     private static void succeeds(Program.Client client, Class<?> round) throws IOException {

@@ -22,6 +22,8 @@ import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.SnapshotChange;
+import io.metroon.namespace.TrashChange;
+import io.metroon.namespace.TrashLimits;
 import io.metroon.namespace.UploadId;
 import io.metroon.namespace.store.Digest;
 import io.metroon.namespace.tree.Tester;
@@ -121,6 +123,12 @@ class CommandCodecTest {
                 new Command.Snapshot(new SnapshotChange.Alter(path("/a"), Name.of("s"), Name.of("t"), false)),
                 new Command.Snapshot(new SnapshotChange.Alter(path("/a"), Name.of("s"), null, null)),
                 new Command.Snapshot(new SnapshotChange.Schedule(path("/a"), Name.of("s"), 60_000, 3)),
+                new Command.Trash(new TrashChange.Undelete(path("/a"), 7, path("/b"))),
+                new Command.Trash(new TrashChange.Empty(TrashChange.NO_ID)),
+                new Command.Trash(new TrashChange.SetLimits(new TrashLimits(1, 2))),
+                new Command.Trash(new TrashChange.MakeRoom()),
+                new Command.Snapshot(SnapshotChange.Restore.of(path("/a/.snapshot/s/b"), null, Name.of("t"))),
+                new Command.Snapshot(SnapshotChange.Restore.of(path("/.snapshot/s"), path("/"), Name.of("t"))),
                 new Command.Snapshot(new SnapshotChange.Rollback(path("/a"), Name.of("s"), Name.of("t"))),
                 new Command.As(CALLER, new Command.Snapshot(new SnapshotChange.Delete(path("/a"), Name.of("s")))));
     }
@@ -155,6 +163,7 @@ class CommandCodecTest {
         commands()
                 .filter(command -> !(command instanceof Command.As
                         || command instanceof Command.Account
+                        || command instanceof Command.Trash
                         || command instanceof Command.Snapshot))
                 .forEach(command -> hash.update(CommandCodec.encode(command, key("k"), 1_700_000_000_000L)));
 
