@@ -107,8 +107,7 @@ public final class Resource {
     }
 
     /** Which media type a negotiated response has; absent if the client accepts none. */
-    @Nullable
-    String choose(@Nullable String accept) {
+    @Nullable String choose(@Nullable String accept) {
         if (accept == null || otherThanJson == null) {
             return Json.MEDIA_TYPE;
         }

@@ -26,8 +26,8 @@ class ClusterTextTest {
                 new Cluster.Node("1", "", "", "leader", voter, true, 9, 0, 0, "", List.of(), Optional.of(archive)),
                 new Cluster.Node("2", "", "", "follower", voter, true, 9, 0, 0, "", List.of(), Optional.empty()));
 
-        List<String> lines =
-                ClusterText.lines(new Cluster("c", 1, "raft", 9, Optional.of("1"), new Cluster.Quorums(2, 2), nodes));
+        List<String> lines = ClusterText.lines(new Cluster(
+                "c", 1, "raft", 9, Optional.of("1"), new Cluster.Quorums(2, 2), nodes, Cluster.Retained.NONE));
 
         assertThat(String.join("\n", lines))
                 .containsSubsequence(

@@ -84,8 +84,7 @@ final class SimulatedRun implements StateMachineFactory<Heard, SimulatedNamespac
     }
 
     /** Why the seed failed; absent if it passed. */
-    @Nullable
-    String failure(Report report) {
+    @Nullable String failure(Report report) {
         if (!report.passed()) {
             return String.valueOf(report.violation());
         }

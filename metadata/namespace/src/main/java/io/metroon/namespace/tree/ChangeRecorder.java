@@ -69,8 +69,7 @@ final class ChangeRecorder {
     }
 
     /** The changes of this log entry; null if there are too many to keep. */
-    @Nullable
-    List<PastChange> changes() {
+    @Nullable List<PastChange> changes() {
         return dropped ? null : List.copyOf(changes);
     }
 

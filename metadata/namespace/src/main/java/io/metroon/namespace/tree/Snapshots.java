@@ -68,15 +68,13 @@ record Snapshots(View view) {
     }
 
     /** When the snapshots of a directory changed last, in nanoseconds since 1970; null if it has none. */
-    @Nullable
-    Row changed(long directory) {
+    @Nullable Row changed(long directory) {
         byte[] key = ByteWriter.key(directory);
         byte[] value = view.get(Table.SNAPSHOT, key);
         return value == null ? null : new Row(key, value);
     }
 
-    @Nullable
-    DirectorySnapshot get(long directory, byte[] name) {
+    @Nullable DirectorySnapshot get(long directory, byte[] name) {
         byte[] key = key(directory, name);
         byte[] value = view.get(Table.SNAPSHOT, key);
         return value == null ? null : decode(new Row(key, value));

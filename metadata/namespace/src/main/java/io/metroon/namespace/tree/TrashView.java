@@ -142,8 +142,7 @@ record TrashView(View view) {
         return view.get(Table.TRASH, key(DIRECTORY, directory)) != null;
     }
 
-    @Nullable
-    TrashItem item(long id) {
+    @Nullable TrashItem item(long id) {
         byte[] value = view.get(Table.TRASH, key(ITEM, id));
         return value == null ? null : decode(id, value);
     }

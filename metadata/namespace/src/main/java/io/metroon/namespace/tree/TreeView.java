@@ -112,8 +112,7 @@ class TreeView {
     }
 
     /** The entry of a name, or null. */
-    @Nullable
-    Dentry lookup(long directory, byte[] name) {
+    @Nullable Dentry lookup(long directory, byte[] name) {
         byte[] value = view.get(Table.DENTRY, Dentry.key(directory, name));
         return value == null ? null : Dentry.decode(value);
     }
@@ -208,8 +207,7 @@ class TreeView {
     }
 
     /** A directory, or null if there is none with this number. */
-    @Nullable
-    Inode find(long number) {
+    @Nullable Inode find(long number) {
         byte[] value = view.get(Table.INODE, ByteWriter.key(number));
         return value == null ? null : Inode.decode(number, value);
     }

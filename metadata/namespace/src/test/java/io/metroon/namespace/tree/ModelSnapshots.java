@@ -225,8 +225,7 @@ final class ModelSnapshots implements SnapshotChange.Handler<String> {
     }
 
     /** The directory with the snapshots of a directory; null if it has none. */
-    @Nullable
-    Node directory(Node of) {
+    @Nullable Node directory(Node of) {
         Taken taken = ofDirectories.get(of.identity);
         if (taken == null || taken.copies.isEmpty() || of.past) {
             return null;
