@@ -36,6 +36,7 @@ import io.metroon.cli.lock.LockVerb;
 import io.metroon.cli.mount.MountVerb;
 import io.metroon.cli.mount.UnmountVerb;
 import io.metroon.cli.snapshot.SnapshotVerb;
+import io.metroon.cli.snapshot.TrashVerb;
 import io.metroon.cli.transfer.Export;
 import io.metroon.cli.transfer.Import;
 import java.util.LinkedHashMap;
@@ -108,6 +109,8 @@ final class Metroon implements Runnable {
         commands.put("mount", MountVerb.class);
         commands.put("unmount", UnmountVerb.class);
         commands.put("snapshot", SnapshotVerb.class);
+        commands.put("undelete", TrashVerb.Undelete.class);
+        commands.put("trash", TrashVerb.class);
         commands.put("user", UserVerb.class);
         commands.put("group", GroupVerb.class);
         commands.put("token", TokenVerb.class);

@@ -20,6 +20,7 @@ public final class Resource {
     private final boolean subtree;
     private final Map<HttpMethod, Endpoint> endpoints = new LinkedHashMap<>();
     private boolean urgent;
+    private Set<HttpMethod> pastReads = Set.of();
     private @Nullable Admission admission;
     private @Nullable String otherThanJson;
     private volatile Choice recent = new Choice("*/*", Json.MEDIA_TYPE);
@@ -70,6 +71,21 @@ public final class Resource {
     public Resource serves(HttpMethod method, Action action) {
         endpoints.put(method, new Endpoint(action, null, false));
         return this;
+    }
+
+    /** Lets the methods that read have {@code Metroon-At}. Otherwise the header is refused. */
+    public Resource atRevisions() {
+        return atRevisions(BrowserRules.READS);
+    }
+
+    /** The same for other methods. */
+    public Resource atRevisions(Set<HttpMethod> methods) {
+        pastReads = methods;
+        return this;
+    }
+
+    boolean readsThePast(HttpMethod method) {
+        return pastReads.contains(method);
     }
 
     /** Exempts the resource from the limit of requests in flight: for health checks and metrics. */

@@ -13,7 +13,9 @@ import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.Table;
 import io.metroon.namespace.store.View;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -70,6 +72,35 @@ class TreeView {
         return at == other;
     }
 
+    /** Whether a directory was deleted itself, and is in the trash or waits for {@link ReclaimHandler}. */
+    final boolean isDetached(long directory) {
+        return view.get(Table.DETACHED, ByteWriter.key(directory)) != null || new TrashView(view).has(directory);
+    }
+
+    /** Whether a directory is at or below another one, and nothing between them is detached. */
+    final boolean isAttached(long directory, long top) {
+        long at = directory;
+        while (at != top) {
+            Inode inode = at == ROOT || isDetached(at) ? null : find(at);
+            if (inode == null) {
+                return false;
+            }
+            at = inode.parent();
+        }
+        return true;
+    }
+
+    /** Whether a directory, or one above it, was deleted. */
+    boolean isDeleted(long directory) {
+        return !isAttached(directory, ROOT);
+    }
+
+    /** The tree with the rights that are in force. */
+    final TreeView newest() {
+        TreeView newest = admission.newest();
+        return newest == null ? today() : newest;
+    }
+
     /** Whether {@code .snapshot} stands for the snapshots of a directory, so that no entry can have this name. */
     boolean reservesSnapshots() {
         return false;
@@ -124,6 +155,16 @@ class TreeView {
                 return row != null && ByteWriter.int64At(row.key(), 0) == directory ? row : null;
             }
         };
+    }
+
+    /** The first of these rows as a new list. */
+    final List<Row> children(long directory, byte[] from, int entriesMax) {
+        Iterator<Row> rows = children(directory, from);
+        List<Row> children = new ArrayList<>();
+        while (children.size() < entriesMax && rows.hasNext()) {
+            children.add(rows.next());
+        }
+        return children;
     }
 
     /** The content of an inline file. */
