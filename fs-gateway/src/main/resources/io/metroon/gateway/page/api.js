@@ -1,5 +1,6 @@
 // Requests to this node and to the others. Credentials are kept for this tab only, and sent to nodes of this cluster only.
 const KEY = "metroon.authorization";
+const READ_TIMEOUT_MILLIS = 10_000;
 
 /** A refused or failed request: `code` as in the API, "" without an answer. */
 export class Refused extends Error {
@@ -8,6 +9,15 @@ export class Refused extends Error {
     this.status = status;
     this.code = code;
   }
+}
+
+/** The origin of the node that gets the requests: the one that served the page, until it stops answering. */
+export let home = location.origin;
+
+/** Sends later requests to the next of these origins. A request that has failed is not sent again. */
+export function failOver(origins) {
+  const all = [...new Set([location.origin, ...origins])];
+  home = all[(all.indexOf(home) + 1) % all.length];
 }
 
 export const isSignedIn = () => sessionStorage.getItem(KEY) !== null;
@@ -31,12 +41,13 @@ function headers(more) {
 }
 
 /** The response, if its status says that the request succeeded. `node` is the origin of another node. */
-export async function request(path, options = {}, node = "") {
+export async function request(path, options = {}, node = home) {
   let response;
   try {
     response = await fetch(node + path, { credentials: "omit", ...options, headers: headers(options.headers) });
   } catch (failure) {
-    throw new Refused(0, "", options.signal?.aborted ? "no answer in time" : "can't be reached");
+    const why = options.signal?.aborted ? "no answer in time" : "can't be reached";
+    throw new Refused(0, "", options.method === undefined ? why : `${node}: ${why}. The change may have taken effect.`);
   }
   if (!response.ok) {
     const problem = await response.json().catch(() => ({}));
@@ -45,7 +56,7 @@ export async function request(path, options = {}, node = "") {
   return response;
 }
 
-export const get = async (path, node) => (await request(path, {}, node)).json();
+export const get = async (path, node) => (await request(path, { signal: AbortSignal.timeout(READ_TIMEOUT_MILLIS) }, node)).json();
 
 export const send = (method, path, body, node) =>
   request(
@@ -68,7 +79,7 @@ export const nameOf = (entry) => entry.name ?? entry.nameBytes;
 export function upload(url, file, replaces, onProgress) {
   return new Promise((done, failed) => {
     const call = new XMLHttpRequest();
-    call.open("PUT", url);
+    call.open("PUT", home + url);
     Object.entries(headers({ "Content-Type": "application/octet-stream" })).forEach((header) => call.setRequestHeader(...header));
     if (!replaces) {
       call.setRequestHeader("If-None-Match", "*");

@@ -1,6 +1,6 @@
 import { Dialog, h, tags, useEffect, useRef, useRepeated, useState } from "./dom.js";
 import { request, send } from "./api.js";
-import { bytes, count, time } from "./format.js";
+import { bytes, count, engineName, millis, time } from "./format.js";
 
 const { a, article, button, code, div, footer, h2, li, ol, p, section, span, table, tbody, td, th, thead, tr } = tags;
 
@@ -30,12 +30,17 @@ async function sample(nodes) {
     ),
   );
   const all = texts.map((text, i) => ({ text, id: nodes[i].id })).filter(({ text }) => text !== null);
-  const slowest = (quantile) => Math.max(...all.map(({ text }) => sum(metric(text, "metroon_commit_seconds", quantile)))) * 1000;
+  const slowest = (quantile) => Math.max(0, ...all.map(({ text }) => sum(metric(text, "metroon_commit_seconds", quantile)))) * 1000;
   return {
     at: Date.now() / 1000,
     ids: all.map(({ id }) => id).join(),
     requests: sum(all.flatMap(({ text }) => metric(text, "metroon_http_requests_seconds_count"))),
     changes: sum(all.flatMap(({ text }) => metric(text, "metroon_commit_seconds_count"))),
+    logs: all.map(({ id, text }) => ({
+      id,
+      durable: sum(metric(text, "metroon_log_durable")),
+      syncMillis: sum(metric(text, "metroon_log_sync_seconds", "0.5")) * 1000,
+    })),
     median: slowest("0.5"),
     slow: slowest("0.99"),
   };
@@ -48,12 +53,12 @@ function Chart({ title, data, lines }) {
   const place = useRef(null);
   const chart = useRef(null);
   useEffect(() => {
-    const axis = { stroke: color("--pico-muted-color"), grid: { stroke: color("--pico-muted-border-color"), width: 1 } };
+    const axis = { stroke: () => color("--pico-muted-color"), grid: { stroke: () => color("--pico-muted-border-color"), width: 1 } };
     const size = () => ({ width: place.current.clientWidth, height: 180 });
     chart.current = new window.uPlot(
       {
         ...size(),
-        series: [{}, ...lines.map((name, i) => ({ label: name, stroke: color(`--line-${i + 1}`), width: 2 }))],
+        series: [{}, ...lines.map((name, i) => ({ label: name, stroke: () => color(`--line-${i + 1}`), width: 2 }))],
         axes: [{ ...axis, values: (_, times) => times.map((at) => time(at * 1000)), space: 100 }, { ...axis, size: 60 }],
         scales: {
           x: {
@@ -82,7 +87,7 @@ function Chart({ title, data, lines }) {
 }
 
 /** Kept while another page is shown. */
-const history = { points: [], last: null };
+const history = { points: [], last: null, logs: new Map() };
 
 function Charts({ nodes }) {
   const [points, setPoints] = useState(history.points);
@@ -90,6 +95,14 @@ function Charts({ nodes }) {
     const now = await sample(nodes);
     const before = history.last;
     history.last = now;
+    for (const log of now.logs) {
+      const known = history.logs.get(log.id);
+      if (known?.durable !== log.durable) {
+        // Only two samples in a row tell when the log grew.
+        const isTimed = known !== undefined && (now.at - before.at) * 1000 < 3 * SAMPLE_MILLIS;
+        history.logs.set(log.id, { ...log, when: `${isTimed ? "" : "before "}${time(now.at * 1000)}` });
+      }
+    }
     // A counter is comparable only if the same nodes answered, and none was started again.
     if (before !== null && before.ids === now.ids && now.requests >= before.requests && now.changes >= before.changes) {
       const seconds = now.at - before.at;
@@ -101,8 +114,8 @@ function Charts({ nodes }) {
   const column = (i) => points.map((point) => point[i]);
   return div(
     { class: "grid" },
-    h(Chart, { title: "A second, all nodes", lines: ["requests", "changes"], data: [column(0), column(1), column(2)] }),
-    h(Chart, { title: "Time for a change, ms", lines: ["median", "99 %"], data: [column(0), column(3), column(4)] }),
+    h(Chart, { title: "Throughput per second, all nodes", lines: ["requests", "changes"], data: [column(0), column(1), column(2)] }),
+    h(Chart, { title: "Latency of a change, ms", lines: ["median", "99 %"], data: [column(0), column(3), column(4)] }),
   );
 }
 
@@ -145,8 +158,17 @@ const remove = (node, cluster) => ({
   request: ["DELETE", `/v1/cluster/members/${node.id}?epoch=${cluster.epoch}`],
 });
 
+const changeRole = (node, cluster, role) => ({
+  title: `Make node ${node.id} a ${role}`,
+  effect:
+    role === "voter"
+      ? "It counts for majorities from then on, and can lead. A new epoch begins."
+      : "It keeps its copy and answers clients, but no longer votes, so the cluster may tolerate fewer failures. A new epoch begins.",
+  request: ["PATCH", `/v1/cluster/members/${node.id}?epoch=${cluster.epoch}`, { role }],
+});
+
 const switchTo = (engine) => ({
-  title: `Switch to ${engine === "raft" ? "Raft" : "Multi-Paxos"}`,
+  title: `Switch to ${engineName(engine)}`,
   effect: "A new epoch begins with the other engine. Changes wait for about a tenth of a second; nothing is lost.",
   request: ["POST", "/v1/cluster/engine", { engine }],
 });
@@ -154,6 +176,8 @@ const switchTo = (engine) => ({
 function NodeRow({ node, cluster, onChange }) {
   const leads = node.role === "leader";
   const canLead = node.ready && !leads && node.member === "voter";
+  const otherRole = { voter: "learner", learner: "voter" }[node.member];
+  const log = history.logs.get(node.id);
   return tr(
     null,
     th({ scope: "row" }, a({ href: node.http }, `Node ${node.id}`)),
@@ -161,9 +185,14 @@ function NodeRow({ node, cluster, onChange }) {
     td({ class: "number" }, count(node.applied)),
     td({ class: "number" }, count(node.lag)),
     td({ class: "number" }, bytes(node.diskFree)),
+    td({ class: "number" }, log?.when ?? "–"),
+    td({ class: "number" }, log?.syncMillis > 0 ? millis(log.syncMillis) : "–"),
     td(
       { class: "actions" },
       canLead && button({ class: "outline small", onClick: () => onChange(handOver(node)) }, "Make leader"),
+      cluster.nodes.length > 1 &&
+        otherRole !== undefined &&
+        button({ class: "outline secondary small", onClick: () => onChange(changeRole(node, cluster, otherRole)) }, `Make ${otherRole}`),
       cluster.nodes.length > 1 &&
         button({ class: "outline secondary small", onClick: () => onChange(remove(node, cluster)) }, "Remove"),
     ),
@@ -178,12 +207,12 @@ export function Cluster({ cluster, events }) {
   }
   const alarms = cluster.nodes.flatMap((node) => node.alarms.map((alarm) => `Node ${node.id}: ${alarm}`));
   const other = cluster.engine === "raft" ? "paxos" : "raft";
-  const columns = [["Node"], ["Role"], ["Revision", "number"], ["Behind", "number"], ["Disk free", "number"]];
+  const columns = [["Node"], ["Role"], ["Revision", "number"], ["Behind", "number"], ["Disk free", "number"], ["Last sync", "number"], ["Median sync", "number"]];
   return section(
     null,
     p(
       { class: "summary" },
-      `${cluster.engine === "raft" ? "Raft" : "Multi-Paxos"}, epoch ${cluster.epoch}, revision ${count(cluster.revision)}. `,
+      `${engineName(cluster.engine)}, epoch ${cluster.epoch}, revision ${count(cluster.revision)}. `,
       button({ class: "outline secondary small", onClick: () => setChange(switchTo(other)) }, switchTo(other).title),
     ),
     alarms.length > 0 && article({ class: "alarms", role: "alert" }, alarms.map((alarm) => p(null, alarm))),
@@ -194,6 +223,14 @@ export function Cluster({ cluster, events }) {
         thead(null, tr(null, columns.map(([title, kind]) => th({ scope: "col", class: kind }, title)), td())),
         tbody(null, cluster.nodes.map((node) => h(NodeRow, { key: node.id, node, cluster, onChange: setChange }))),
       ),
+    ),
+    p(
+      { class: "hint" },
+      "A new member needs a process: ",
+      code(null, "metroon members add"),
+      " starts one on this machine, and ",
+      code(null, "metroon node join"),
+      " prepares one on another.",
     ),
     h(Charts, { nodes: cluster.nodes }),
     h2(null, "Since this page was opened"),

@@ -1,51 +1,71 @@
 import { h, tags, useRepeated, useState } from "./dom.js";
 import { request, send } from "./api.js";
-import { count, millis } from "./format.js";
+import { count, engineName, millis } from "./format.js";
 
 const { button, input, label, p, section, small, table, tbody, td, th, thead, tr } = tags;
 
 const WAIT_SECONDS = 1;
 const CUT_SECONDS = 15;
+const SEEN_MAX = 1000;
 const LEVELS = [
   ["linearizable", "Sees every change that was acknowledged before. Needs a majority."],
   ["lease", "The same, answered by the leader alone while its lease lasts."],
   ["quorum", "The same, from a majority, also without a leader."],
+  ["at-least", "Sees the newest revision that this page has seen."],
   ["bounded=1000", "At most a second old."],
   ["stale", "Whatever this node has. Always answers."],
 ];
 
+/** Each newer revision that any node has answered with, and when it arrived; oldest first. */
+const seen = [];
+
+const newestRevision = () => seen.at(-1)?.revision ?? 0;
+
+function noteRevision(response) {
+  const revision = Number(response.headers.get("Metroon-Revision"));
+  if (revision > newestRevision()) {
+    seen.push({ revision, at: performance.now() });
+    seen.splice(0, seen.length - SEEN_MAX);
+  }
+  return revision;
+}
+
 /** Reads the root's attributes at one level from one node. */
 async function read(node, level) {
   const began = performance.now();
+  const newest = newestRevision();
   try {
     const response = await request(
       "/v1/fs/",
       {
         cache: "no-store",
-        headers: { "Metroon-Read": level, Prefer: `wait=${WAIT_SECONDS}` },
+        headers: { "Metroon-Read": level === "at-least" ? `at-least=${newest}` : level, Prefer: `wait=${WAIT_SECONDS}` },
         signal: AbortSignal.timeout((WAIT_SECONDS + 1) * 1000),
       },
       node.http,
     );
-    return { revision: Number(response.headers.get("Metroon-Revision")), took: performance.now() - began };
+    const revision = noteRevision(response);
+    // Only what was known before the read began counts: a change during the read doesn't make its answer old.
+    const age = revision < newest ? began - seen.find((newer) => newer.revision > revision).at : 0;
+    return { revision, behind: newest - revision, age, took: performance.now() - began };
   } catch (refused) {
     return { refused: refused.message };
   }
 }
 
-function Answer({ answer, newest }) {
+function Answer({ answer }) {
   if (answer === undefined) {
     return td(null, "…");
   }
   if (answer.refused !== undefined) {
     return td({ class: "refused", title: answer.refused }, "no answer", h("br"), small(null, answer.refused));
   }
-  const behind = newest - answer.revision;
+  const { behind, age, took } = answer;
   return td(
     { class: behind > 0 ? "behind" : "fresh" },
     `revision ${count(answer.revision)}`,
     h("br"),
-    small(null, `${behind > 0 ? `${count(behind)} behind, ` : ""}${millis(answer.took)}`),
+    small(null, behind > 0 ? `${count(behind)} behind, at least ${millis(age)} old` : `current, in ${millis(took)}`),
   );
 }
 
@@ -72,6 +92,7 @@ function NodeHeader({ node, onFailure }) {
 export function Consistency({ cluster }) {
   const [answers, setAnswers] = useState({});
   const [repeats, setRepeats] = useState(true);
+  const [writes, setWrites] = useState(false);
   const [failure, setFailure] = useState("");
   const nodes = cluster?.nodes ?? [];
   useRepeated(
@@ -90,15 +111,39 @@ export function Consistency({ cluster }) {
     1000,
     [repeats, nodes.map((node) => node.http).join()],
   );
-  const newest = Math.max(0, ...Object.values(answers).map((answer) => answer.revision ?? 0));
+  const leader = nodes.find((node) => node.id === cluster.leader)?.http;
+  useRepeated(
+    async () => {
+      if (writes) {
+        // Any node will do; one that is cut off can't make the change.
+        for (const origin of new Set([leader, ...nodes.map((node) => node.http)])) {
+          try {
+            noteRevision(await send("PATCH", "/v1/fs/", { atime: new Date().toISOString() }, origin));
+            setFailure("");
+            return;
+          } catch (refused) {
+            setFailure(`Change of /: ${refused.message}`);
+          }
+        }
+      }
+    },
+    1000,
+    [writes, leader],
+  );
   return section(
     null,
     p(
       null,
-      "The same read, sent to each node at each level. Cut a node off, and see who still answers, and how old the answer is. ",
+      `The same read, sent to each node at each level${cluster === null ? "" : `, under ${engineName(cluster.engine)}`}. `,
+      "Cut a node off, and see who still answers, and how old the answer is. ",
       "Linearizable reads need a majority; stale ones need only the node.",
     ),
     label(null, input({ type: "checkbox", role: "switch", checked: repeats, onChange: () => setRepeats(!repeats) }), "Ask every second"),
+    label(
+      null,
+      input({ type: "checkbox", role: "switch", checked: writes, onChange: () => setWrites(!writes) }),
+      "Write every second (sets the access time of /)",
+    ),
     p({ role: "alert", class: "failure" }, failure),
     h(
       "div",
@@ -112,7 +157,7 @@ export function Consistency({ cluster }) {
             tr(
               null,
               th({ scope: "row" }, level, h("br"), small(null, meaning)),
-              nodes.map((node) => h(Answer, { answer: answers[`${node.id} ${level}`], newest })),
+              nodes.map((node) => h(Answer, { answer: answers[`${node.id} ${level}`] })),
             ),
           ),
         ),

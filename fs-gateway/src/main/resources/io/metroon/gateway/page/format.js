@@ -17,7 +17,9 @@ export function bytes(number) {
   return `${short.format(number)} ${UNITS[unit]}`;
 }
 
-export const millis = (number) => `${short.format(number)} ms`;
+export const millis = (number) => (number < 1000 ? `${short.format(number)} ms` : `${short.format(number / 1000)} s`);
+
+export const engineName = (engine) => (engine === "raft" ? "Raft" : "Multi-Paxos");
 
 export const date = (text) => new Date(text).toLocaleString(undefined, { dateStyle: "medium", timeStyle: "short" });
 

@@ -1,5 +1,5 @@
-import { Dialog, h, render, tags, useEffect, useRepeated, useState } from "./dom.js";
-import { get, isSignedIn, signIn, signOut } from "./api.js";
+import { Dialog, h, render, tags, useEffect, useRef, useRepeated, useState } from "./dom.js";
+import { failOver, get, home, isSignedIn, signIn, signOut } from "./api.js";
 import { Cluster } from "./cluster.js";
 import { Consistency } from "./consistency.js";
 import { Files } from "./files.js";
@@ -37,25 +37,25 @@ function changes(before, now) {
     }
     node.alarms.filter((alarm) => !old.alarms.includes(alarm)).forEach((alarm) => told.push(`Alarm of node ${node.id}: ${alarm}`));
   }
-  known.forEach((node) => told.push(`Node ${node.id} is no member any more.`));
+  known.forEach((node) => told.push(`Node ${node.id} is no longer a member.`));
   return told;
 }
 
-function SignIn({ onDone }) {
+function SignIn({ onClose }) {
   const [failure, setFailure] = useState("");
   const submit = async (event) => {
     event.preventDefault();
     const form = new FormData(event.target);
     try {
       await signIn(form.get("user").trim(), form.get("secret"));
-      onDone();
+      location.reload();
     } catch (refused) {
       setFailure(refused.status === 401 ? "This user and password are not accepted." : refused.message);
     }
   };
   return h(
     Dialog,
-    { title: "Sign in", onClose: onDone },
+    { title: "Sign in", onClose },
     h(
       "form",
       { onSubmit: submit },
@@ -71,6 +71,7 @@ function App() {
   const [at, setAt] = useState(route());
   const [state, setState] = useState({ cluster: null, events: [], failure: "" });
   const [asksForUser, setAsksForUser] = useState(false);
+  const origins = useRef([]);
 
   useEffect(() => {
     const changed = () => setAt(route());
@@ -81,6 +82,7 @@ function App() {
   useRepeated(async () => {
     try {
       const cluster = await get("/v1/cluster");
+      origins.current = cluster.nodes.map((node) => node.http);
       const seen = Date.now();
       setState((before) => {
         const told = before.cluster === null ? [] : changes(before.cluster, cluster);
@@ -89,7 +91,11 @@ function App() {
       });
     } catch (refused) {
       setAsksForUser(refused.status === 401);
-      setState((before) => ({ ...before, failure: refused.message }));
+      const failure = refused.status === 401 ? "" : `${home}: ${refused.message}`;
+      setState((before) => ({ ...before, failure }));
+      if (refused.status === 0) {
+        failOver(origins.current);
+      }
     }
   }, REFRESH_MILLIS);
 
@@ -109,10 +115,11 @@ function App() {
           isSignedIn() && li(null, button({ class: "secondary small", onClick: signOut }, "Sign out")),
         ),
       ),
-      p({ role: "status", class: "failure" }, state.failure && `This node: ${state.failure}`),
+      p({ role: "status", class: "failure" }, state.failure),
+      home !== location.origin && state.failure === "" && p(null, `${location.origin} stopped answering. This page uses ${home} now.`),
     ),
-    asksForUser && h(SignIn, { onDone: () => setAsksForUser(false) }),
-    main(null, h(page, { ...state, path: at.path })),
+    asksForUser && h(SignIn, { onClose: () => setAsksForUser(false) }),
+    main(null, h("h1", { class: "unseen" }, TABS[at.tab]), !asksForUser && h(page, { ...state, path: at.path })),
   );
 }
 
