@@ -542,6 +542,63 @@ paths:
               schema: {description: "`ResultsMessage` of `/metroon.proto`"}
         default:
           $ref: "#/components/responses/Problem"
+  /v1/transactions:
+    post:
+      operationId: transaction
+      tags: [namespace]
+      summary: Make up to 1,000 changes together, or none of them
+      description: |
+        The changes are those of a batch, without `key`. Each sees those before it. If one is refused, nothing changes, and its
+        problem is the answer.
+      parameters:
+        - $ref: "#/components/parameters/LockToken"
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Prefer"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [do]
+              properties:
+                do: {type: array, minItems: 1, maxItems: 1000, items: {$ref: "#/components/schemas/Operation"}}
+      responses:
+        "200":
+          description: The result of each change
+          headers:
+            Metroon-Revision: {$ref: "#/components/headers/Revision"}
+            Idempotency-Replayed: {$ref: "#/components/headers/Replayed"}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/BatchResults"}
+            application/x-protobuf:
+              schema: {description: "`ResultsMessage` of `/metroon.proto`"}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/audit/{path}:
+    parameters:
+      - $ref: "#/components/parameters/Path"
+    get:
+      operationId: audit
+      tags: [operations]
+      summary: Who last changed something at or below a path, through this node
+      description: Searches the last MiB of this node's current audit log. Ask every node for the whole picture. For superusers.
+      responses:
+        "200":
+          description: Up to 20 changes that took effect, newest first
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [changes, damagedLines]
+                properties:
+                  changes: {type: array, items: {type: object, description: A line of the audit log}}
+                  damagedLines: {type: integer, description: Searched lines that are not JSON}
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/watch/{path}:
     parameters:
       - $ref: "#/components/parameters/Path"

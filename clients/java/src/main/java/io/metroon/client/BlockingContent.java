@@ -140,6 +140,16 @@ abstract sealed class BlockingContent extends BlockingFiles permits BlockingMetr
         return getContent(MetroonPath.of(path));
     }
 
+    /** Reads a whole file into memory, as UTF-8. Malformed bytes become U+FFFD. */
+    public String readString(MetroonPath path) {
+        return new String(getContent(path), StandardCharsets.UTF_8);
+    }
+
+    /** Same as {@link #readString(MetroonPath)}. */
+    public String readString(String path) {
+        return readString(MetroonPath.of(path));
+    }
+
     /** Reads {@code length} bytes of a file, beginning with byte {@code from}; fewer if the file ends before. */
     public byte[] getContent(MetroonPath path, long from, int length) {
         return operations.getContent(path, from, length).await();

@@ -1,5 +1,6 @@
 package io.metroon.client;
 
+import java.time.Instant;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.Spliterator;
@@ -76,6 +77,23 @@ abstract sealed class BlockingFiles permits BlockingContent {
     /** Same as {@link #createFile(MetroonPath, Attributes)}. */
     public Stat createFile(String path, Attributes attributes) {
         return createFile(MetroonPath.of(path), attributes);
+    }
+
+    /**
+     * Creates an empty file, with your own idempotency key as in {@link MetroonClient#execute(Operation, String)}. For a file with
+     * text, use {@code putContent}.
+     */
+    public Stat createFile(MetroonPath path, String idempotencyKey) {
+        return operations
+                .execute(Operation.Create.file(path), idempotencyKey)
+                .await()
+                .stat()
+                .orElseThrow();
+    }
+
+    /** Same as {@link #createFile(MetroonPath, String)}. */
+    public Stat createFile(String path, String idempotencyKey) {
+        return createFile(MetroonPath.of(path), idempotencyKey);
     }
 
     /** As {@link MetroonClient#createDirectory(MetroonPath)}. */
@@ -217,12 +235,57 @@ abstract sealed class BlockingFiles permits BlockingContent {
      * directory is copied without its entries. Refused with {@code EEXIST} if {@code to} exists.
      */
     public void copy(MetroonPath from, MetroonPath to) {
-        HttpReply unused = operations.copy(from, to).await();
+        HttpReply unused = operations.copy(from, to, null).await();
     }
 
     /** Same as {@link #copy(MetroonPath, MetroonPath)}. */
     public void copy(String from, String to) {
         copy(MetroonPath.of(from), MetroonPath.of(to));
+    }
+
+    /**
+     * Same as {@link #copy(MetroonPath, MetroonPath)}.
+     *
+     * @param replace whether to replace a file at {@code to}; never a directory or a symlink. Refused with {@code ECONDITION} if
+     *     somebody writes that file at the same time
+     */
+    public void copy(MetroonPath from, MetroonPath to, boolean replace) {
+        try {
+            copy(from, to);
+        } catch (RefusedException refused) {
+            if (!replace || !refused.isAlreadyExists()) {
+                throw refused;
+            }
+            Stat there = stat(to, false);
+            if (there.type() != EntryType.FILE) {
+                throw new RefusedException(
+                        "EEXIST", 409, to, to + " is a " + there.type().word() + ", which a file doesn't replace");
+            }
+            HttpReply unused = operations.copy(from, to, there).await();
+        }
+    }
+
+    /** Same as {@link #copy(MetroonPath, MetroonPath, boolean)}. */
+    public void copy(String from, String to, boolean replace) {
+        copy(MetroonPath.of(from), MetroonPath.of(to), replace);
+    }
+
+    /** Deletes a file, a symlink or an empty directory. Returns false if there is no entry. */
+    public boolean deleteIfExists(MetroonPath path) {
+        try {
+            delete(path);
+            return true;
+        } catch (RefusedException refused) {
+            if (refused.isNotFound()) {
+                return false;
+            }
+            throw refused;
+        }
+    }
+
+    /** Same as {@link #deleteIfExists(MetroonPath)}. */
+    public boolean deleteIfExists(String path) {
+        return deleteIfExists(MetroonPath.of(path));
     }
 
     /** As {@link MetroonClient#delete(MetroonPath)}. */
@@ -269,6 +332,26 @@ abstract sealed class BlockingFiles permits BlockingContent {
         return setMode(MetroonPath.of(path), mode);
     }
 
+    /** Sets the owner and the group. Follows symlinks. */
+    public Stat setOwner(MetroonPath path, String owner, String group) {
+        return setAttributes(path, Attributes.NONE.owner(owner).group(group));
+    }
+
+    /** Same as {@link #setOwner(MetroonPath, String, String)}. */
+    public Stat setOwner(String path, String owner, String group) {
+        return setOwner(MetroonPath.of(path), owner, group);
+    }
+
+    /** Sets the times of the last modification and the last access. Follows symlinks. */
+    public Stat setTimes(MetroonPath path, Instant mtime, Instant atime) {
+        return setAttributes(path, Attributes.NONE.mtime(mtime).atime(atime));
+    }
+
+    /** Same as {@link #setTimes(MetroonPath, Instant, Instant)}. */
+    public Stat setTimes(String path, Instant mtime, Instant atime) {
+        return setTimes(MetroonPath.of(path), mtime, atime);
+    }
+
     /** Sets an extended attribute. Follows symlinks. All of an entry have up to 64 KiB. */
     public Stat setXattr(MetroonPath path, String name, Octets value) {
         return setAttributes(path, Attributes.NONE.xattr(name, value));
@@ -277,6 +360,16 @@ abstract sealed class BlockingFiles permits BlockingContent {
     /** Same as {@link #setXattr(MetroonPath, String, Octets)}, with a value in UTF-8. */
     public Stat setXattr(String path, String name, String value) {
         return setXattr(MetroonPath.of(path), name, Octets.of(value));
+    }
+
+    /** Removes an extended attribute. Follows symlinks. */
+    public Stat removeXattr(MetroonPath path, String name) {
+        return setAttributes(path, Attributes.NONE.removeXattr(name));
+    }
+
+    /** Same as {@link #removeXattr(MetroonPath, String)}. */
+    public Stat removeXattr(String path, String name) {
+        return removeXattr(MetroonPath.of(path), name);
     }
 
     /** The value of an extended attribute; empty if the entry has none with this name. Follows symlinks. */

@@ -45,6 +45,11 @@ public final class BlockingMetroonClient extends BlockingContent implements Auto
         return this.operations.batch(List.copyOf(operations)).await();
     }
 
+    /** Begins to collect changes that take effect together or not at all. */
+    public Transaction transaction() {
+        return new Transaction(operations);
+    }
+
     /** The changes at and below a path, from now on; otherwise as {@link MetroonClient#watch}. */
     public Watcher watch(String path) {
         return watch(MetroonPath.of(path), Watching.FROM_NOW);
@@ -89,12 +94,17 @@ public final class BlockingMetroonClient extends BlockingContent implements Auto
 
     /** Same as {@link #lock(MetroonPath)}, but waits this long for other holders; zero to try once. */
     public HeldLock lock(MetroonPath path, Duration wait) {
-        return HeldLock.take(client, operations, path, wait, HeldLock.LIFE);
+        return locks().hold(path, Locks.Options.waiting(wait));
     }
 
     /** Same as {@link #lock(MetroonPath, Duration)}. */
     public HeldLock lock(String path, Duration wait) {
         return lock(MetroonPath.of(path), wait);
+    }
+
+    /** Shared locks, locks that outlast this program, and the locks of others. */
+    public Locks locks() {
+        return new Locks(client, operations);
     }
 
     /** As {@link MetroonClient#cluster()}. */

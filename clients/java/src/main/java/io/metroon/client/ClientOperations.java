@@ -12,6 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All operations of the client, as pending results. The asynchronous and the blocking client differ only in how they
@@ -156,9 +157,20 @@ final class ClientOperations {
                 .orElseGet(() -> Pending.ofRead(outcomes, all -> all));
     }
 
-    private static Outcome outcome(
-            @org.jspecify.annotations.Nullable OperationReply answer,
-            @org.jspecify.annotations.Nullable Throwable failure) {
+    /** Executes all changes or none, with the caller's idempotency key if there is one. */
+    Pending<List<Outcome.Done>> transaction(List<Operation> changes, @Nullable String key) {
+        List<KeyedOperation> keyed = changes.stream()
+                .map(change -> key == null ? new KeyedOperation(change) : new KeyedOperation(change, key))
+                .toList();
+        return Pending.ofChange(
+                inFlight.track(() -> calls.transaction(keyed, deadline())),
+                () -> keyed.isEmpty() ? "" : keyed.get(0).key(),
+                reply -> reply.orThrow().body().results().stream()
+                        .map(result -> done(reply.replayed() ? result.again() : result))
+                        .toList());
+    }
+
+    private static Outcome outcome(@Nullable OperationReply answer, @Nullable Throwable failure) {
         if (answer == null) {
             Throwable cause = Pending.cause(java.util.Objects.requireNonNull(failure));
             return new Outcome.Failed(
@@ -180,7 +192,7 @@ final class ClientOperations {
                 reply -> reply.orThrow().body().page());
     }
 
-    private static String parameter(String name, @org.jspecify.annotations.Nullable String value) {
+    private static String parameter(String name, @Nullable String value) {
         return value == null ? "" : "&" + name + "=" + PercentCode.encode(value);
     }
 
@@ -241,12 +253,13 @@ final class ClientOperations {
     }
 
     /** Copies one entry, a directory without its entries. */
-    Pending<HttpReply> copy(MetroonPath from, MetroonPath to) {
+    Pending<HttpReply> copy(MetroonPath from, MetroonPath to, @Nullable Stat replaced) {
         String key = calls.newKey();
-        return Pending.ofChange(inFlight.track(() -> calls.copy(from, to, key, deadline())), () -> key, reply -> {
-            CopyHttp.requireDone(reply, from, to);
-            return reply;
-        });
+        return Pending.ofChange(
+                inFlight.track(() -> calls.copy(from, to, replaced, key, deadline())), () -> key, reply -> {
+                    CopyHttp.requireDone(reply, from, to);
+                    return reply;
+                });
     }
 
     /** Takes, extends or releases a lock, and returns what the server tells of it. */

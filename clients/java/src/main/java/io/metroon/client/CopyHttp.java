@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Copies an entry on the servers, with the COPY method of WebDAV (RFC 4918, 9.8), whose errors are XML. */
 final class CopyHttp {
@@ -14,12 +15,16 @@ final class CopyHttp {
 
     private CopyHttp() {}
 
-    /** Copies one entry, a directory without its entries, unless {@code to} exists. */
-    static HttpCall render(MetroonPath from, MetroonPath to, Map<String, String> common) {
+    /** Copies one entry, a directory without its entries, if {@code to} is absent or still the file {@code replaced}. */
+    static HttpCall render(MetroonPath from, MetroonPath to, @Nullable Stat replaced, Map<String, String> common) {
         Map<String, String> headers = new HashMap<>(common);
         headers.put("Destination", PREFIX + to.encoded());
         headers.put("Depth", "0");
-        headers.put("Overwrite", "F");
+        headers.put("Overwrite", replaced == null ? "F" : "T");
+        if (replaced != null) {
+            // Without the condition, WebDAV would also delete a directory that took the file's place.
+            headers.put("If", "<" + PREFIX + to.encoded() + "> ([" + replaced.contentEtag() + "])");
+        }
         return new HttpCall("COPY", PREFIX + from.encoded(), headers, HttpCall.NO_BODY, "");
     }
 

@@ -1,97 +1,45 @@
 package io.metroon.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * An exclusive lock of an entry and everything below it. It is extended in the background until it is closed. If this
- * program dies or loses the cluster, the lock ends within 30 seconds. Thread-safe.
+ * A lock of an entry and everything below it. It is extended in the background until it is closed. If this
+ * program dies or loses the cluster, the lock ends by itself, by default within 30 seconds. Thread-safe.
  *
  * <p>The servers refuse changes of locked entries with {@code ELOCKED}, also from this program, except through
  * {@link #client}.
  */
 public final class HeldLock implements AutoCloseable {
-    /** How long a lock lasts without an extension. */
-    static final Duration LIFE = Duration.ofSeconds(30);
+    private static final int EXTENSIONS_PER_TTL = 3;
+    private static final int RETRIES_PER_TTL = 10;
 
-    private static final int EXTENSIONS_IN_A_LIFE = 3;
-    private static final int RETRIES_IN_A_LIFE = 10;
-    private static final int PAUSE_MILLIS_MAX = 200;
-
-    private final ClientOperations operations;
+    private final Locks locks;
     private final BlockingMetroonClient client;
     private final MetroonPath path;
-    private final Duration life;
-    private final String token;
-    private final long fence;
+    private final Locks.Lock lock;
     private volatile long endNanos;
     private volatile boolean over;
 
-    private HeldLock(
-            MetroonClient owner,
-            ClientOperations operations,
-            MetroonPath path,
-            Duration life,
-            JsonNode lock,
-            long askedNanos) {
-        this.operations = operations;
+    private HeldLock(Locks locks, BlockingMetroonClient client, MetroonPath path, Locks.Lock lock) {
+        this.locks = locks;
+        this.client = client;
         this.path = path;
-        this.life = life;
-        token = lock.path("token").asText();
-        fence = lock.path("fence").asLong();
-        client = new BlockingMetroonClient(owner, operations.holding(token));
-        endNanos = askedNanos + life.toNanos();
+        this.lock = lock;
     }
 
-    /**
-     * Takes a lock.
-     *
-     * @param wait how long to try while others hold one
-     * @param life how long it lasts without an extension, whole seconds
-     */
-    static HeldLock take(
-            MetroonClient owner, ClientOperations operations, MetroonPath path, Duration wait, Duration life) {
-        long beginNanos = System.nanoTime();
-        while (true) {
-            long askedNanos = System.nanoTime();
-            try {
-                ObjectNode request = lasting(life);
-                request.put("owner", "process " + ProcessHandle.current().pid());
-                JsonNode lock =
-                        operations.lock("POST", path, "", bytes(request)).await();
-                HeldLock held = new HeldLock(owner, operations, path, life, lock, askedNanos);
-                held.extendAfter(life.dividedBy(EXTENSIONS_IN_A_LIFE));
-                return held;
-            } catch (RefusedException refused) {
-                if (!refused.isLocked() || System.nanoTime() - beginNanos >= wait.toNanos()) {
-                    throw refused;
-                }
-            }
-            pause(path);
-        }
+    /** Begins to extend a lock that was asked for at {@code askedNanos}. */
+    static HeldLock keepAlive(
+            Locks locks, BlockingMetroonClient client, MetroonPath path, Locks.Lock lock, long askedNanos) {
+        HeldLock held = new HeldLock(locks, client, path, lock);
+        held.granted(askedNanos);
+        return held;
     }
 
-    private static ObjectNode lasting(Duration life) {
-        return JsonNodeFactory.instance.objectNode().put("timeoutSeconds", life.toSeconds());
-    }
-
-    private static byte[] bytes(ObjectNode body) {
-        return body.toString().getBytes(StandardCharsets.UTF_8);
-    }
-
-    private static void pause(MetroonPath path) {
-        try {
-            TimeUnit.MILLISECONDS.sleep(ThreadLocalRandom.current().nextInt(PAUSE_MILLIS_MAX / 4, PAUSE_MILLIS_MAX));
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
-            throw new UnavailableException("interrupted while waiting for the lock of " + path);
-        }
+    private void granted(long askedNanos) {
+        endNanos = askedNanos + lock.ttl().toNanos();
+        extendAfter(lock.ttl().dividedBy(EXTENSIONS_PER_TTL).minusNanos(System.nanoTime() - askedNanos));
     }
 
     private void extendAfter(Duration pause) {
@@ -104,16 +52,13 @@ public final class HeldLock implements AutoCloseable {
             return;
         }
         long askedNanos = System.nanoTime();
-        CompletableFuture<JsonNode> extended =
-                operations.lock("POST", path, token, bytes(lasting(life))).on(Runnable::run);
-        Pending.whenDone(extended, (lock, failure) -> {
+        Pending.whenDone(locks.extend(path, lock).on(Runnable::run), (extended, failure) -> {
             if (failure == null) {
-                endNanos = askedNanos + life.toNanos();
-                extendAfter(life.dividedBy(EXTENSIONS_IN_A_LIFE));
+                granted(askedNanos);
             } else if (Pending.cause(failure) instanceof RefusedException) {
                 over = true;
             } else if (isHeld()) {
-                extendAfter(life.dividedBy(RETRIES_IN_A_LIFE));
+                extendAfter(lock.ttl().dividedBy(RETRIES_PER_TTL));
             }
         });
     }
@@ -123,7 +68,17 @@ public final class HeldLock implements AutoCloseable {
      * that system refuse tokens smaller than the greatest it has seen.
      */
     public long fence() {
-        return fence;
+        return lock.fence();
+    }
+
+    /** The value of {@code Metroon-Lock-Token}, with which other programs may change the locked entries. */
+    public String token() {
+        return lock.token();
+    }
+
+    /** How long this lock is still held if no further extension succeeds; zero if it may have ended. */
+    public Duration remaining() {
+        return Duration.ofNanos(over ? 0 : Math.max(0, endNanos - System.nanoTime()));
     }
 
     /**
@@ -131,7 +86,7 @@ public final class HeldLock implements AutoCloseable {
      * reach for long.
      */
     public boolean isHeld() {
-        return !over && System.nanoTime() - endNanos < 0;
+        return !remaining().isZero();
     }
 
     /** A view of the client that may change the locked entries. Closing it closes the client. */
@@ -141,14 +96,13 @@ public final class HeldLock implements AutoCloseable {
 
     /** Releases the lock, if it still exists. Does not throw: if no node answers, the lock ends by itself. Idempotent. */
     @Override
-    public void close() {
+    public synchronized void close() {
         if (over) {
             return;
         }
         over = true;
         try {
-            JsonNode unused =
-                    operations.lock("DELETE", path, token, HttpCall.NO_BODY).await();
+            locks.release(path, lock.token());
         } catch (MetroonException endsByItself) {
             // Its entry is gone, or no node answered.
         }
@@ -156,6 +110,6 @@ public final class HeldLock implements AutoCloseable {
 
     @Override
     public String toString() {
-        return "lock of " + path + ", fence " + fence;
+        return "lock of " + path + ", fence " + lock.fence();
     }
 }

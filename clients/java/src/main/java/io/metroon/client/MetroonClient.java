@@ -95,6 +95,11 @@ public final class MetroonClient extends AsyncFiles implements AutoCloseable {
         return this.operations.batch(List.copyOf(operations)).on(executor);
     }
 
+    /** Executes changes together or not at all, as {@link Transaction#commit()} does. */
+    public CompletableFuture<List<Outcome.Done>> transaction(List<? extends Operation> changes) {
+        return operations.transaction(List.copyOf(changes), null).on(executor);
+    }
+
     /**
      * Tells what changes at and below a path, after a revision or, if that is -1, from now on. To follow a directory, list it and
      * watch it after the page's revision. Survives the failure of nodes and connections; no change is lost or told twice. Ends

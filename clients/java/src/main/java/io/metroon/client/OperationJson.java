@@ -38,9 +38,18 @@ final class OperationJson implements Operation.Handler<OperationJson> {
 
     /** The body of {@code POST /v1/batch}. */
     static byte[] batch(List<Operation> operations) {
+        return listed("operations", operations);
+    }
+
+    /** The body of {@code POST /v1/transactions}. */
+    static byte[] transaction(List<Operation> changes) {
+        return listed("do", changes);
+    }
+
+    private static byte[] listed(String member, List<Operation> operations) {
         return document(to -> {
             to.json.writeStartObject();
-            to.json.writeArrayFieldStart("operations");
+            to.json.writeArrayFieldStart(member);
             for (Operation operation : operations) {
                 to.json.writeStartObject();
                 operation.dispatch(to);

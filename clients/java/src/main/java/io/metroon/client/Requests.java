@@ -12,6 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Sends operations as requests, with an idempotency key for each request that changes something. Thread-safe. */
 final class Requests {
@@ -150,8 +151,9 @@ final class Requests {
     }
 
     /** Copies an entry. */
-    CompletableFuture<HttpReply> copy(MetroonPath from, MetroonPath to, String key, long deadlineNanos) {
-        return sender.send(CopyHttp.render(from, to, headers).withKey(key), deadlineNanos);
+    CompletableFuture<HttpReply> copy(
+            MetroonPath from, MetroonPath to, @Nullable Stat replaced, String key, long deadlineNanos) {
+        return sender.send(CopyHttp.render(from, to, replaced, headers).withKey(key), deadlineNanos);
     }
 
     /**
@@ -260,6 +262,14 @@ final class Requests {
             }
         });
         return answers;
+    }
+
+    /** Sends changes as one transaction. */
+    CompletableFuture<OperationReply> transaction(List<KeyedOperation> changes, long deadlineNanos) {
+        byte[] body = OperationJson.transaction(
+                changes.stream().map(KeyedOperation::operation).toList());
+        HttpCall call = new HttpCall("POST", "/v1/transactions", with(SENDS_JSON, Map.of()), body, "");
+        return send(call, changes, deadlineNanos).thenApply(OperationReply::of);
     }
 
     private HttpCall batch(List<Operation> operations, ReadMode mode, boolean onlyJson) {

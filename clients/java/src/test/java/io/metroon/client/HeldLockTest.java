@@ -16,9 +16,9 @@ class HeldLockTest {
                         .endpoints(cluster.endpoints())
                         .discovery(false)
                         .build()) {
-            ClientOperations operations = client.operations;
-            Duration life = Duration.ofSeconds(1);
-            HeldLock lock = HeldLock.take(client, operations, MetroonPath.of("/f"), Duration.ZERO, life);
+            HeldLock lock = client.blocking()
+                    .locks()
+                    .hold("/f", new Locks.Options(true, "test", Duration.ofSeconds(1), Duration.ZERO));
             assertThat(lock.fence()).isEqualTo(7);
             await().until(() -> cluster.node(1).requests().size() >= 5);
             assertThat(cluster.node(1).requests()).containsOnly("POST /v1/locks/f");

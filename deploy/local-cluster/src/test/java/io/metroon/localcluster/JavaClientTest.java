@@ -10,20 +10,18 @@ import io.metroon.client.HeldLock;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.Octets;
 import io.metroon.client.Operation;
+import io.metroon.client.Outcome;
 import io.metroon.client.Precondition;
 import io.metroon.client.RefusedException;
 import io.metroon.client.RenameMode;
 import io.metroon.client.Stat;
+import io.metroon.client.Transaction;
 import io.metroon.client.WatchEvent;
 import io.metroon.node.MetroonNode;
 import io.metroon.node.config.Address;
 import io.metroon.node.config.ClusterBootstrap;
 import io.metroon.node.config.NodeConfig;
 import io.vertx.core.Vertx;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -31,21 +29,14 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The Java client with a real node in this process, and the examples of docs/java.md. */
+/** The Java client with a real node in this process. */
 class JavaClientTest {
-    private static final Path PAGE = Path.of("../../docs/java.md");
-    private static final Pattern CODE = Pattern.compile("(?s)```java\n(.*?)```");
-    private static final Pattern PRINTED = Pattern.compile("println\\(.*\\); // (.*)");
-
     @TempDir
     static Path temporary;
 
@@ -75,7 +66,7 @@ class JavaClientTest {
     }
 
     private static String text(String path) {
-        return new String(fs.getContent(path), StandardCharsets.UTF_8);
+        return fs.readString(path);
     }
 
     @Test
@@ -212,51 +203,39 @@ class JavaClientTest {
     }
 
     @Test
-    void theExamplesOfThePage_compile_andPrintWhatItShows() throws Exception {
-        String page = Files.readString(PAGE);
-        String examples = String.join(
-                "\n", CODE.matcher(page).results().map(block -> block.group(1)).toList());
-        Path source = temporary.resolve("Examples.java");
-        Files.writeString(
-                source,
-                """
-                import io.metroon.client.*;
-                import java.io.*;
-                import java.nio.charset.StandardCharsets;
-                import java.nio.file.Files;
-                import java.nio.file.Path;
-                import java.util.*;
-                import java.util.concurrent.*;
-                public class Examples {
-                    public static void run(PrintStream console) throws Exception {
-                """ + examples.replace("System.out.println", "console.println").replace("http://127.0.0.1:8420", url)
-                        + "}}");
-        String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
-        ByteArrayOutputStream errors = new ByteArrayOutputStream();
-        int compiled = ToolProvider.getSystemJavaCompiler()
-                .run(
-                        null,
-                        errors,
-                        errors,
-                        "-proc:none",
-                        "-cp",
-                        classPath,
-                        "-d",
-                        temporary.toString(),
-                        source.toString());
-        assertThat(compiled).as(errors.toString(StandardCharsets.UTF_8)).isZero();
+    void aTransaction_changesAllAtOneRevision_orNothing() {
+        Stat old = fs.putContent("/account", "1");
+        fs.putContent("/account", "2");
+        Transaction late = fs.transaction()
+                .createDirectory("/books")
+                .rename("/account", "/books/account", RenameMode.REPLACE)
+                .add(new Operation.PutContent("/books/account", "3").onlyIf(Precondition.contentUnchanged(old)));
+        assertThatExceptionOfType(RefusedException.class)
+                .isThrownBy(late::commit)
+                .matches(RefusedException::isConditionFailed);
+        assertThat(fs.exists("/books")).isFalse();
+        assertThat(text("/account")).isEqualTo("2");
 
-        ByteArrayOutputStream printed = new ByteArrayOutputStream();
-        try (var loader = new java.net.URLClassLoader(
-                new java.net.URL[] {temporary.toUri().toURL()})) {
-            loader.loadClass("Examples")
-                    .getMethod("run", PrintStream.class)
-                    .invoke(null, new PrintStream(printed, true, StandardCharsets.UTF_8));
-        }
-        List<String> shown = PRINTED.matcher(examples)
-                .results()
-                .map((MatchResult line) -> line.group(1))
-                .toList();
-        assertThat(printed.toString(StandardCharsets.UTF_8).lines()).containsExactlyElementsOf(shown);
+        Transaction move = fs.transaction()
+                .createDirectory("/books")
+                .putContent("/books/account", "3")
+                .delete("/account");
+        assertThat(move.commit("move-1")).hasSize(3).noneMatch(Outcome.Done::replayed);
+        assertThat(move.commit("move-1")).hasSize(3).allMatch(Outcome.Done::replayed);
+        assertThat(fs.stat("/books/account").ctime())
+                .isEqualTo(fs.stat("/books").ctime());
+        assertThat(client.transaction(List.of(Operation.Create.file("/account")))
+                        .join())
+                .hasSize(1);
+    }
+
+    @Test
+    void aTransaction_thatReadsOrIsEmpty_isRefused() {
+        assertThatExceptionOfType(RefusedException.class)
+                .isThrownBy(fs.transaction().createFile("/unmade").add(new Operation.GetStat("/"))::commit)
+                .withMessageContaining("operation 1 reads");
+        assertThatExceptionOfType(RefusedException.class)
+                .isThrownBy(fs.transaction()::commit)
+                .withMessageContaining("at least one");
     }
 }

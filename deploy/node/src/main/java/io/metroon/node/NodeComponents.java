@@ -14,6 +14,7 @@ import io.metroon.namespace.mapdb.MapDbRunFiles;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.tree.Namespace;
 import io.metroon.node.admin.AdminFacade;
+import io.metroon.node.admin.AuditFacade;
 import io.metroon.node.admin.ClusterAdmin;
 import io.metroon.node.admin.LiveClusterView;
 import io.metroon.node.admin.NamespaceBackups;
@@ -171,6 +172,7 @@ final class NodeComponents {
         facades.add(new AdminFacade(view, admin, backups));
         facades.add(new PeerStatusFacade(view, guard));
         facades.add(guard);
+        facades.add(new AuditFacade(directory.auditLog()));
         gateway = new Gateway(
                 vertx,
                 new GatewayConfig(

@@ -13,6 +13,7 @@ import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.util.Duration;
 import ch.qos.logback.core.util.FileSize;
+import io.metroon.node.config.NodeDirectory;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -101,7 +102,7 @@ public final class NodeLog extends ContextAwareBase implements Configurator {
     }
 
     static void audit(LoggerContext log, Path directory) {
-        AuditAppender out = new AuditAppender(log, directory.resolve("audit.log"));
+        AuditAppender out = new AuditAppender(log, new NodeDirectory(directory).auditLog());
         out.start();
         ch.qos.logback.classic.Logger audit = log.getLogger("io.metroon.audit");
         audit.setLevel(Level.TRACE);

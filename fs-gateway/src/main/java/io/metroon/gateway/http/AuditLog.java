@@ -74,9 +74,13 @@ final class AuditLog {
         return LOG.isTraceEnabled();
     }
 
-    /** Records a command; of a batch, each change with its own outcome. */
+    /** Records a command; of a batch or transaction, each change with its outcome. */
     static void changed(Sent by, Command command, AsyncResult<RevisionedReply> result) {
         Outcome whole = Outcome.of(result);
+        if (command instanceof Command.Transaction transaction) {
+            transaction.commands().forEach(change -> write(by, ChangeSummary.of(change), whole));
+            return;
+        }
         if (!(command instanceof Command.Batch batch)) {
             write(by, ChangeSummary.of(command), whole);
             return;

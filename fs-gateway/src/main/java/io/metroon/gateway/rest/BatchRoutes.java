@@ -33,22 +33,54 @@ import org.jspecify.annotations.Nullable;
 /**
  * {@code POST /v1/batch}: many operations in one request, each with its own result. If one of them is a change, all are
  * one log entry, at one revision. If all only read, they use no log entry and the read level of the request.
+ *
+ * <p>{@code POST /v1/transactions}: the same changes, but all or none.
  */
 final class BatchRoutes {
-    private static final Set<String> MEMBERS = Set.of("operations");
     // Limits of one response: one full page of entries, or a few megabytes of content.
     private static final int ENTRIES_LISTED_MAX = FileRoutes.PAGE_ENTRIES_MAX;
     private static final int CONTENTS_READ_MAX = 100;
 
-    Resource resource() {
-        return Resource.at(Access.USERS, "/v1/batch")
-                .changes(HttpMethod.POST, Json.MEDIA_TYPE, this::batch)
-                .orAs(Format.PROTOBUF.mediaType());
+    List<Resource> resources() {
+        return List.of(
+                Resource.at(Access.USERS, "/v1/batch")
+                        .changes(HttpMethod.POST, Json.MEDIA_TYPE, this::batch)
+                        .orAs(Format.PROTOBUF.mediaType()),
+                Resource.at(Access.USERS, "/v1/transactions")
+                        .changes(HttpMethod.POST, Json.MEDIA_TYPE, this::transaction));
+    }
+
+    private static void requireOnlyBody(Exchange call) {
+        call.parameters().only(Set.of());
+        Preconditions.requireNone(call.headers(), "use \"ifMatch\" and \"ifNoneMatch\" in an operation");
+    }
+
+    private Future<Response> transaction(Exchange call) {
+        requireOnlyBody(call);
+        return JsonBodies.read(call)
+                .compose(body -> call.parse(body, () -> changes(call, body))
+                        .compose(changes -> call.execute(new Command.Transaction(changes), body))
+                        .map(answer -> response(Format.ofResponse(call), answer)));
+    }
+
+    private static List<Command> changes(Exchange call, Buffer body) {
+        List<Command> changes = new ArrayList<>();
+        for (Command.Keyed item :
+                listed("do", call.client(), body, call.limits().batchItemsMax())) {
+            if (!(item.operation() instanceof Command change)) {
+                throw HttpErrors.invalid("operation " + changes.size() + " reads: a transaction has only changes");
+            }
+            if (item.key() != null) {
+                throw HttpErrors.invalid(
+                        "operation " + changes.size() + " has a key: send one Idempotency-Key for the transaction");
+            }
+            changes.add(change);
+        }
+        return changes;
     }
 
     private Future<Response> batch(Exchange call) {
-        call.parameters().only(Set.of());
-        Preconditions.requireNone(call.headers(), "use \"ifMatch\" and \"ifNoneMatch\" in an operation");
+        requireOnlyBody(call);
         Format format = Format.ofRequest(call);
         Future<Buffer> whole = format == Format.PROTOBUF ? call.metadataBody() : JsonBodies.read(call);
         return whole.compose(body -> call.parse(body, () -> items(call, format, body))
@@ -77,9 +109,13 @@ final class BatchRoutes {
 
     /** The operations of a body in JSON. */
     static List<Command.Keyed> items(String client, Buffer body, int itemsMax) {
-        JsonNode operations = StrictJsonObject.parse(body, MEMBERS).value("operations");
+        return listed("operations", client, body, itemsMax);
+    }
+
+    private static List<Command.Keyed> listed(String member, String client, Buffer body, int itemsMax) {
+        JsonNode operations = StrictJsonObject.parse(body, Set.of(member)).value(member);
         if (operations == null || !operations.isArray() || operations.isEmpty()) {
-            throw HttpErrors.invalid("\"operations\" must be an array of at least one operation");
+            throw HttpErrors.invalid("\"" + member + "\" must be an array of at least one operation");
         }
         if (operations.size() > itemsMax) {
             throw HttpErrors.tooMany("operations", itemsMax);

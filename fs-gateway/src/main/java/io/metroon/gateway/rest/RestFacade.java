@@ -33,7 +33,7 @@ public final class RestFacade implements Facade {
         resources.add(new FileRoutes().resource());
         resources.add(new ContentRoutes().resource());
         resources.add(new RenameRoute().resource());
-        resources.add(new BatchRoutes().resource());
+        resources.addAll(new BatchRoutes().resources());
         resources.add(new WatchRoute(streams).resource());
         resources.add(new LockRoutes().resource());
         resources.addAll(new SnapshotRoutes().resources());

@@ -119,6 +119,8 @@ class AuditLogTest {
         String batch = "{\"operations\":[{\"op\":\"stat\",\"path\":\"/a\"},"
                 + "{\"op\":\"rename\",\"from\":\"/a\",\"to\":\"/b\"},{\"op\":\"delete\",\"path\":\"/a\"}]}";
         assertThat(sendJson(ROOT, "POST", "/v1/batch", batch)).isEqualTo(200);
+        String transaction = "{\"do\":[{\"op\":\"create\",\"path\":\"/t\"}]}";
+        assertThat(sendJson(ROOT, "POST", "/v1/transactions", transaction)).isEqualTo(200);
         assertThat(sendJson(ROOT, "PATCH", "/v1/fs/b", "{\"mode\":\"0600\"}")).isEqualTo(200);
         assertThat(send(ROOT, "PUT", "/dav/c")).isEqualTo(201);
         assertThat(send(ROOT, "MKCOL", "/dav/d")).isEqualTo(201);
@@ -133,6 +135,7 @@ class AuditLogTest {
                         "{'user':'root','request':'DELETE /v1/fs','operation':'delete','path':'/none','status':404,'error':'ENOENT'}",
                         "{'user':'root','request':'POST /v1/batch','operation':'rename','path':'/a','to':'/b','status':200}",
                         "{'user':'root','request':'POST /v1/batch','operation':'delete','path':'/a','status':404,'error':'ENOENT'}",
+                        "{'user':'root','request':'POST /v1/transactions','operation':'create','path':'/t','status':200}",
                         "{'user':'root','request':'PATCH /v1/fs','operation':'set-attributes','path':'/b','mode':'600','status':200}",
                         "{'user':'root','request':'PUT /dav','operation':'write','path':'/c','status':200}",
                         "{'user':'root','request':'MKCOL /dav','operation':'create','path':'/d','status':200}",

@@ -9,16 +9,13 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -156,29 +153,6 @@ public final class ClusterOptions {
             credentials = named.contains(":") ? named : named + ':' + askPassword(named);
         }
         return credentials;
-    }
-
-    /** For requests that the Java client has no method for. Throws as {@link #connect()}. */
-    public DirectRequests direct() {
-        String unused = listener();
-        String named = named();
-        Optional<String> login = named.isEmpty()
-                ? token().map(token -> "Bearer " + token)
-                : Optional.of("Basic "
-                        + Base64.getEncoder().encodeToString(credentials(named).getBytes(StandardCharsets.UTF_8)));
-        if (login.isEmpty() && file(certificate, "METROON_CERT").isPresent()) {
-            throw new ParameterException(
-                    command.commandLine(), "this command can't log in with a certificate: use a token or a password");
-        }
-        try {
-            boolean encrypted = nodes().stream().anyMatch(url -> url.startsWith("https:"));
-            Optional<Path> trusted = encrypted ? authorities() : Optional.empty();
-            Optional<SSLContext> tls =
-                    trusted.isPresent() ? Optional.of(DirectRequests.trusting(trusted.get())) : Optional.empty();
-            return new DirectRequests(nodes(), login, tls, timeout(TIMEOUT_SECONDS));
-        } catch (IOException unreadable) {
-            throw new UncheckedIOException(unreadable);
-        }
     }
 
     /** Who logs in with a password, perhaps with the password; empty if a token is used, or nothing. */

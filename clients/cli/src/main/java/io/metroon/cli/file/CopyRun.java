@@ -2,7 +2,6 @@ package io.metroon.cli.file;
 
 import io.metroon.cli.console.Progress;
 import io.metroon.client.Attributes;
-import io.metroon.client.EntryType;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
@@ -32,7 +31,6 @@ final class CopyRun implements AutoCloseable {
     private static final int WRITABLE = 0300;
 
     private final MetroonClient client;
-    private final ServerCopy server;
     private final boolean replacing;
     private final Progress progress;
     private final Consumer<RefusedException> refused;
@@ -49,14 +47,8 @@ final class CopyRun implements AutoCloseable {
      * @param replacing whether to replace existing files
      * @param refused receives what could not be copied; the others are copied nevertheless. Called by several threads
      */
-    CopyRun(
-            MetroonClient client,
-            ServerCopy server,
-            boolean replacing,
-            Progress progress,
-            Consumer<RefusedException> refused) {
+    CopyRun(MetroonClient client, boolean replacing, Progress progress, Consumer<RefusedException> refused) {
         this.client = client;
-        this.server = server;
         this.replacing = replacing;
         this.progress = progress;
         this.refused = refused;
@@ -79,33 +71,10 @@ final class CopyRun implements AutoCloseable {
             last.add(Operation.Create.symlink(to, target).orExisting().with(times));
         } else {
             files.add(() -> {
-                boolean unused = orReport(() -> file(source.path(), to));
+                boolean unused = orReport(() -> client.blocking().copy(source.path(), to, replacing));
                 progress.advance(1);
             });
         }
-    }
-
-    private void file(MetroonPath from, MetroonPath to) {
-        try {
-            server.create(from, to);
-        } catch (RefusedException exists) {
-            if (!replacing || !exists.code().equals("EEXIST")) {
-                throw exists;
-            }
-            Stat there = look(to);
-            if (there.type() != EntryType.FILE) {
-                throw new RefusedException(
-                        "EEXIST", 409, to, to + " is a " + there.type().word() + ", which a file doesn't replace");
-            }
-            server.replace(from, there);
-        }
-    }
-
-    private Stat look(MetroonPath path) {
-        return client.blocking()
-                .execute(new Operation.GetStat(path, false))
-                .stat()
-                .orElseThrow();
     }
 
     private void directory(Stat source, MetroonPath to) {
@@ -140,9 +109,10 @@ final class CopyRun implements AutoCloseable {
     /** Copies a directory without its entries. Returns false if there was one already. */
     private boolean make(Stat source, MetroonPath to) {
         try {
-            server.create(source.path(), to);
+            client.blocking().copy(source.path(), to);
         } catch (RefusedException exists) {
-            if (exists.code().equals("EEXIST") && look(to).isDirectory()) {
+            if (exists.code().equals("EEXIST")
+                    && client.blocking().stat(to, false).isDirectory()) {
                 return false;
             }
             throw exists;

@@ -65,7 +65,7 @@ public final class Cp implements Callable<Integer> {
         AtomicBoolean failed = new AtomicBoolean();
         try (MetroonClient client = cluster.connect();
                 Progress progress = print.progress("cp", Progress.Unit.ENTRIES);
-                CopyRun run = new CopyRun(client, new ServerCopy(cluster.direct()), !keep, progress, refusal -> {
+                CopyRun run = new CopyRun(client, !keep, progress, refusal -> {
                     failed.set(true);
                     errors.say(refusal, print.isJson());
                 })) {

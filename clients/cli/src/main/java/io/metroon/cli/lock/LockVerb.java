@@ -5,18 +5,20 @@ import io.metroon.cli.console.ClusterOptions;
 import io.metroon.cli.console.Durations;
 import io.metroon.cli.console.ExitCode;
 import io.metroon.cli.console.Output;
-import io.metroon.cli.lock.Locks.Lock;
+import io.metroon.client.Locks;
+import io.metroon.client.Locks.Lock;
+import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
-import io.metroon.client.RefusedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -44,7 +46,7 @@ import picocli.CommandLine.Spec;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class LockVerb implements Callable<Integer> {
-    private static final long RETRY_MILLIS = 500;
+    private static final Duration ATTEMPT_MAX = Duration.ofSeconds(3);
     private static final Duration TTL_MIN = Duration.ofSeconds(6);
 
     @Spec
@@ -104,31 +106,30 @@ public final class LockVerb implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), "--ttl is at least " + Durations.format(TTL_MIN));
         }
         List<String> program = program();
-        Locks locks = new Locks(cluster.direct());
-        if (other.list) {
-            locks.list(path).forEach(this::show);
+        Locks.Options options = new Locks.Options(!shared, holder(), life, waitMax());
+        // An extension must have time to try another node.
+        Duration attempt = Collections.min(List.of(life.dividedBy(4), ATTEMPT_MAX));
+        try (MetroonClient client = cluster.builder()
+                .discovery(false)
+                .quickStart(true)
+                .attemptTimeout(attempt)
+                .build()) {
+            Locks locks = client.blocking().locks();
+            if (other.list) {
+                locks.list(path).forEach(this::show);
+            } else if (other.release != null) {
+                locks.release(path, other.release);
+                print.json(json -> json.put("released", other.release));
+            } else if (program.isEmpty()) {
+                Lock taken = locks.take(path, options);
+                print.json(json -> fill(json, taken));
+                print.line(taken.token());
+            } else {
+                print.out().flush();
+                return new LockedProcess(path, locks.hold(path, options)).run(program);
+            }
             return ExitCode.DONE;
         }
-        if (other.release != null) {
-            locks.release(path, other.release);
-            print.json(json -> json.put("released", other.release));
-            return ExitCode.DONE;
-        }
-        long start = System.nanoTime();
-        long asked = start;
-        Lock taken = null;
-        while (taken == null) {
-            asked = System.nanoTime();
-            taken = attempt(locks, life, start);
-        }
-        if (program.isEmpty()) {
-            ObjectNode all = taken.json();
-            print.json(json -> json.setAll(all));
-            print.line(taken.token());
-            return ExitCode.DONE;
-        }
-        print.out().flush();
-        return new LockedProcess(locks, path, taken, asked, life).run(program);
     }
 
     private List<String> program() {
@@ -142,21 +143,11 @@ public final class LockVerb implements Callable<Integer> {
         return program;
     }
 
-    /** Tries to take the lock. Returns null, after a pause, if others hold it and there is time left. */
-    private @Nullable Lock attempt(Locks locks, Duration life, long startNanos) throws InterruptedException {
-        try {
-            return locks.take(path, !shared, holder(), life);
-        } catch (RefusedException refused) {
-            if (!refused.code().equals("ELOCKED") || waiting.none) {
-                throw refused;
-            }
-            Duration most = waiting.most == null ? null : Durations.parse(spec, "-w", waiting.most);
-            if (most != null && System.nanoTime() - startNanos >= most.toNanos()) {
-                throw refused;
-            }
-            TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
-            return null;
+    private Duration waitMax() {
+        if (waiting.none) {
+            return Duration.ZERO;
         }
+        return waiting.most == null ? ChronoUnit.FOREVER.getDuration() : Durations.parse(spec, "-w", waiting.most);
     }
 
     /** Tells others who holds the lock, such as {@code ada@build-3, process 4711}. */
@@ -172,15 +163,27 @@ public final class LockVerb implements Callable<Integer> {
     }
 
     private void show(Lock lock) {
-        print.json(json -> json.setAll(lock.json()));
+        print.json(json -> fill(json, lock));
         String before = String.format(
                 Locale.ROOT,
                 "%-9s %5s s left  %s  ",
-                lock.json().path("exclusive").asBoolean() ? "exclusive" : "shared",
-                lock.text("remainingSeconds"),
+                lock.exclusive() ? "exclusive" : "shared",
+                lock.remaining().toSeconds(),
                 lock.token());
-        Octets place =
-                lock.json().has("path") ? Octets.of(lock.text("path")) : Octets.ofEncoded(lock.text("pathBytes"));
-        print.line(before, place, "  " + lock.text("owner"));
+        print.line(before, Octets.ofEncoded(lock.path().encoded()), "  " + lock.owner());
+    }
+
+    /** The members that the HTTP API has. */
+    private static void fill(ObjectNode json, Lock lock) {
+        MetroonPath at = lock.path();
+        json.put("token", lock.token())
+                .put("fence", lock.fence())
+                .put(at.isUtf8() ? "path" : "pathBytes", at.isUtf8() ? at.toString() : at.encoded())
+                .put("inode", lock.inode())
+                .put("exclusive", lock.exclusive())
+                .put("depth", lock.deep() ? "infinity" : "0")
+                .put("owner", lock.owner())
+                .put("timeoutSeconds", lock.ttl().toSeconds())
+                .put("remainingSeconds", lock.remaining().toSeconds());
     }
 }

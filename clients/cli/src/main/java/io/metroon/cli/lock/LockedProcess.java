@@ -1,7 +1,6 @@
 package io.metroon.cli.lock;
 
-import io.metroon.cli.lock.Locks.Lock;
-import io.metroon.client.MetroonException;
+import io.metroon.client.HeldLock;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.RefusedException;
 import java.io.IOException;
@@ -18,27 +17,18 @@ final class LockedProcess {
     /** How long the command may take to stop before it is killed. */
     private static final long STOP_SECONDS = 10;
 
-    private final Locks locks;
+    private static final long CHECK_MILLIS = 200;
+
     private final MetroonPath path;
-    private final Lock lock;
-    private final Duration ttl;
-    /** Since when the lock is known to be held, by {@link System#nanoTime}. */
-    private long heldNanos;
+    private final HeldLock lock;
+    /** The command is stopped this long before the lock may end. */
+    private final Duration margin;
 
-    private boolean released;
-
-    /**
-     * For a lock that was just taken.
-     *
-     * @param askedNanos when it was asked for, by {@link System#nanoTime}
-     * @param ttl how long it lasts from then on
-     */
-    LockedProcess(Locks locks, MetroonPath path, Lock lock, long askedNanos, Duration ttl) {
-        this.locks = locks;
+    /** For a lock that was just taken. */
+    LockedProcess(MetroonPath path, HeldLock lock) {
         this.path = path;
         this.lock = lock;
-        this.heldNanos = askedNanos;
-        this.ttl = ttl;
+        margin = lock.remaining().dividedBy(6);
     }
 
     /**
@@ -48,25 +38,23 @@ final class LockedProcess {
      * @throws RefusedException {@code ELOCKED} if the lock was lost and the command stopped
      */
     int run(List<String> command) throws IOException, InterruptedException {
-        try {
+        try (lock) {
             ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
             builder.environment().put("METROON_LOCK_TOKEN", lock.token());
             builder.environment().put("METROON_LOCK_FENCE", Long.toString(lock.fence()));
             return await(builder.start());
-        } finally {
-            release();
         }
     }
 
     private int await(Process process) throws InterruptedException {
         Thread atExit = new Thread(() -> {
             stop(process);
-            release();
+            lock.close();
         });
         Runtime.getRuntime().addShutdownHook(atExit);
         try {
-            while (!process.waitFor(ttl.toMillis() / 3, TimeUnit.MILLISECONDS)) {
-                if (!extend()) {
+            while (!process.waitFor(CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
+                if (lock.remaining().compareTo(margin) <= 0) {
                     stop(process);
                     throw new RefusedException(
                             "ELOCKED", 423, path, "the lock of " + path + " was lost, and the command was stopped");
@@ -86,25 +74,6 @@ final class LockedProcess {
         }
     }
 
-    /** Returns false if the lock has ended, or may have. */
-    private boolean extend() {
-        long asked = System.nanoTime();
-        Duration left = ttl.minusNanos(asked - heldNanos);
-        if (left.isNegative() || left.isZero()) {
-            return false;
-        }
-        try {
-            // Not longer than half of what is left, so that there is time to stop the command.
-            locks.within(left.dividedBy(2)).extend(path, lock.token(), ttl);
-            heldNanos = asked;
-            return true;
-        } catch (RefusedException ended) {
-            return false;
-        } catch (MetroonException unknown) {
-            return ttl.minusNanos(System.nanoTime() - heldNanos).compareTo(ttl.dividedBy(6)) > 0;
-        }
-    }
-
     private static void stop(Process process) {
         List<ProcessHandle> all = Stream.concat(process.descendants(), Stream.of(process.toHandle()))
                 .toList();
@@ -116,18 +85,6 @@ final class LockedProcess {
         } catch (InterruptedException stopped) {
             all.forEach(ProcessHandle::destroyForcibly);
             Thread.currentThread().interrupt();
-        }
-    }
-
-    private synchronized void release() {
-        if (released) {
-            return;
-        }
-        released = true;
-        try {
-            locks.release(path, lock.token());
-        } catch (MetroonException ended) {
-            return; // it ends by itself, if it has not ended yet
         }
     }
 }

@@ -246,7 +246,8 @@ public final class LoopbackNode {
         }
         if (target.startsWith("/v1/locks")) {
             // Every lock is granted; other tests have a real namespace.
-            ObjectNode lock = LoopbackTree.JSON.createObjectNode();
+            ObjectNode lock =
+                    LoopbackTree.JSON.createObjectNode().put("path", "/f").put("timeoutSeconds", 1);
             return cluster.once(
                     key, () -> new Reply(200, lock.put("token", "urn:uuid:1").put("fence", 7), false));
         }

@@ -21,6 +21,11 @@ public record NodeDirectory(Path root) {
         return root.resolve("node.yaml");
     }
 
+    /** Who changed what through this node. */
+    public Path auditLog() {
+        return root.resolve("audit.log");
+    }
+
     /** The states of the namespace. If they are lost, peers must supply them, unless there is a snapshot. */
     public Path store() {
         return root.resolve("store");

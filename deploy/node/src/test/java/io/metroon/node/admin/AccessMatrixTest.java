@@ -130,6 +130,7 @@ final class AccessMatrixTest {
         metroon = new RunningGateway(
                 vertx,
                 identities.gateway(new OpenIdProvider(vertx, issuer, System::nanoTime)),
+                new AuditFacade(directory.resolve("audit.log")),
                 new AdminFacade(cluster, cluster, new PiecewiseBackup()));
         SSLContext anybody = identities.client(null);
         for (Who who : Who.values()) {
@@ -260,6 +261,10 @@ final class AccessMatrixTest {
         matrix.put(
                 "POST /v1/rename",
                 new Ask(Row.CHANGE, "/v1/rename", "{\"from\":\"/private/f\",\"to\":\"/private/g\"}"));
+        matrix.put(
+                "POST /v1/transactions",
+                new Ask(Row.CHANGE, "/v1/transactions", "{\"do\":[{\"op\":\"create\",\"path\":\"/private/t\"}]}"));
+        matrix.put("GET /v1/audit/{path}", new Ask(Row.READ, "/v1/audit/elsewhere", ""));
         matrix.put("GET /v1/watch/{path}", new Ask(Row.READ, "/v1/watch/private/f?live=false", ""));
         matrix.put("GET /v1/locks/{path}", new Ask(Row.READ, "/v1/locks/private/f", ""));
         matrix.put("POST /v1/locks/{path}", new Ask(Row.CHANGE, "/v1/locks/private/f", "{}"));

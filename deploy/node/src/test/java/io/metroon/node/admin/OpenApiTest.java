@@ -51,8 +51,12 @@ final class OpenApiTest {
     @BeforeAll
     static void start(Vertx vertx) throws IOException {
         document = document();
-        metroon = new RunningGateway(vertx, administration());
+        metroon = new RunningGateway(vertx, administration(), audit());
         metroon.service.raiseLevel();
+    }
+
+    private static Facade audit() {
+        return new AuditFacade(Path.of("no-audit.log"));
     }
 
     static JsonNode document() throws IOException {
@@ -80,6 +84,7 @@ final class OpenApiTest {
         List<Resource> resources = new ArrayList<>(
                 new RestFacade("x", registry, new Passwords(), () -> false, GatewayConfig.Bounds.DEFAULT).resources());
         resources.addAll(administration().resources());
+        resources.addAll(audit().resources());
         Set<String> routes = new TreeSet<>();
         for (Resource resource : resources) {
             String path = resource.path() + (resource.isSubtree() ? "/{path}" : "");
@@ -184,6 +189,12 @@ final class OpenApiTest {
                 new Step("watch", "GET", "/v1/watch/tour?after=0&live=false", ""),
                 new Step("delete", "DELETE", "/v1/fs/tour/moved", ""),
                 new Step("delete", "DELETE", "/v1/fs/tour/moved", ""),
+                new Step(
+                        "transaction",
+                        "POST",
+                        "/v1/transactions",
+                        "{\"do\":[{\"op\":\"create\",\"path\":\"/tour/t\"}]}"),
+                new Step("audit", "GET", "/v1/audit/tour", ""),
                 new Step("listUsers", "GET", "/v1/users", ""),
                 new Step("listTokens", "GET", "/v1/tokens", ""),
                 new Step("createToken", "POST", "/v1/tokens", "{}"),
