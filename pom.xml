@@ -1,10 +1,24 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" child.project.url.inherit.append.path="false" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.metroon</groupId>
   <artifactId>metroon-parent</artifactId>
   <version>${revision}</version>
   <packaging>pom</packaging>
+
+  <description>Metroon is a replicated file namespace.</description>
+  <url>${repository.url}</url>
+  <licenses>
+    <license>
+      <name>Apache-2.0</name>
+      <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
+    </license>
+  </licenses>
+  <developers>
+    <developer>
+      <name>Metroon maintainers</name>
+    </developer>
+  </developers>
   <modules>
     <module>testing</module>
     <module>consensus/core</module>
@@ -19,13 +33,21 @@
     <module>clients/cli</module>
     <module>deploy/certificates</module>
     <module>deploy/node</module>
+    <module>deploy/embedded</module>
     <module>deploy/local-cluster</module>
     <module>deploy/benchmarks</module>
     <module>deploy/distribution</module>
     <module>deploy/cluster-tests</module>
   </modules>
+  <scm child.scm.connection.inherit.append.path="false" child.scm.url.inherit.append.path="false">
+    <connection>scm:git:${repository.url}</connection>
+    <url>${repository.url}</url>
+  </scm>
+
   <properties>
     <revision>0.1.0-SNAPSHOT</revision>
+    <!-- Where the sources are published; deploy/release sets it. -->
+    <repository.url>https://metroon.example</repository.url>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Counting what tests reach takes a search of states seven times as long: -Pcoverage counts. -->
@@ -659,6 +681,75 @@
       <properties>
         <jacoco.skip>false</jacoco.skip>
       </properties>
+    </profile>
+    <profile>
+      <!-- The libraries as users get them. Only with -pl deploy/embedded -am: the command line needs the plain client. -->
+      <id>publish</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>flatten-maven-plugin</artifactId>
+            <configuration>
+              <flattenMode>ossrh</flattenMode>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- What deploy/release adds to each library. -->
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <configuration>
+              <doclint>none</doclint>
+              <quiet>true</quiet>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <!-- Without generated code. -->
+              <sourcepath>${project.basedir}/src/main/java</sourcepath>
+              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.1</version>
+            <configuration>
+              <outputFormat>json</outputFormat>
+              <includeProvidedScope>false</includeProvidedScope>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

@@ -8,6 +8,7 @@
     <relativePath>../pom.xml</relativePath>
   </parent>
   <artifactId>metroon-fs-gateway</artifactId>
+  <name>metroon-fs-gateway</name>
   <dependencies>
     <dependency>
       <groupId>io.metroon</groupId>

@@ -8,6 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>metroon-content-store</artifactId>
+  <name>metroon-content-store</name>
   <dependencies>
     <dependency>
       <groupId>io.metroon</groupId>

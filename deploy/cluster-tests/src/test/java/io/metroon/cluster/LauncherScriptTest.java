@@ -27,7 +27,7 @@ class LauncherScriptTest {
         Process process = new ProcessBuilder(List.of(
                         "shellcheck",
                         CHECKOUT.resolve("deploy/metroon").toString(),
-                        CHECKOUT.resolve("deploy/distribution/reproducible.sh").toString(),
+                        CHECKOUT.resolve("deploy/release").toString(),
                         CHECKOUT.resolve("deploy/distribution/deb.sh").toString(),
                         CHECKOUT.resolve("deploy/distribution/debian/postinst").toString(),
                         CHECKOUT.resolve("deploy/distribution/debian/prerm").toString(),
