@@ -721,7 +721,7 @@
               <quiet>true</quiet>
               <detectOfflineLinks>false</detectOfflineLinks>
               <!-- Without generated code. -->
-              <sourcepath>${project.basedir}/src/main/java</sourcepath>
+              <excludePackageNames>io.metroon.*.wire</excludePackageNames>
               <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
             </configuration>
             <executions>

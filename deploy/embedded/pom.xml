@@ -10,7 +10,6 @@
   <artifactId>metroon-embedded</artifactId>
   <name>metroon-embedded</name>
 
-  <!-- Tested as its users get it: ReleaseTest runs docs/examples/java. -->
   <dependencies>
     <dependency>
       <groupId>io.metroon</groupId>

@@ -11,7 +11,7 @@ const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.mi
 export async function inBrowser(pictures, settings, scenario) {
   const browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium", args: ["--no-sandbox"] });
   const context = await browser.newContext({ viewport: { width: 1280, height: 860 }, locale: "en-US", ...settings });
-  context.setDefaultTimeout(90_000);
+  context.setDefaultTimeout(60_000);
   const page = await context.newPage();
   const devtools = await context.newCDPSession(page);
   const errors = [];
@@ -39,9 +39,17 @@ export async function inBrowser(pictures, settings, scenario) {
     assert.deepEqual(errors, []);
   } catch (failure) {
     await page.screenshot({ path: join(pictures, "failed.png") });
-    console.error(errors.join("\n"));
+    console.error([...new Set(errors)].join("\n"));
     throw failure;
   } finally {
     await browser.close();
   }
+}
+
+/** Sends JSON as another client would, and returns the answer. */
+export async function post(url, body, headers = {}) {
+  const answer = await fetch(url, { method: "POST", body: JSON.stringify(body), headers: { "Content-Type": "application/json", Prefer: "wait=30", ...headers } });
+  const text = await answer.text();
+  assert.ok(answer.ok, text);
+  return JSON.parse(text || "{}");
 }

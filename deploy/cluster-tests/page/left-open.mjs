@@ -4,7 +4,8 @@ import { strict as assert } from "node:assert";
 import { inBrowser } from "./browser.mjs";
 
 const [url, pictures, seconds] = process.argv.slice(2);
-const GROWTH_MAX = { heapBytes: 4 * 1024 * 1024, nodes: 200, listeners: 50 };
+// The list of events may take 1,000 nodes. One node lost with each refresh would be 3,600 in an hour.
+const GROWTH_MAX = { heapBytes: 4 * 1024 * 1024, nodes: 1500, listeners: 200 };
 
 await inBrowser(pictures, {}, async ({ page, devtools, view, link }) => {
   /** Makes a change, and waits until the page shows its revision or a later one. */

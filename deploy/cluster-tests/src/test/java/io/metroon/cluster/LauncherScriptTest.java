@@ -41,7 +41,6 @@ class LauncherScriptTest {
                         Program.script("webdav/davfs2.sh"),
                         Program.script("webdav/gio.sh"),
                         Program.script("webdav/npm.sh"),
-                        Program.script("page.sh"),
                         CHECKOUT.resolve(".ci/run").toString()))
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())

@@ -1,43 +1,83 @@
 package io.metroon.cluster;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
-/** The web page in a real browser. The pictures of each step are in {@code target/page}. */
+/**
+ * The web page in Chromium. The scripts in {@code page} have the assertions, and leave screenshots in {@code target/page}. They share a
+ * cluster, which loses a node in the second test and gets users in the third.
+ *
+ * <p>{@code -Dpage.seconds=3600} leaves the page open for an hour. {@code -Dpage.clone=true} starts the cluster from a fresh clone.
+ */
 @Tag("full")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PageTest {
-    @Test
-    void aNewcomer_seesTheCluster_usesFiles_andWatchesTheLeaderDie() throws Exception {
+    private static final int OPEN_SECONDS = Integer.getInteger("page.seconds", 5);
+
+    private static TestCluster cluster;
+    private static Program browser;
+
+    @BeforeAll
+    static void start() throws Exception {
+        browser = new Program("page");
+        cluster = TestCluster.in(TestCluster.temporaryDirectory(), 3);
         Program.require("npm", "node", "chromium");
-        Path pictures = Files.createDirectories(Path.of("target", "page").toAbsolutePath());
-        try (TestCluster cluster = TestCluster.start(3);
-                Program browser = new Program("page")) {
-            int leader = cluster.awaitLeader();
-            int other = cluster.nodes().stream()
-                    .filter(node -> node != leader)
-                    .findFirst()
-                    .orElseThrow();
-            String clusterFile = cluster.directory().resolve("cluster.json").toString();
-            String work = browser.work().resolve("round").toString();
-            Files.createDirectory(Path.of(work));
-
-            browser.run(5, Program.script("page.sh"), cluster.url(other), clusterFile, pictures.toString(), work);
-
-            try (Stream<Path> taken = Files.list(pictures)) {
-                assertThat(taken.map(picture -> picture.getFileName().toString()))
-                        .contains(
-                                "1-cluster.png",
-                                "2-files.png",
-                                "3-file.png",
-                                "4-consistency.png",
-                                "5-cut-off.png",
-                                "6-leader-killed.png");
-            }
+        browser.run(5, "sh", "-c", "cp \"$0\"/* . && npm ci --silent --no-audit --no-fund", Program.script("page"));
+        if (Boolean.getBoolean("page.clone")) {
+            browser.run(1, "git", "clone", "-q", DocumentsTest.CHECKOUT.toString(), "clone");
+            String up = "METROON_BUILD_DIR=$PWD/build clone/deploy/metroon up --data \"$0\" --http-port $1";
+            Report.line(
+                    "%s", browser.run(20, "sh", "-c", up, cluster.directory().toString(), "" + cluster.port()));
+        } else {
+            cluster.up();
         }
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        try {
+            cluster.close();
+        } finally {
+            browser.close();
+        }
+    }
+
+    private static void run(String script, int node, Object argument) throws Exception {
+        Path pictures = Files.createDirectories(Path.of("target", "page").toAbsolutePath());
+        Report.line(
+                "%s",
+                browser.run(
+                        10 + OPEN_SECONDS / 60,
+                        "node",
+                        script,
+                        cluster.url(node),
+                        pictures.toString(),
+                        argument.toString()));
+    }
+
+    @Test
+    @Order(1)
+    void aPageLeftOpen_staysCurrent_andDoesNotGrow() throws Exception {
+        run("left-open.mjs", 1, OPEN_SECONDS);
+    }
+
+    @Test
+    @Order(2)
+    void aNewcomer_usesFiles_changesTheCluster_andKillsTheLeaderThatServesThePage() throws Exception {
+        run("first-minutes.mjs", 3, cluster.pid(3));
+    }
+
+    @Test
+    @Order(3)
+    void withUsers_thePageAsksToSignIn_alsoOnAPhoneInTheDark() throws Exception {
+        run("sign-in.mjs", 1, "the password of root");
     }
 }

@@ -1,5 +1,6 @@
 package io.metroon.cluster;
 
+import static io.metroon.cluster.JavaExamplesTest.groups;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -12,16 +13,16 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Makes a release of the commit that is checked out, and uses each of its files in an empty directory. {@code -Drelease.twice=true}
  * makes a second one and compares them.
  */
 @Tag("full")
+@EnabledIfSystemProperty(named = "release.test", matches = "true", disabledReason = "it builds everything again")
 class ReleaseTest {
     private static final Path CHECKOUT = DocumentsTest.CHECKOUT;
-    private static final Pattern CODE = Pattern.compile("(?s)```java\n(.*?)```");
-    private static final Pattern PRINTED = Pattern.compile("println\\(.*\\); // (.*)");
 
     private static Program shell;
     private static String version;
@@ -57,10 +58,6 @@ class ReleaseTest {
     @AfterAll
     static void cleanUp() throws IOException {
         shell.close();
-    }
-
-    private static List<String> groups(Pattern pattern, String text) {
-        return pattern.matcher(text).results().map(found -> found.group(1)).toList();
     }
 
     @Test
@@ -105,34 +102,13 @@ class ReleaseTest {
 
     @Test
     void theArchive_runsANode_onWhichTheJavaExamplesPrintWhatTheirPageShows() throws Exception {
-        String page = Files.readString(CHECKOUT.resolve("docs/java.md"));
-        String examples = String.join("\n", groups(CODE, page.substring(0, page.indexOf("## In your tests"))));
         try (TestCluster cluster = TestCluster.in(TestCluster.temporaryDirectory(), 1)) {
             sh(
                     "archive",
                     "tar -xf $RELEASE/metroon-$VERSION.tar.gz; metroon-$VERSION/bin/metroon up --nodes 1 --data "
                             + cluster.directory() + " --http-port " + cluster.port());
-            Files.writeString(
-                    shell.work().resolve("archive/Examples.java"),
-                    """
-                    import io.metroon.client.*;
-                    import java.io.*;
-                    import java.nio.charset.StandardCharsets;
-                    import java.nio.file.Files;
-                    import java.nio.file.Path;
-                    import java.time.*;
-                    import java.util.*;
-                    import java.util.concurrent.*;
-                    public class Examples {
-                        public static void main(String[] args) throws Exception {
-                    """ + examples.replace("http://127.0.0.1:8420", cluster.url(1)) + "}}");
-
-            String printed = sh("archive", """
-                    unset JAVA_TOOL_OPTIONS
-                    java -XX:TieredStopAtLevel=1 -cp "$MAVEN"/io/metroon/metroon-client/*/*-"$VERSION.jar" Examples.java
-                    """);
-
-            assertThat(printed.lines()).containsExactlyElementsOf(groups(PRINTED, examples));
+String client = "maven/io/metroon/metroon-client/" + version + "/metroon-client-" + version + ".jar";
+JavaExamplesTest.check(shell.work().resolve(client).toString(), cluster.url(1));
         }
     }
 

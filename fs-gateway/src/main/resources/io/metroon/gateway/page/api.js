@@ -27,10 +27,12 @@ export function signOut() {
   location.reload();
 }
 
+/** The UTF-8 of a text, in base64. */
+export const base64 = (text) => btoa(String.fromCharCode(...new TextEncoder().encode(text)));
+
 /** Remembers a password, or a token if `user` is empty, once the node accepts it. */
 export async function signIn(user, secret) {
-  const bytes = new TextEncoder().encode(`${user}:${secret}`);
-  const value = user === "" ? `Bearer ${secret}` : `Basic ${btoa(String.fromCharCode(...bytes))}`;
+  const value = user === "" ? `Bearer ${secret}` : `Basic ${base64(`${user}:${secret}`)}`;
   await request("/v1", { headers: { Authorization: value } });
   sessionStorage.setItem(KEY, value);
 }

@@ -178,6 +178,8 @@ function NodeRow({ node, cluster, onChange }) {
   const canLead = node.ready && !leads && node.member === "voter";
   const otherRole = { voter: "learner", learner: "voter" }[node.member];
   const log = history.logs.get(node.id);
+  // Nodes answer only the pages of members, so this one would not even learn the outcome.
+  const removable = node.http === location.origin ? { disabled: true, title: "Remove it on the page of another node" } : {};
   return tr(
     null,
     th({ scope: "row" }, a({ href: node.http }, `Node ${node.id}`)),
@@ -194,7 +196,7 @@ function NodeRow({ node, cluster, onChange }) {
         otherRole !== undefined &&
         button({ class: "outline secondary small", onClick: () => onChange(changeRole(node, cluster, otherRole)) }, `Make ${otherRole}`),
       cluster.nodes.length > 1 &&
-        button({ class: "outline secondary small", onClick: () => onChange(remove(node, cluster)) }, "Remove"),
+        button({ class: "outline secondary small", ...removable, onClick: () => onChange(remove(node, cluster)) }, "Remove"),
     ),
   );
 }

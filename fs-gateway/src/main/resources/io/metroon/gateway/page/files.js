@@ -1,21 +1,18 @@
 import { Dialog, h, tags, useEffect, useRef, useState } from "./dom.js";
-import { get, nameInUrl, nameOf, request, send, upload } from "./api.js";
+import { get, nameInUrl, nameOf, send, upload } from "./api.js";
+import { Entry } from "./entry.js";
 import { bytes, count, date } from "./format.js";
 
-const { a, button, dd, div, dl, dt, footer, form, img, input, label, nav, p, pre, progress, section, span } = tags;
+const { a, button, div, footer, input, nav, p, progress, section, span } = tags;
 
 const PAGE_ENTRIES = 1000;
 const ROW_PIXELS = 36;
 /** Rows drawn above and below the visible ones. */
 const ROWS_AROUND = 10;
 const UPLOADS_AT_ONCE = 4;
-const PREVIEW_BYTES = 64 * 1024;
-const PICTURE_BYTES_MAX = 32 * 1024 * 1024;
-const PICTURES = { png: "png", jpg: "jpeg", jpeg: "jpeg", gif: "gif", webp: "webp", svg: "svg+xml", avif: "avif" };
 
 const hash = (path) => `#/files${path}`;
 const child = (path, entry) => `${path}/${nameInUrl(entry)}`;
-const parent = (path) => path.slice(0, path.lastIndexOf("/"));
 
 /** Characters of a pattern that mean something in `glob`. */
 const literal = (text) => text.replace(/[*?[\]\\]/g, (character) => `\\${character}`);
@@ -120,7 +117,7 @@ function Upload({ directory, items, onClose }) {
   return h(
     Dialog,
     { title: isOver ? "Uploaded" : "Uploading", onClose },
-    progress({ max: Math.max(1, state.total), value: state.total === 0 ? 1 : state.sent }),
+    progress({ "aria-label": "Bytes sent", max: Math.max(1, state.total), value: state.total === 0 ? 1 : state.sent }),
     p({ role: "status" }, `${count(state.done)} of ${count(state.of)} files, ${bytes(state.sent)} of ${bytes(state.total)}`),
     state.failed.slice(0, 20).map(({ path, exists, why }) => p({ class: "failure" }, `${path}: ${exists ? "exists already" : why}`)),
     state.failed.length > 20 && p(null, `and ${count(state.failed.length - 20)} more`),
@@ -130,95 +127,6 @@ function Upload({ directory, items, onClose }) {
         existing.length > 0 &&
         button({ class: "secondary", onClick: () => run(existing.map(({ item }) => item), true) }, `Replace ${count(existing.length)} existing`),
       button({ onClick: onClose, disabled: !isOver }, "Close"),
-    ),
-  );
-}
-
-/** Shows text as text and pictures as pictures. Stored content never runs: both are only data to this page. */
-function Preview({ path, stat }) {
-  const [shown, setShown] = useState(null);
-  useEffect(() => {
-    const picture = PICTURES[stat.path.slice(stat.path.lastIndexOf(".") + 1).toLowerCase()];
-    const whole = picture !== undefined && stat.size <= PICTURE_BYTES_MAX;
-    let url = null;
-    const load = async () => {
-      const range = whole || stat.size === 0 ? {} : { Range: `bytes=0-${PREVIEW_BYTES - 1}` };
-      const content = await (await request(`/v1/content${path}`, { headers: range })).arrayBuffer();
-      if (whole) {
-        url = URL.createObjectURL(new Blob([content], { type: `image/${picture}` }));
-        setShown(img({ class: "preview", src: url, alt: stat.path }));
-        return;
-      }
-      const text = new TextDecoder().decode(content);
-      const isText = !text.includes("\0") && text.split("\uFFFD").length < 4;
-      setShown(isText ? pre({ class: "preview", tabindex: 0 }, text) : p(null, "Not text: download it to see it."));
-    };
-    load().catch((refused) => setShown(p({ class: "failure" }, refused.message)));
-    return () => url !== null && URL.revokeObjectURL(url);
-  }, [path]);
-  return shown ?? p({ "aria-busy": true }, "Loading");
-}
-
-async function download(path, name) {
-  const content = await (await request(`/v1/content${path}`)).blob();
-  const link = document.createElement("a");
-  link.href = URL.createObjectURL(content);
-  link.download = name;
-  link.click();
-  setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
-}
-
-/** One entry: its attributes and content, and what one can do with it. */
-function Entry({ path, name, onClose, onChange }) {
-  const [stat, setStat] = useState(null);
-  const [failure, setFailure] = useState("");
-  const attempt = async (action) => {
-    setFailure("");
-    try {
-      await action();
-    } catch (refused) {
-      setFailure(refused.message);
-    }
-  };
-  useEffect(() => {
-    attempt(async () => setStat(await get(`/v1/fs${path}?follow=false`)));
-  }, [path]);
-  const move = (event) => {
-    event.preventDefault();
-    const target = new FormData(event.target).get("to");
-    attempt(async () => {
-      const to = target.startsWith("/") ? target : `${decodeURIComponent(parent(path))}/${target}`;
-      await send("POST", "/v1/rename", { fromBytes: path, to });
-      onChange();
-    });
-  };
-  const erase = () =>
-    confirm(`Delete ${name}${stat.type === "directory" ? " and everything in it" : ""}?`) &&
-    attempt(async () => {
-      await send("DELETE", `/v1/fs${path}${stat.type === "directory" ? "?recursive=true" : ""}`);
-      onChange();
-    });
-  const shown = stat === null ? [] : Object.entries(stat).filter(([key]) => !["path", "type", "xattrs"].includes(key));
-  return h(
-    Dialog,
-    { title: name, onClose },
-    stat !== null && stat.type === "file" && h(Preview, { path, stat }),
-    dl(
-      { class: "attributes" },
-      shown.flatMap(([key, value]) => [dt(null, key), dd(null, key.endsWith("time") ? date(value) : String(value))]),
-      Object.entries(stat?.xattrs ?? {}).flatMap(([key, value]) => [dt(null, key), dd(null, value)]),
-    ),
-    form(
-      { onSubmit: move, role: "group" },
-      input({ name: "to", "aria-label": "New name or path", defaultValue: name, required: true }),
-      button({ type: "submit" }, "Move"),
-    ),
-    p({ role: "alert", class: "failure" }, failure),
-    footer(
-      null,
-      button({ class: "secondary", onClick: erase, disabled: stat === null }, "Delete"),
-      stat?.type === "file" && button({ class: "secondary", onClick: () => attempt(() => download(path, name)) }, "Download"),
-      button({ onClick: onClose }, "Close"),
     ),
   );
 }
@@ -250,7 +158,7 @@ function Rows({ path, entries, onOpen, onEnd }) {
   useEffect(scrolled, [entries]);
   const visible = entries.slice(view.from, view.from + view.rows);
   return div(
-    { class: "listing", ref: list, onScroll: scrolled, tabindex: 0, "aria-label": "Entries" },
+    { class: "listing", ref: list, onScroll: scrolled, tabindex: 0, role: "region", "aria-label": "Entries" },
     div(
       { class: "space", style: { height: `${entries.length * ROW_PIXELS}px` } },
       visible.map((entry, i) => {
@@ -273,7 +181,7 @@ function Rows({ path, entries, onOpen, onEnd }) {
 }
 
 /** The entries of one directory. The path is that of the URL: percent-encoded, without a slash at its end. */
-export function Files({ path: given }) {
+export function Files({ path: given, cluster }) {
   const path = given.replace(/\/+$/, "");
   const [pattern, setPattern] = useState("");
   const [version, setVersion] = useState(0);
@@ -281,6 +189,8 @@ export function Files({ path: given }) {
   const [uploads, setUploads] = useState(null);
   const [failure, setFailure] = useState("");
   const [isOver, setOver] = useState(false);
+  const picker = useRef(null);
+  useEffect(() => setPattern(""), [path]);
   const [state, more] = useEntries(path, pattern, version);
   const changed = () => {
     setOpen(null);
@@ -300,7 +210,10 @@ export function Files({ path: given }) {
     const items = [...event.dataTransfer.items].map((item) => item.webkitGetAsEntry()).filter((item) => item !== null);
     setUploads((await Promise.all(items.map((item) => filesOf(item)))).flat());
   };
-  const chosen = (event) => setUploads([...event.target.files].map((file) => ({ path: file.name, file })));
+  const chosen = (event) => {
+    setUploads([...event.target.files].map((file) => ({ path: file.name, file })));
+    event.target.value = ""; // so that the same file can be chosen again
+  };
   const none = pattern === "" ? "An empty directory. Drop files here." : "No name contains this.";
   return section(
     {
@@ -317,15 +230,17 @@ export function Files({ path: given }) {
       h(Trail, { path }),
       input({ type: "search", placeholder: "Find a name here", "aria-label": "Find a name here", value: pattern, onInput: (event) => setPattern(event.target.value) }),
       button({ class: "secondary", onClick: make }, "New directory"),
-      label({ role: "button", tabindex: 0 }, "Upload", input({ type: "file", multiple: true, hidden: true, onChange: chosen })),
+      button({ onClick: () => picker.current.click() }, "Upload"),
+      input({ ref: picker, type: "file", multiple: true, hidden: true, onChange: chosen }),
     ),
     p({ role: "alert", class: "failure" }, failure || state.failure),
     h(Rows, { key: path, path, entries: state.entries, onOpen: setOpen, onEnd: more }),
     p(
       { role: "status", "aria-busy": state.busy },
-      state.entries.length === 0 && !state.busy ? none : `Entries: ${count(state.entries.length)}${state.cursor === null ? "" : " and more"}`,
+      state.failure === "" &&
+        (state.entries.length === 0 && !state.busy ? none : `Entries: ${count(state.entries.length)}${state.cursor === null ? "" : " and more"}`),
     ),
-    open !== null && h(Entry, { path: child(path, open), name: nameOf(open), onClose: () => setOpen(null), onChange: changed }),
+    open !== null && h(Entry, { path: child(path, open), name: nameOf(open), nodes: cluster?.nodes ?? [], onClose: () => setOpen(null), onChange: changed }),
     uploads !== null && h(Upload, { directory: path, items: uploads, onClose: changed }),
   );
 }

@@ -1,0 +1,41 @@
+package io.metroon.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import io.metroon.client.BlockingMetroonClient;
+import io.metroon.namespace.Chunk;
+import java.util.Random;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** The project in docs/examples/java has more, with the published libraries. */
+@Tag("full")
+@ExtendWith(MetroonExtension.class)
+class InMemoryNodeTest {
+    @RepeatedTest(2)
+    void eachTest_getsAnEmptyNode_thatStoresLargeContent(BlockingMetroonClient fs) {
+        byte[] content = new byte[200_000];
+        new Random(1).nextBytes(content);
+        assertThat(fs.exists("/a")).isFalse();
+        fs.putContent("/a", content);
+        assertThat(fs.getContent("/a")).isEqualTo(content);
+    }
+
+    @Test
+    void aClosedNode_hasNoClient(InMemoryNode node) {
+        node.close();
+        assertThatIllegalStateException().isThrownBy(node::client).withMessageContaining(node.url());
+    }
+
+    @Test
+    void aFullStore_refusesOnlyNewChunks() {
+        MemoryContentStore store = new MemoryContentStore(3);
+        byte[] hash = new byte[Chunk.HASH_BYTES];
+        assertThat(store.put(new Chunk(hash, 2, 1), new byte[2])).isCompleted();
+        assertThat(store.put(new Chunk(hash, 2, 1), new byte[2])).isCompleted();
+        assertThat(store.put(new Chunk(hash, 2, 2), new byte[2])).isCompletedExceptionally();
+    }
+}
