@@ -14,7 +14,6 @@ class JavaExamplesTest {
     private static final Pattern CODE = Pattern.compile("(?s)```java\n(.*?)```");
     private static final Pattern PRINTED = Pattern.compile("println\\(.*\\); // (.*)");
 
-
     /** The first group of each match. */
     static List<String> groups(Pattern pattern, String text) {
         return pattern.matcher(text).results().map(found -> found.group(1)).toList();
@@ -25,7 +24,9 @@ class JavaExamplesTest {
         String page = Files.readString(DocumentsTest.CHECKOUT.resolve("docs/java.md"));
         String examples = String.join("\n", groups(CODE, page.substring(0, page.indexOf("## In your tests"))));
         try (Program java = new Program("examples")) {
-            Files.writeString(java.work().resolve("Examples.java"), """
+            Files.writeString(
+                    java.work().resolve("Examples.java"),
+                    """
                     import io.metroon.client.*;
                     import java.io.*;
                     import java.nio.charset.StandardCharsets;
@@ -41,7 +42,8 @@ class JavaExamplesTest {
 
             java.run(5, "java", "-XX:TieredStopAtLevel=1", "-cp", classPath, "Examples.java");
 
-            assertThat(Files.readAllLines(java.work().resolve("printed"))).containsExactlyElementsOf(groups(PRINTED, examples));
+            assertThat(Files.readAllLines(java.work().resolve("printed")))
+                    .containsExactlyElementsOf(groups(PRINTED, examples));
         }
     }
 

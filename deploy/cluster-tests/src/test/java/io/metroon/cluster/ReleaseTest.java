@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -107,8 +106,8 @@ class ReleaseTest {
                     "archive",
                     "tar -xf $RELEASE/metroon-$VERSION.tar.gz; metroon-$VERSION/bin/metroon up --nodes 1 --data "
                             + cluster.directory() + " --http-port " + cluster.port());
-String client = "maven/io/metroon/metroon-client/" + version + "/metroon-client-" + version + ".jar";
-JavaExamplesTest.check(shell.work().resolve(client).toString(), cluster.url(1));
+            String client = "maven/io/metroon/metroon-client/" + version + "/metroon-client-" + version + ".jar";
+            JavaExamplesTest.check(shell.work().resolve(client).toString(), cluster.url(1));
         }
     }
 
