@@ -28,7 +28,7 @@ await inBrowser(pictures, phone, async ({ page, view, link, button }) => {
   await view("7-sign-in");
   await signIn("ada", "schöne Grüße");
   await link("secret").press("Enter");
-  await shows("01.03.2026, 05:45");
+  await page.getByRole("dialog").getByText("01.03.2026, 05:45").waitFor();
   await shows("only superusers");
   await page.getByRole("dialog").locator(".failure", { hasText: "/secret" }).waitFor();
   await page.keyboard.press("Escape");
