@@ -27,7 +27,7 @@ class LauncherScriptTest {
         Process process = new ProcessBuilder(List.of(
                         "shellcheck",
                         CHECKOUT.resolve("deploy/metroon").toString(),
-                        CHECKOUT.resolve("deploy/distribution/reproducible.sh").toString(),
+                        CHECKOUT.resolve("deploy/release").toString(),
                         CHECKOUT.resolve("deploy/distribution/deb.sh").toString(),
                         CHECKOUT.resolve("deploy/distribution/debian/postinst").toString(),
                         CHECKOUT.resolve("deploy/distribution/debian/prerm").toString(),
@@ -45,7 +45,6 @@ class LauncherScriptTest {
                         Program.script("webdav/davfs2.sh"),
                         Program.script("webdav/gio.sh"),
                         Program.script("webdav/npm.sh"),
-                        Program.script("page.sh"),
                         CHECKOUT.resolve(".ci/run").toString()))
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
