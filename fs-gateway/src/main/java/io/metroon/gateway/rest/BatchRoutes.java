@@ -41,10 +41,10 @@ final class BatchRoutes {
     private static final int ENTRIES_LISTED_MAX = FileRoutes.PAGE_ENTRIES_MAX;
     private static final int CONTENTS_READ_MAX = 100;
 
-
     List<Resource> resources() {
         return List.of(
-                Resource.at(Access.USERS, "/v1/batch").atRevisions(Set.of(HttpMethod.POST))
+                Resource.at(Access.USERS, "/v1/batch")
+                        .atRevisions(Set.of(HttpMethod.POST))
                         .changes(HttpMethod.POST, Json.MEDIA_TYPE, this::batch)
                         .orAs(Format.PROTOBUF.mediaType()),
                 Resource.at(Access.USERS, "/v1/transactions")
@@ -78,7 +78,6 @@ final class BatchRoutes {
             changes.add(change);
         }
         return changes;
-
     }
 
     private Future<Response> batch(Exchange call) {

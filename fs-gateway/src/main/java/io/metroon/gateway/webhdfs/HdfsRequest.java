@@ -76,8 +76,7 @@ final class HdfsRequest {
     }
 
     /** The owner of new entries; absent if no user is given, or if the namespace knows the user. */
-    @Nullable
-    String owner() {
+    @Nullable String owner() {
         if (!call.user().isEmpty()) {
             return null;
         }
@@ -134,14 +133,12 @@ final class HdfsRequest {
     }
 
     /** Permission bits in octal, with the sticky bit; absent if not given. */
-    @Nullable
-    Integer mode() {
+    @Nullable Integer mode() {
         return mode("permission");
     }
 
     /** The same from another parameter. */
-    @Nullable
-    Integer mode(String name) {
+    @Nullable Integer mode(String name) {
         String value = text(name, "");
         if (value.isEmpty() || value.equals("null")) {
             return null;

@@ -162,7 +162,10 @@ final class Scale implements Callable<Integer> {
                             rounds,
                             Duration.ofSeconds(seconds),
                             Duration.ofSeconds(warmUpSeconds),
-                            () -> client.blocking().delete(MetroonPath.of(WIDE), true),
+                            () -> {
+                                client.blocking().delete(MetroonPath.of(WIDE), true);
+                                client.blocking().trash().empty();
+                            },
                             this::row);
         }
     }

@@ -20,11 +20,12 @@ import java.util.concurrent.TimeUnit;
  * a large delete never crowds out requests. Any node whose disk is low has the trash emptied, since such a node stops leading.
  */
 public final class Housekeeping implements Runnable {
-    // At 3 microseconds per row, this costs as much as a thousand small commands; a request waits for it at most once.
-    private static final int ENTRIES_MAX = 1_000;
+    /** A request waits for so many rows at most once: about a millisecond. */
+    private static final int ENTRIES_MAX = 250;
+
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     /** After something was freed, since there is often more. */
-    private static final long SOON_MILLIS = 100;
+    private static final long SOON_MILLIS = 25;
 
     private final Namespace namespace;
     private final ReplicatedNamespace service;

@@ -33,8 +33,7 @@ public final class Ledger {
         Ballot decidedUnder;
 
         /** In Raft, the previous entry. */
-        @Nullable
-        Proposal parent;
+        @Nullable Proposal parent;
 
         Proposal(long epoch, Entry entry) {
             this.epoch = epoch;
