@@ -2,6 +2,7 @@ import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.RefusedException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Random;
 
@@ -30,6 +31,10 @@ public class Round {
     }
 
     private static MetroonClient.Builder builder(String[] arguments) {
-        return MetroonClient.builder().endpoints(arguments[0]).trust(Path.of(arguments[1]));
+        return MetroonClient.builder()
+                .endpoints(arguments[0])
+                .trust(Path.of(arguments[1]))
+                .timeout(Duration.ofMinutes(2))
+                .attemptTimeout(Duration.ofMinutes(1));
     }
 }

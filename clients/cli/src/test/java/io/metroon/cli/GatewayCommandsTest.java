@@ -269,8 +269,9 @@ class GatewayCommandsTest {
     void group_addsAndRemovesOneMembership_andRefusesWhatWouldChangeNothing() {
         gateway.service.raiseLevel();
         metroon.input("long enough".getBytes(StandardCharsets.UTF_8));
-        done("user", "add", "root", "--password-stdin");
-        assertThat(asRoot("user", "add", "ada", "--no-password")).isZero();
+        done("user", "add", "root", "--password-stdin", "--timeout", "60");
+        assertThat(asRoot("user", "add", "ada", "--no-password", "--timeout", "60"))
+                .isZero();
 
         assertThat(asRoot("group", "add", "staff", "ada")).isZero();
         assertThat(metroon.out()).isEqualTo("Groups of ada: ada,staff\n");
