@@ -152,7 +152,7 @@ final class LogWriter {
     private void mark() {
         try {
             long chosen = chosenUpTo;
-            if (!broken && !diskFull && unfinished == null && isQueueEmpty()) {
+            if (!broken && !ended && !diskFull && unfinished == null && isQueueEmpty()) {
                 log.mark(chosen);
             }
         } catch (NoSpaceException e) {
@@ -190,7 +190,7 @@ final class LogWriter {
     private void whenUsable(LogWork work) {
         environment.logLane().execute(() -> {
             try {
-                if (!broken) {
+                if (!broken && !ended) {
                     work.run();
                 }
             } catch (IOException e) {
