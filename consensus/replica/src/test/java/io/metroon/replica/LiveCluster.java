@@ -242,7 +242,7 @@ final class LiveCluster implements AutoCloseable {
         }
     }
 
-    private record TickingClock(ScheduledExecutorService ticker) implements Environment.Clock {
+    record TickingClock(ScheduledExecutorService ticker) implements Environment.Clock {
         @Override
         public long wallClockMillis() {
             return System.currentTimeMillis();
