@@ -30,7 +30,7 @@ public final class Demo implements Callable<Integer> {
     @Option(
             names = "--tree",
             paramLabel = "DIR",
-            defaultValue = "/usr/share",
+            defaultValue = "/usr/share/doc",
             description = "A local directory to import. Default: ${DEFAULT-VALUE}.")
     private Path tree;
 
