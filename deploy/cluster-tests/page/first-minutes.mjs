@@ -1,4 +1,4 @@
-// Uses the page as a newcomer would. The screenshots are those of docs/page.md.
+// Uses the page as a new user would. The screenshots are those of docs/page.md.
 // Arguments: URL of node 3, a directory for the pictures, the process id of node 3.
 import { strict as assert } from "node:assert";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";

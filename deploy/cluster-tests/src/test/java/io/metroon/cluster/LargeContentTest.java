@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the other, at another node.
  */
 @Tag("full")
+@Tag("long")
 class LargeContentTest {
     /** Not a whole number of chunks. */
     private static final long LARGE_BYTES = (2L << 30) + 12_345;

@@ -71,7 +71,7 @@ class PageTest {
 
     @Test
     @Order(2)
-    void aNewcomer_usesFiles_changesTheCluster_andKillsTheLeaderThatServesThePage() throws Exception {
+    void aNewUser_usesFiles_changesTheCluster_andKillsTheLeaderThatServesThePage() throws Exception {
         run("first-minutes.mjs", 3, cluster.pid(3));
     }
 

@@ -12,14 +12,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Makes a release of the commit that is checked out, and uses each of its files in an empty directory. {@code -Drelease.twice=true}
  * makes a second one and compares them.
  */
 @Tag("full")
-@EnabledIfSystemProperty(named = "release.test", matches = "true", disabledReason = "it builds everything again")
+@Tag("long")
 class ReleaseTest {
     private static final Path CHECKOUT = DocumentsTest.CHECKOUT;
 

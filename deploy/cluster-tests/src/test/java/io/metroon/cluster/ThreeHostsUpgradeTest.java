@@ -6,11 +6,10 @@ import io.metroon.cluster.Hosts.Host;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Three servers with IPv4 addresses, TLS and users get this release's package in place of an earlier one. */
 @Tag("full")
-@EnabledIfSystemProperty(named = "hosts.upgrade", matches = "true", disabledReason = "it builds another release")
+@Tag("long")
 class ThreeHostsUpgradeTest {
     /** A commit that has packages. {@link UpgradeTest} begins before that. */
     private static final String EARLIER = "277a8896258327c541938ad4ea7ed903e6a43926";

@@ -60,6 +60,7 @@ class SmallScopeTest {
     }
 
     @Tag("full")
+    @Tag("long")
     @ParameterizedTest
     @MethodSource("scopes")
     void noInterleavingBreaksAgreement_andAllAreTried(Scope scope) {

@@ -136,6 +136,7 @@ class SimulationTest {
     }
 
     @Tag("full")
+    @Tag("long")
     @ParameterizedTest
     @EnumSource(EpochConfig.Engine.class)
     void everyInvariantHolds_onThousandsOfSeeds_whichReachEveryRareEvent(EpochConfig.Engine engine) {
