@@ -76,7 +76,7 @@
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.8</logback.version>
+    <logback.version>1.6.10</logback.version>
     <jackson.version>2.23.1</jackson.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <picocli.version>4.7.7</picocli.version>
