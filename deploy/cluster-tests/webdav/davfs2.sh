@@ -36,6 +36,6 @@ mkdir new
 for i in $(seq 50); do echo "$i" >"new/$i"; done
 [ "$(cat new/* | wc -l)" = 50 ]
 [ "$(find many -type f | wc -l)" = 10000 ]
-df . | grep -q "$mount"
+df . | grep "$mount" >/dev/null
 rm -r 'd ir & ü' copied new
 [ ! -e new ]

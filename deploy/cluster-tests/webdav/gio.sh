@@ -22,7 +22,7 @@ gio rename "${url}g io/ünï & co" plain
 [ "$(gio list "${url}g io")" = plain ]
 echo saved | gio save "${url}g io/plain"
 [ "$(gio cat "${url}g io/plain")" = saved ]
-gio info "${url}g io/plain" | grep -q 'size: *6$'
+gio info "${url}g io/plain" | grep 'size: *6$' >/dev/null
 gio copy "$work/chunks" "${url}g io/chunks"
 gio copy "${url}g io/chunks" "${url}g io/copied"
 gio copy "${url}g io/copied" "$work/back"

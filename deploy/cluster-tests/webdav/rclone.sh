@@ -41,7 +41,7 @@ same "$(rclone cat --offset 3 --count 2 'dav:rclone/src/a b/ü/f#1%&+.txt')" lo
 rclone cat oc:rclone/oc/e/chunks | cmp - "$work/src/e/chunks"
 # Across two chunks.
 same "$(rclone cat --offset 4194300 --count 9 dav:rclone/src/e/chunks | md5sum)" \
-    "$(tail -c +4194301 "$work/src/e/chunks" | head -c 9 | md5sum)"
+    "$(head -c 4194309 "$work/src/e/chunks" | tail -c 9 | md5sum)"
 rclone copy dav:rclone/src dav:rclone/copied
 rclone moveto dav:rclone/copied/e/big "dav:rclone/copied/moved here"
 rclone move dav:rclone/copied dav:rclone/moved
@@ -51,7 +51,7 @@ rclone check "$work/src" dav:rclone/moved
 same "$(rclone lsf dav:many | wc -l)" 10000
 same "$(rclone lsf index:many/ | wc -l)" 10000
 same "$(rclone cat 'index:rclone/src/a b/ü/f#1%&+.txt')" hello
-rclone about dav: | grep -q Used
+rclone about dav: | grep Used >/dev/null
 rclone delete dav:rclone/oc
 rclone purge dav:rclone
 same "$(rclone lsf dav: | grep -c '^rclone' || true)" 0

@@ -3,10 +3,12 @@ package io.metroon.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,5 +53,19 @@ class LauncherScriptTest {
                 .start();
         assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();
         assertThat(process.exitValue()).as(Files.readString(output)).isZero();
+    }
+
+    /** The writer then dies of SIGPIPE now and then, which fails the script. */
+    @Test
+    void withPipefail_noReaderEndsBeforeItsWriter() throws IOException {
+        try (Stream<Path> files = Files.walk(CHECKOUT.resolve("deploy"), 3)) {
+            for (Path script :
+                    files.filter(file -> file.toString().endsWith(".sh")).toList()) {
+                String text = Files.readString(script);
+                if (text.contains("pipefail")) {
+                    assertThat(text).as("%s", script).doesNotContainPattern("[^|]\\| *(head|grep -\\w*[qm])");
+                }
+            }
+        }
     }
 }
