@@ -492,7 +492,7 @@ paths:
       tags: [namespace]
       summary: Set a directory back to one of its snapshots
       description: |
-        One step, in time proportional to what has changed since; 413 `E2BIG` if that is more than 10,000 entries. What was there
+        One step, whatever has changed. Above 1,000 entries the answer has `restoring`. What was there
         is in a new snapshot, which is the answer. Only superusers may do this.
       parameters:
         - $ref: "#/components/parameters/IdempotencyKey"
@@ -521,8 +521,8 @@ paths:
       tags: [namespace]
       summary: Give back a file or directory of a snapshot
       description: |
-        One step; 413 `E2BIG` if it changes more than 10,000 entries or writes more than 16 MiB of small files. What it replaces is
-        in a new snapshot. Those who aren't superusers must own all that they restore.
+        One step. Above 1,000 entries or 4 MiB of small files the answer has `restoring`. What it replaces is
+        in a new snapshot. Those who aren't superusers must own all that they restore, and get 413 `E2BIG` above 100,000 entries.
       parameters:
         - $ref: "#/components/parameters/IdempotencyKey"
         - $ref: "#/components/parameters/Prefer"
@@ -1438,6 +1438,7 @@ components:
         created: {type: string, format: date-time}
         user: {type: string, description: Who took it; absent if the cluster had no users}
         held: {type: boolean, description: Whether it can't be deleted}
+        restoring: {$ref: "#/components/schemas/Restoring"}
     SnapshotCost:
       type: object
       additionalProperties: false
@@ -1461,6 +1462,12 @@ components:
         path: {type: string}
         pathBytes: {$ref: "#/components/schemas/EncodedOctets"}
         kept: {$ref: "#/components/schemas/Snapshot"}
+        restoring: {$ref: "#/components/schemas/Restoring"}
+    Restoring:
+      type: integer
+      description: |
+        Present while a large restore of the directory is being written: the entries written so far. Reads show its result already, and
+        changes below the directory are refused with `EBUSY`. `GET /v1/snapshots/PATH` tells when it is over.
     Undelete:
       type: object
       additionalProperties: false
@@ -1519,6 +1526,7 @@ components:
         path: {type: string}
         pathBytes: {$ref: "#/components/schemas/EncodedOctets"}
         snapshots: {type: array, items: {$ref: "#/components/schemas/Snapshot"}}
+        restoring: {$ref: "#/components/schemas/Restoring"}
         schedules:
           type: array
           description: Absent if there are none

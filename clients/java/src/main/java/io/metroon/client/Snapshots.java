@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * The snapshots of directories. What one shows is at {@code .snapshot/NAME} in its directory, for all methods that read. The methods
@@ -20,7 +21,10 @@ import java.util.function.Consumer;
 public final class Snapshots {
     private static final ObjectMapper JSON = new ObjectMapper();
 
+    private static final long POLL_MILLIS = 100;
+
     private final ClientOperations operations;
+    private final LongConsumer progress;
 
     /**
      * A snapshot.
@@ -72,7 +76,17 @@ public final class Snapshots {
     public record Cost(long entries, long bytes, boolean complete) {}
 
     Snapshots(ClientOperations operations) {
+        this(operations, entries -> {});
+    }
+
+    private Snapshots(ClientOperations operations, LongConsumer progress) {
         this.operations = operations;
+        this.progress = progress;
+    }
+
+    /** The same snapshots, where large restores report how many entries are written, on the calling thread. */
+    public Snapshots withProgress(LongConsumer entries) {
+        return new Snapshots(operations, entries);
     }
 
     /** The snapshots of a directory by name. */
@@ -142,36 +156,52 @@ public final class Snapshots {
     }
 
     /**
-     * Sets a directory back to one of its snapshots, in one step. Only superusers may do it.
+     * Sets a directory back to one of its snapshots, in one step. Only superusers may do it. If over 1,000 entries have changed, the
+     * directory is read-only until the cluster has written them. This method waits for that, unless it is interrupted or can't ask.
      *
      * @return a new snapshot of what was there before
-     * @throws RefusedException {@code E2BIG} if more than 10,000 entries have changed
      */
     public Snapshot rollBack(MetroonPath directory, Octets name) {
         ObjectNode body = JSON.createObjectNode();
         body.put("pathBytes", directory.encoded()).put("snapshotBytes", name.encoded());
-        return read(operations.json("POST", "/v1/rollback", bytes(body)));
+        JsonNode answer = operations.json("POST", "/v1/rollback", bytes(body));
+        awaitWritable(directory, answer);
+        return read(answer);
+    }
+
+    private void awaitWritable(MetroonPath directory, JsonNode answer) {
+        try {
+            for (JsonNode state = answer; state.has("restoring"); state = operations.document(target(directory))) {
+                progress.accept(state.get("restoring").asLong());
+                Thread.sleep(POLL_MILLIS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (MetroonException e) {
+            // The restore has taken effect, and the cluster ends it by itself. An exception would say that it has
+            // failed.
+        }
     }
 
     /**
-     * Gives a file or directory of a snapshot back at its own path, in one step. Those who aren't superusers must own all of it.
+     * Gives a file or directory of a snapshot back at its own path, as {@link #rollBack} does. Those who aren't superusers must own all of it.
      *
      * @param from such as {@code /projects/.snapshot/monday/plan}
      * @return a new snapshot with what was there before; empty if nothing was
-     * @throws RefusedException {@code E2BIG} if that changes more than 10,000 entries
+     * @throws RefusedException {@code E2BIG} if more than 100,000 entries would have to be checked
      */
     public Optional<Snapshot> restore(MetroonPath from) {
         ObjectNode body = JSON.createObjectNode().put("fromBytes", from.encoded());
-        return Optional.ofNullable(
-                        operations.json("POST", "/v1/restore", bytes(body)).get("kept"))
-                .map(Snapshots::read);
+        JsonNode answer = operations.json("POST", "/v1/restore", bytes(body));
+        awaitWritable(StatJson.path(answer, "path"), answer);
+        return Optional.ofNullable(answer.get("kept")).map(Snapshots::read);
     }
 
     /** The same at another path, which must not exist. */
     public void restore(MetroonPath from, MetroonPath to) {
         ObjectNode body =
                 JSON.createObjectNode().put("fromBytes", from.encoded()).put("toBytes", to.encoded());
-        JsonNode unused = operations.json("POST", "/v1/restore", bytes(body));
+        awaitWritable(to, operations.json("POST", "/v1/restore", bytes(body)));
     }
 
     /** Counts what only one snapshot holds. Only the owner of the directory and superusers may do it. */

@@ -51,8 +51,8 @@ final class UnreplicatedNamespace implements NamespaceService, AutoCloseable {
     }
 
     private void reclaim() {
-        if (namespace.hasReclaimable(clockMillis(), RETENTION_MILLIS)) {
-            apply(new Command.Reclaim(RECLAIMED_ENTRIES_MAX, RETENTION_MILLIS), null);
+        if (namespace.isRestoring() || namespace.hasReclaimable(clockMillis(), RETENTION_MILLIS)) {
+            apply(new Command.Reclaim(RECLAIMED_ENTRIES_MAX, RETENTION_MILLIS, true), null);
         }
     }
 

@@ -4,7 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
+import io.metroon.client.Snapshots;
 import io.metroon.namespace.Chunk;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
@@ -37,5 +42,25 @@ class InMemoryNodeTest {
         assertThat(store.put(new Chunk(hash, 2, 1), new byte[2])).isCompleted();
         assertThat(store.put(new Chunk(hash, 2, 1), new byte[2])).isCompleted();
         assertThat(store.put(new Chunk(hash, 2, 2), new byte[2])).isCompletedExceptionally();
+    }
+
+    @Test
+    void aLargeRestore_reportsProgress_andIsWritableWhenTheCallReturns(BlockingMetroonClient fs) {
+        fs.createDirectory("/d");
+        for (int i = 0; i < 70; i++) {
+            fs.putContent("/d/" + i, new byte[64 << 10]);
+        }
+        Octets name = fs.snapshots().create(MetroonPath.of("/")).name();
+        List<Long> progress = new ArrayList<>();
+        Snapshots snapshots = fs.snapshots().withProgress(progress::add);
+
+        fs.delete(MetroonPath.of("/d"), true);
+        snapshots.rollBack(MetroonPath.of("/"), name);
+        fs.delete(MetroonPath.of("/d"), true);
+        snapshots.restore(MetroonPath.of("/.snapshot/" + name + "/d"));
+        fs.putContent("/d/more", new byte[1]);
+
+        assertThat(progress).hasSizeGreaterThan(1);
+        assertThat(fs.entries("/d")).hasSize(71);
     }
 }

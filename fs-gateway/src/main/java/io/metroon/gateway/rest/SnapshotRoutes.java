@@ -72,7 +72,8 @@ final class SnapshotRoutes {
     }
 
     private static Response restored(FilePath path, RevisionedReply answer) {
-        List<DirectorySnapshot> kept = ((Reply.Snapshots) RestResponses.accepted(answer)).snapshots();
+        Reply.Snapshots reply = (Reply.Snapshots) RestResponses.accepted(answer);
+        List<DirectorySnapshot> kept = reply.snapshots();
         return Response.whole(Response.OK, Json.MEDIA_TYPE, Json.document(json -> {
                     json.writeStartObject();
                     Json.writePath(json, "path", path);
@@ -80,6 +81,7 @@ final class SnapshotRoutes {
                         json.writeFieldName("kept");
                         write(json, kept.get(0));
                     }
+                    writeRestoring(json, reply);
                     json.writeEndObject();
                 }))
                 .at(answer);
@@ -109,9 +111,25 @@ final class SnapshotRoutes {
             }
             SnapshotChange change = new SnapshotChange.Rollback(
                     members.path("path"), Name.of(name), DirectorySnapshot.nameAt(Instant.now()));
-            return call.execute(new Command.Snapshot(change), body)
-                    .map(answer -> document(Response.OK, changed(answer)).at(answer));
+            return call.execute(new Command.Snapshot(change), body).map(SnapshotRoutes::rolledBack);
         });
+    }
+
+    private static Response rolledBack(RevisionedReply answer) {
+        Reply.Snapshots reply = (Reply.Snapshots) RestResponses.accepted(answer);
+        return Response.whole(Response.OK, Json.MEDIA_TYPE, Json.document(json -> {
+                    json.writeStartObject();
+                    writeMembers(json, reply.snapshots().get(0));
+                    writeRestoring(json, reply);
+                    json.writeEndObject();
+                }))
+                .at(answer);
+    }
+
+    private static void writeRestoring(JsonGenerator json, Reply.Snapshots reply) throws IOException {
+        if (reply.restoring() != null) {
+            json.writeNumberField("restoring", reply.restoring());
+        }
     }
 
     private static FilePath path(Exchange call) {
@@ -219,6 +237,7 @@ final class SnapshotRoutes {
                             write(json, snapshot);
                         }
                         json.writeEndArray();
+                        writeRestoring(json, found);
                         if (!found.schedules().isEmpty()) {
                             json.writeArrayFieldStart("schedules");
                             for (SnapshotSchedule schedule : found.schedules()) {
@@ -234,6 +253,11 @@ final class SnapshotRoutes {
 
     private static void write(JsonGenerator json, DirectorySnapshot snapshot) throws IOException {
         json.writeStartObject();
+        writeMembers(json, snapshot);
+        json.writeEndObject();
+    }
+
+    private static void writeMembers(JsonGenerator json, DirectorySnapshot snapshot) throws IOException {
         Json.writeBytes(json, "name", snapshot.name().bytes());
         json.writeNumberField("revision", snapshot.revision());
         json.writeStringField("created", Timestamps.format(snapshot.createdNanos()));
@@ -241,7 +265,6 @@ final class SnapshotRoutes {
             json.writeStringField("user", snapshot.user());
         }
         json.writeBooleanField("held", snapshot.held());
-        json.writeEndObject();
     }
 
     private static void write(JsonGenerator json, SnapshotSchedule schedule) throws IOException {

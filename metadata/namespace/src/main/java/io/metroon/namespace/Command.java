@@ -260,14 +260,15 @@ public sealed interface Command {
      *
      * @param entriesMax about this many rows are freed, 1 to 10,000
      * @param retentionMillis how long, in log time, replaced or deleted content stays readable
+     * @param restores whether to write rows of a large restore instead, which takes disk space
      */
-    record Reclaim(int entriesMax, long retentionMillis) implements Command {
+    record Reclaim(int entriesMax, long retentionMillis, boolean restores) implements Command {
         /** Default retention: as long as a cursor is valid. */
         public static final long RETENTION_MILLIS = 600_000;
 
         /** Housekeeping with the default retention. */
         public Reclaim(int entriesMax) {
-            this(entriesMax, RETENTION_MILLIS);
+            this(entriesMax, RETENTION_MILLIS, true);
         }
 
         @Override

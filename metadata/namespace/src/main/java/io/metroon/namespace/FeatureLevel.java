@@ -31,7 +31,10 @@ public final class FeatureLevel {
     public static final int SIXTH = 6;
     /** Snapshots can be taken regularly. */
     public static final int SEVENTH = 7;
-    /** A recursive delete puts the directory in the trash. Entries can be restored from a snapshot. What snapshots keep is counted. */
+    /**
+     * A recursive delete puts the directory in the trash. Entries can be restored from a snapshot, and large restores are written in the
+     * background. What snapshots keep is counted, and names that are newer are indexed.
+     */
     public static final int EIGHTH = 8;
 
     /** The highest level that this release supports. */

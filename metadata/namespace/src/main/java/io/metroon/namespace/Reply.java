@@ -161,11 +161,21 @@ public sealed interface Reply
 
     /**
      * Snapshots and schedules of a directory by name; after a change only the new or changed snapshot.
+     *
+     * @param restoring how many entries a large restore of the directory has written; absent unless one is under way
      */
-    record Snapshots(List<DirectorySnapshot> snapshots, List<SnapshotSchedule> schedules) implements Reply {
-        /** Without schedules. */
+    record Snapshots(
+            List<DirectorySnapshot> snapshots,
+            List<SnapshotSchedule> schedules,
+            @Nullable Long restoring) implements Reply {
+        /** Only snapshots. */
         public Snapshots(List<DirectorySnapshot> snapshots) {
-            this(snapshots, List.of());
+            this(snapshots, List.of(), null);
+        }
+
+        /** The same as the reply to a restore whose rows are still to be written. */
+        public Snapshots pending() {
+            return new Snapshots(snapshots, schedules, 0L);
         }
     }
 

@@ -73,7 +73,7 @@ public sealed interface SnapshotChange {
     }
 
     /**
-     * Sets the directory back to a snapshot, in one step and in time proportional to what has changed since; E2BIG if that is too much.
+     * Sets the directory back to a snapshot, in one step. If much has changed, it is read-only until housekeeping has written it.
      * What was there is in a new snapshot. Only superusers may do it, since it changes entries of others. Needs
      * {@link FeatureLevel#SIXTH}.
      *
@@ -87,7 +87,7 @@ public sealed interface SnapshotChange {
     }
 
     /**
-     * Gives one entry of a snapshot back, with everything below it and all attributes, in one step; E2BIG if that is too much. Those who
+     * Gives one entry of a snapshot back, with everything below it and all attributes, in one step as a {@link Rollback} does. Those who
      * aren't superusers must own all of it. The reply has the new snapshot, if one was taken. Needs {@link FeatureLevel#EIGHTH}.
      *
      * @param entry its path from the directory on

@@ -4,6 +4,7 @@ import io.metroon.cli.console.ByteSize;
 import io.metroon.cli.console.ClusterOptions;
 import io.metroon.cli.console.Durations;
 import io.metroon.cli.console.Output;
+import io.metroon.cli.console.Progress;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
@@ -43,6 +44,8 @@ import picocli.CommandLine.Spec;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class SnapshotVerb implements Runnable {
+    private static final String WRITING = "Restored, read-only until written";
+
     @Spec
     private CommandSpec spec;
 
@@ -286,15 +289,17 @@ public final class SnapshotVerb implements Runnable {
 
         @Override
         public void run() {
-            try (MetroonClient client = cluster.connect()) {
-                Snapshots snapshots = client.blocking().snapshots();
+            Optional<Octets> kept = Optional.empty();
+            try (MetroonClient client = cluster.connect();
+                    Progress progress = print.progress(WRITING, Progress.Unit.ENTRIES)) {
+                Snapshots snapshots = client.blocking().snapshots().withProgress(entries -> progress.at(entries, -1));
                 if (to == null) {
-                    show(snapshots.restore(from).map(Snapshot::name));
+                    kept = snapshots.restore(from).map(Snapshot::name);
                 } else {
                     snapshots.restore(from, to);
-                    show(Optional.empty());
                 }
             }
+            show(kept);
         }
 
         private void show(Optional<Octets> kept) {
@@ -311,7 +316,13 @@ public final class SnapshotVerb implements Runnable {
     static final class Rollback extends OfSnapshot {
         @Override
         public void run() {
-            show("Done. What was there is in snapshot ", ask(snapshots -> snapshots.rollBack(directory, name)));
+            Snapshot kept;
+            try (Progress progress = print.progress(WRITING, Progress.Unit.ENTRIES)) {
+                kept = ask(snapshots -> snapshots
+                        .withProgress(entries -> progress.at(entries, -1))
+                        .rollBack(directory, name));
+            }
+            show("Done. What was there is in snapshot ", kept);
         }
     }
 

@@ -75,8 +75,10 @@ public final class Housekeeping implements Runnable {
             propose(new Command.RaiseLevel(service.commonFeatureLevel()));
         } else if (needsRoom() && namespace.retained().trashItems() > 0) {
             propose(new Command.Trash(new TrashChange.MakeRoom()));
+        } else if (leads && !needsRoom() && namespace.isRestoring()) {
+            propose(new Command.Reclaim(ENTRIES_MAX, retentionMillis, true));
         } else if (hasReclaimable(leads) || content.waitsForClock(service.clockMillis())) {
-            propose(new Command.Reclaim(ENTRIES_MAX, retentionMillis));
+            propose(new Command.Reclaim(ENTRIES_MAX, retentionMillis, false));
         }
     }
 

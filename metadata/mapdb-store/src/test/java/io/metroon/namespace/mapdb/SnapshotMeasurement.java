@@ -73,8 +73,8 @@ class SnapshotMeasurement {
                     "MEASURED %,d a directory, %s: median %.2f ms, worst %.2f ms%n",
                     perDirectory,
                     what,
-                    all.get(ROUNDS / 2) / 1e6,
-                    all.get(ROUNDS - 1) / 1e6);
+                    all.get(all.size() / 2) / 1e6,
+                    all.get(all.size() - 1) / 1e6);
         });
     }
 
@@ -92,14 +92,30 @@ class SnapshotMeasurement {
         time(
                 "rollback of these",
                 () -> tester.run(new Command.Snapshot(new SnapshotChange.Rollback(TOP, name, Name.of("kept")))));
+        tester.reclaim();
         drop(tester, name);
         drop(tester, Name.of("kept"));
         tester.must(Tester.take("/top", name.toString()), Tester.file(file.apply(0) + name));
         time("diff of one new name", diff);
         drop(tester, name);
+        if (name.equals(Name.of("s" + (ROUNDS - 1)))) {
+            restoreAll(tester, name);
+        }
         time("delete of all", () -> tester.run(Tester.deleteAll("/top/d")));
         time("one step of counting", () -> tester.run(new Command.Reclaim(1_000)));
         time("undelete", () -> tester.run(Tester.undelete("/top/d", "/top/d")));
+    }
+
+    private void restoreAll(Tester tester, Name name) {
+        tester.must(Tester.take("/top", name.toString()), Tester.deleteAll("/top/d"), Tester.emptyTrash());
+        tester.reclaim();
+        time(
+                "rollback of all",
+                () -> tester.run(new Command.Snapshot(new SnapshotChange.Rollback(TOP, name, Name.of("kept")))));
+        while (tester.namespace.isRestoring()) {
+            time("one step of writing it", () -> tester.run(new Command.Reclaim(250)));
+        }
+        assertThat(tester.namespace.usage().files()).isEqualTo(FILES + ROUNDS);
     }
 
     private static void drop(Tester tester, Name name) {

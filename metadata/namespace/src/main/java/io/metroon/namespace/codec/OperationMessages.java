@@ -220,12 +220,13 @@ final class OperationMessages {
         return ReclaimMessage.newBuilder()
                 .setEntriesMax(reclaim.entriesMax())
                 .setRetentionMillis(reclaim.retentionMillis())
+                .setRestores(reclaim.restores())
                 .build();
     }
 
     /** Entries older than chunked content have no retention: 0. */
     static Command.Reclaim reclaim(ReclaimMessage message) {
-        return new Command.Reclaim(message.getEntriesMax(), message.getRetentionMillis());
+        return new Command.Reclaim(message.getEntriesMax(), message.getRetentionMillis(), message.getRestores());
     }
 
     static StageChunksMessage stageChunks(Command.StageChunks stage) {

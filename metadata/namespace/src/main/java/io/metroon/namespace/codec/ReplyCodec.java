@@ -42,6 +42,7 @@ public final class ReplyCodec {
     private static final int STAGED = 41;
     private static final int EXTENT = 42;
     private static final int SNAPSHOTS = 46;
+    private static final int RESTORING = 53;
 
     private ReplyCodec() {}
 
@@ -112,7 +113,7 @@ public final class ReplyCodec {
             bytes.int8(EXTENT).int64(extent.start()).int32(extent.chunks().size());
             extent.chunks().forEach(chunk -> chunk.write(bytes));
         } else if (reply instanceof Reply.Snapshots snapshots) {
-            writeSnapshots(bytes.int8(SNAPSHOTS), snapshots);
+            writeSnapshots(bytes.int8(snapshots.restoring() == null ? SNAPSHOTS : RESTORING), snapshots);
         } else {
             writeResults(bytes.int8(RESULTS), (Reply.Results) reply, level);
         }
@@ -141,6 +142,7 @@ public final class ReplyCodec {
             case STAGED -> new Reply.Staged(new UploadId(in.int64(), in.int64()));
             case EXTENT -> readExtent(in);
             case SNAPSHOTS -> readSnapshots(in);
+            case RESTORING -> readSnapshots(in).pending();
             default -> throw new IllegalStateException("unknown kind of reply: " + kind);
         };
     }

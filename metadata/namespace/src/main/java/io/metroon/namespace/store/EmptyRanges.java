@@ -17,8 +17,12 @@ record EmptyRanges(List<Range> ranges) {
     /** Scans from more places than this at the same time are not remembered. */
     private static final int RANGES_MAX = 16;
 
-    /** From {@code from}, inclusive, to {@code to}, exclusive. */
-    private record Range(byte[] from, byte[] to) {
+    /**
+     * From {@code from}, inclusive, to {@code to}, exclusive.
+     *
+     * @param rest whether it is what was left behind a new row. Rows that are written in order shorten it, and don't split it again
+     */
+    private record Range(byte[] from, byte[] to, boolean rest) {
         boolean contains(byte[] key) {
             return Arrays.compareUnsigned(from, key) <= 0 && Arrays.compareUnsigned(key, to) < 0;
         }
@@ -47,7 +51,7 @@ record EmptyRanges(List<Range> ranges) {
         if (more.size() == RANGES_MAX) {
             more.remove(0);
         }
-        more.add(new Range(start, to));
+        more.add(new Range(start, to, false));
         return new EmptyRanges(List.copyOf(more));
     }
 
@@ -57,8 +61,11 @@ record EmptyRanges(List<Range> ranges) {
             if (range.contains(key)) {
                 List<Range> less = new ArrayList<>(ranges);
                 less.remove(range);
-                if (!Arrays.equals(range.from(), key)) {
-                    less.add(new Range(range.from(), key));
+                if (!range.rest() && !Arrays.equals(range.from(), key)) {
+                    less.add(new Range(range.from(), key, false));
+                }
+                if (less.size() < RANGES_MAX) {
+                    less.add(new Range(Arrays.copyOf(key, key.length + 1), range.to(), true));
                 }
                 return new EmptyRanges(List.copyOf(less)).without(key);
             }

@@ -13,7 +13,7 @@ public abstract class Lookahead<T> implements Iterator<T> {
     protected abstract @Nullable T advance();
 
     /** The next element without taking it, or null at the end. */
-    final @Nullable T peek() {
+    public final @Nullable T peek() {
         if (!fetched) {
             next = advance();
             fetched = true;

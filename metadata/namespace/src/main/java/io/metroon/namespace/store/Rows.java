@@ -81,9 +81,11 @@ public final class Rows implements View {
         return before;
     }
 
-    /** Removes a row, if it exists. */
-    public void remove(Table table, byte[] key) {
-        forget(table, key, store.remove(table, key));
+    /** Removes a row. Returns its value, or null if there was none. */
+    public byte @Nullable [] remove(Table table, byte[] key) {
+        byte[] before = store.remove(table, key);
+        forget(table, key, before);
+        return before;
     }
 
     private void forget(Table table, byte[] key, byte @Nullable [] before) {

@@ -69,7 +69,11 @@ public enum Table {
     /** Deleted directories that can be undeleted, in several kinds of rows: see {@code TrashView}. */
     TRASH(50, 20),
     /** 0 (1) → how many entries and bytes {@link #PAST} has. */
-    PAST_SUM(51, 21);
+    PAST_SUM(51, 21),
+    /** Directory (8), revision (8) of a row in {@link #DENTRY}, name → nothing: the name is newer than a snapshot. */
+    NEW_NAME(52, 22),
+    /** A restore that is being written: see {@code PendingRestore}. */
+    RESTORE(53, 23);
 
     /** Every snapshot has the tables up to this code. Later tables are left out while they are empty. */
     private static final int FIRST_VERSION_CODES = 8;

@@ -53,7 +53,7 @@ final class CommandHandler implements Command.Handler<Reply> {
         delete = new DeleteHandler(tree, trash, lockRules, limits);
         rename = new RenameHandler(tree, trash, lockRules, limits);
         batch = new BatchHandler(this, new QueryHandler(tree, locks, limits, rows::revision), limits);
-        reclaim = new ReclaimHandler(tree, keys, locks, snapshots, trash);
+        reclaim = new ReclaimHandler(rows, tree, keys, locks, snapshots, snapshots.restores(), trash);
         lock = new LockHandler(rows, tree, locks, create, limits);
         copy = new CopyHandler(tree, attributeRules, ownerRules, lockRules, limits);
     }

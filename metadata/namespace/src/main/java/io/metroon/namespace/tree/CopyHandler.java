@@ -59,7 +59,7 @@ final class CopyHandler {
         }
         Attributes given = ownerRules.ofWrite(copy.to(), existing, Attributes.NONE);
         lockRules.requireUnlocked(to);
-        if (there == tree && source.number() == existing.number()) {
+        if (there.view() == tree.view() && source.number() == existing.number()) {
             return new Reply.Stated(tree.stat(copy.to(), existing), false);
         }
         Inode.Draft draft = tree.change(to, existing);

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares two states of a directory, of which at least one is a snapshot. Reads only the directories in which something has changed:
- * {@link Past} has kept a row of each. There it looks at the rows that were kept, and at those written since. A directory that the caller
+ * {@link Past} has kept a row of each. There it looks at the rows that were kept, and at {@link NewNames}. A directory that the caller
  * may not list is left out.
  */
 final class Differences {
@@ -144,31 +144,52 @@ final class Differences {
     }
 
     private NavigableSet<Name> changedNames(long directory, byte[] after) {
-        NavigableSet<Name> names = new TreeSet<>();
-        byte[] first = Dentry.key(directory, Arrays.copyOf(after, after.length + 1));
-        Iterator<Row> kept = now.scan(Table.PAST, Past.start(Table.DENTRY, first));
-        while (kept.hasNext()) {
-            byte[] key = kept.next().key();
-            if (!Past.isOf(Table.DENTRY, key) || ByteWriter.int64At(key, 1) != directory) {
-                break;
-            }
-            long snapshot = Past.snapshotOf(key);
-            byte[] row = Past.keyOf(key);
-            if (snapshot >= older.revision()
-                    && snapshot < newer.revision()
-                    && Arrays.compareUnsigned(row, first) >= 0) {
-                addBounded(names, Name.of(Dentry.name(row)));
-            }
-        }
+        byte[] first = Arrays.copyOf(after, after.length + 1);
+        NavigableSet<Name> names = keptNames(directory, first);
         // A new name changes the version of its directory.
         if (older.tree().directory(directory).version()
                 != newer.tree().directory(directory).version()) {
-            Iterator<Row> children = newer.tree().children(directory, Dentry.name(first));
-            while (children.hasNext()) {
-                Row child = children.next();
-                if (RowFormat.revision(child.value()) > older.revision()) {
-                    addBounded(names, Name.of(Dentry.name(child.key())));
-                }
+            newNames(directory, first).forEach(name -> addBounded(names, Name.of(name)));
+        }
+        return names;
+    }
+
+    /** The first names that were changed or removed after the older state, and those of the newer one that were so later. */
+    private NavigableSet<Name> keptNames(long directory, byte[] first) {
+        NavigableSet<Name> names = new TreeSet<>();
+        Iterator<Row> kept = now.scan(Table.PAST, Past.start(Table.DENTRY, Dentry.key(directory, first)));
+        while (kept.hasNext() && names.size() < HELD_MAX) {
+            Row row = kept.next();
+            if (!Past.isOf(Table.DENTRY, row.key()) || ByteWriter.int64At(row.key(), 1) != directory) {
+                break;
+            }
+            long snapshot = Past.snapshotOf(row.key());
+            boolean differs = snapshot < newer.revision() ? snapshot >= older.revision() : isNew(row);
+            byte[] name = Dentry.name(Past.keyOf(row.key()));
+            if (differs && Arrays.compareUnsigned(name, first) >= 0) {
+                names.add(Name.of(name));
+            }
+        }
+        return names;
+    }
+
+    private boolean isNew(Row row) {
+        return RowFormat.revision(row.value()) > older.revision();
+    }
+
+    private List<byte[]> newNames(long directory, byte[] first) {
+        List<byte[]> indexed = NewNames.since(now, older.revision(), directory);
+        if (indexed != null) {
+            return indexed.stream()
+                    .filter(name -> Arrays.compareUnsigned(name, first) >= 0)
+                    .toList();
+        }
+        List<byte[]> names = new ArrayList<>();
+        Iterator<Row> children = newer.tree().children(directory, first);
+        while (children.hasNext() && names.size() < HELD_MAX) {
+            Row child = children.next();
+            if (isNew(child)) {
+                names.add(Dentry.name(child.key()));
             }
         }
         return names;

@@ -251,6 +251,13 @@ record Inode(
         return draft.done();
     }
 
+    /** The same directory as if it had another parent. */
+    Inode below(long directory) {
+        Draft draft = new Draft(this);
+        draft.parent = directory;
+        return draft.done();
+    }
+
     /** The same inode as if it had no extended attributes. */
     Inode withoutXattrs() {
         Draft draft = new Draft(this);

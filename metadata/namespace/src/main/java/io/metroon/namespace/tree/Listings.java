@@ -79,10 +79,7 @@ final class Listings {
     }
 
     private EncodedEntries encoded(Query.GetPage query, EntryFormat format, Start start) {
-        boolean first = start.tree() == start.tree().newest()
-                && start.after == null
-                && query.after() == null
-                && query.glob() == null;
+        boolean first = start.tree().isPlain() && start.after == null && query.after() == null && query.glob() == null;
         KeptPages.Key key = new KeptPages.Key(start.directory(), query.limit(), format);
         EncodedEntries known = first ? kept.at(start.state, key) : null;
         if (known != null) {
@@ -136,6 +133,9 @@ final class Listings {
             tree.serve(admission);
             PathWalk.Found found = PathWalk.directory(tree, query.path(), limits.linksFollowedMax());
             long directory = Checks.requireDentry(found.place()).inode();
+            if (query.to() == null && !found.isPast() && PendingRestore.overlaps(found.tree(), directory)) {
+                throw PendingRestore.busy(query.path());
+            }
             Differences.Side current = new Differences.Side(tree, Long.MAX_VALUE);
             Differences differences = new Differences(
                     state.view(),

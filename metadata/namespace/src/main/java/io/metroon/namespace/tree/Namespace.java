@@ -89,7 +89,7 @@ public final class Namespace implements AutoCloseable {
     private StateHeader format() {
         rows.reset(StateHeader.EMPTY);
         commands.accounts().reset();
-        tree.past().reset();
+        tree.reset();
         tree.format();
         return new StateHeader(0, 0, rows.counters(), rows.digest());
     }
@@ -98,7 +98,7 @@ public final class Namespace implements AutoCloseable {
         rows.reset(stored);
         keys.reset();
         commands.accounts().reset();
-        tree.past().reset();
+        tree.reset();
         clock.read(stored.logClockMillis());
         return stored;
     }
@@ -290,6 +290,11 @@ public final class Namespace implements AutoCloseable {
                 || Snapshots.firstDeleted(view) != null
                 || new Schedules(view).firstDue(nowMillis) != null
                 || Extents.hasReclaimable(view, nowMillis, retentionMillis);
+    }
+
+    /** Whether a restore waits for {@link Command.Reclaim#restores} to write its rows. */
+    public boolean isRestoring() {
+        return PendingRestore.of(state.view()) != null;
     }
 
     /** Whether a file, retained content or an upload uses a chunk in the current state. */

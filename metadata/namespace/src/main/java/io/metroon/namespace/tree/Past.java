@@ -13,10 +13,12 @@ import io.metroon.namespace.store.Table;
 import io.metroon.namespace.store.View;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -130,7 +132,7 @@ final class Past {
         newest = Math.max(newest, snapshot.revision());
     }
 
-    /** Keeps nothing more for a snapshot. {@link #reclaim} frees what was kept. */
+    /** Keeps nothing more for a snapshot. {@link PastReclaimer} frees what was kept. */
     void remove(long directory, DirectorySnapshot snapshot) {
         forget(directory, snapshot);
         rows.put(Table.SNAPSHOT, Snapshots.deletedKey(snapshot.revision()), RowFormat.empty(rows.revision()));
@@ -168,10 +170,23 @@ final class Past {
         }
     }
 
-    /** Refuses to delete a directory that has snapshots, or one above such a directory: EBUSY. */
+    /** The directories that have snapshots. */
+    Set<Long> directories() {
+        return Collections.unmodifiableSet(snapshots.keySet());
+    }
+
+    /** Whether a snapshot may show a directory. */
+    boolean shows(long directory) {
+        return !holders(directory).isEmpty();
+    }
+
+    /** Refuses to delete a directory that has snapshots or is being restored, or one above such a directory: EBUSY. */
     void requireNoneIn(FilePath path, Inode inode) {
         if (!inode.isDirectory()) {
             return;
+        }
+        if (newest != 0 && PendingRestore.isWithin(tree, inode.number())) {
+            throw PendingRestore.busy(path);
         }
         for (long directory : snapshots.keySet()) {
             if (tree.isWithin(directory, inode.number())) {
@@ -186,7 +201,7 @@ final class Past {
     }
 
     /** The newest snapshot of a directory up to a revision; 0 if there is none. */
-    private long floor(long directory, long revision) {
+    long floor(long directory, long revision) {
         NavigableSet<Long> revisions = snapshots.get(directory);
         Long found = revisions == null ? null : revisions.floor(revision);
         return found == null ? 0 : found;
@@ -275,7 +290,8 @@ final class Past {
         return snapshot;
     }
 
-    private void remember(long directory, Holders holders) {
+    /** Notes that rows of a directory are kept. */
+    void remember(long directory, Holders holders) {
         byte[] key = directoryKey(holders.newest(), directory);
         byte[] before = rows.get(Table.PAST_DIRECTORY, key);
         KeptDirectory known = before == null ? KeptDirectory.NEW : KeptDirectory.decode(before);
@@ -298,7 +314,7 @@ final class Past {
     }
 
     /** The tables with rows that belong to an entry. That of a directory's attributes is kept by itself. */
-    private static List<Table> tables(Inode inode) {
+    static List<Table> tables(Inode inode) {
         List<Table> tables = new ArrayList<>();
         if (inode.hasRow() && !inode.isDirectory()) {
             tables.add(Table.INODE);
@@ -332,119 +348,6 @@ final class Past {
         static KeptDirectory decode(byte[] value) {
             ByteReader in = RowFormat.payload(value);
             return new KeptDirectory(Holders.read(in), in.rest());
-        }
-    }
-
-    // ---- freeing ----
-
-    /**
-     * Frees about {@code rowsMax} rows that only deleted snapshots needed; older snapshots get theirs. Returns how much of
-     * {@code rowsMax} is left.
-     */
-    int reclaim(int rowsMax) {
-        int left = rowsMax;
-        byte[] deleted = Snapshots.firstDeleted(rows);
-        while (left > 0 && deleted != null) {
-            long snapshot = ByteWriter.int64At(deleted, NUMBER_BYTES);
-            Iterator<Row> directories = rows.scan(Table.PAST_DIRECTORY, ByteWriter.key(snapshot));
-            Row first = directories.hasNext() ? directories.next() : null;
-            if (first != null && ByteWriter.int64At(first.key(), 0) == snapshot) {
-                left -= free(first, snapshot, left);
-            } else {
-                rows.remove(Table.SNAPSHOT, deleted);
-                left--;
-            }
-            deleted = Snapshots.firstDeleted(rows);
-        }
-        return Math.max(0, left);
-    }
-
-    /** Frees rows of one directory, or hands them on. Returns how many were looked at. */
-    private int free(Row row, long snapshot, int rowsMax) {
-        long directory = ByteWriter.int64At(row.key(), NUMBER_BYTES);
-        KeptDirectory kept = KeptDirectory.decode(row.value());
-        Holders heirs = kept.holders().map(this::floor);
-        int visited = 0;
-        byte[] last = kept.freed();
-        if (last.length == 0) {
-            last = start(Table.DENTRY, ByteWriter.key(directory));
-            visited++;
-            free(key(Table.INODE, ByteWriter.key(directory), snapshot), directory, heirs);
-        }
-        Iterator<Row> entries = rows.scan(Table.PAST, Arrays.copyOf(last, last.length + 1));
-        while (visited < rowsMax && entries.hasNext()) {
-            byte[] key = entries.next().key();
-            if (!isOf(Table.DENTRY, key) || ByteWriter.int64At(key, 1) != directory) {
-                break;
-            }
-            visited++;
-            last = key;
-            if (snapshotOf(key) == snapshot) {
-                free(key, directory, heirs);
-            }
-        }
-        if (visited < rowsMax) {
-            rows.remove(Table.PAST_DIRECTORY, row.key());
-        } else {
-            byte[] progress = new KeptDirectory(kept.holders(), last).encode(rows.revision());
-            rows.put(Table.PAST_DIRECTORY, row.key(), progress);
-        }
-        return visited;
-    }
-
-    /** Frees a kept row with what belongs to it, or hands it on to the next older snapshot, if that shows it too. */
-    private void free(byte[] place, long directory, Holders heirs) {
-        byte[] value = rows.get(Table.PAST, place);
-        if (value == null) {
-            return;
-        }
-        long snapshot = snapshotOf(place);
-        byte[] next = inherited(rows, place, value, heirs);
-        boolean stays = next != null;
-        Inode inode = inode(rows, place, value);
-        if (inode != null) {
-            byte[] number = ByteWriter.key(inode.number());
-            for (Table of : tables(inode)) {
-                move(key(of, number, snapshot), stays ? key(of, number, heirs.newest()) : null);
-            }
-            PastSum.add(rows, snapshot, inode, -1);
-            if (stays) {
-                PastSum.add(rows, heirs.newest(), inode, 1);
-            } else if (inode.isChunked()) {
-                extents.doom(inode.contentNumber());
-            }
-        }
-        move(place, next);
-        if (stays) {
-            remember(directory, heirs);
-        }
-    }
-
-    /** Where a kept row goes when its snapshot is deleted; null if no other one needs it. */
-    static byte @Nullable [] inherited(View view, byte[] place, byte[] value, Holders heirs) {
-        byte[] next = key(isOf(Table.DENTRY, place) ? Table.DENTRY : Table.INODE, keyOf(place), heirs.newest());
-        boolean shown = !heirs.isEmpty() && RowFormat.revision(value) <= heirs.newest();
-        return shown && view.get(Table.PAST, next) == null ? next : null;
-    }
-
-    /** The inode whose rows were kept with a row; null for the name of a directory. */
-    static @Nullable Inode inode(View view, byte[] place, byte[] value) {
-        if (isOf(Table.INODE, place)) {
-            return Inode.decode(ByteWriter.int64At(place, 1), value);
-        }
-        Dentry dentry = Dentry.decode(value);
-        if (dentry.isDirectory() || dentry.embedded() != null) {
-            return dentry.embedded();
-        }
-        byte[] row = view.get(Table.PAST, key(Table.INODE, ByteWriter.key(dentry.inode()), snapshotOf(place)));
-        return Inode.decode(dentry.inode(), Objects.requireNonNull(row));
-    }
-
-    private void move(byte[] from, byte @Nullable [] to) {
-        byte[] value = Objects.requireNonNull(rows.get(Table.PAST, from));
-        rows.remove(Table.PAST, from);
-        if (to != null) {
-            rows.put(Table.PAST, to, value);
         }
     }
 }

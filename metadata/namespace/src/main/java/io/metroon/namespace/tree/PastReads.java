@@ -54,7 +54,7 @@ final class PastReads {
             throw new RefusedException(
                     ErrorCode.ESTALE, "of revision " + at.revision() + " only the entries are kept, in a snapshot");
         }
-        TreeView today = new TreeView(newest.view());
+        TreeView today = new TreeView(newest.view()).forReading();
         RevisionedReply answer =
                 reader.answer(at.query(), new Admission(admission.caller(), admission.token(), today), state);
         if (answer.revision() != state.revision()) {

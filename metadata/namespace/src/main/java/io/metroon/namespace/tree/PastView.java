@@ -43,6 +43,8 @@ record PastView(View now, long revision) implements View {
 
     /** The current rows of a directory that weren't written since, and the kept ones. */
     private final class Merged extends Lookahead<Row> {
+        private static final byte[] HIDDEN = RowFormat.empty(Long.MAX_VALUE);
+
         private final Table table;
         private final byte[] from;
         private final Iterator<Row> current;
@@ -61,52 +63,46 @@ record PastView(View now, long revision) implements View {
         }
 
         private @Nullable Row current() {
-            while (current.hasNext()) {
-                Row row = current.next();
-                if (!isOfDirectory(row.key())) {
-                    return null;
-                }
-                if (isShown(row.value())) {
-                    return row;
-                }
-            }
-            return null;
+            Row row = current.hasNext() ? current.next() : null;
+            return row != null && isOfDirectory(row.key()) ? row : null;
         }
 
         private boolean isOfDirectory(byte[] key) {
             return ByteWriter.int64At(key, 0) == ByteWriter.int64At(from, 0);
         }
 
-        /** Of the versions of a row, the first that was kept for this snapshot or a later one counts. */
+        /** A version that was kept for an earlier snapshot gets the value {@link #HIDDEN}. */
         private @Nullable Row kept() {
-            while (kept.hasNext()) {
-                Row row = kept.next();
-                byte[] key = Past.keyOf(row.key());
-                if (!Past.isOf(table, row.key()) || !isOfDirectory(key)) {
-                    return null;
-                }
-                boolean wanted = Arrays.compareUnsigned(key, from) >= 0 && !Arrays.equals(key, decided);
-                if (wanted && Past.snapshotOf(row.key()) >= revision) {
-                    decided = key;
-                    if (isShown(row.value())) {
-                        return new Row(key, row.value());
-                    }
+            Row row = kept.hasNext() ? kept.next() : null;
+            if (row == null || !Past.isOf(table, row.key())) {
+                return null;
+            }
+            byte[] key = Past.keyOf(row.key());
+            boolean counts = Arrays.compareUnsigned(key, from) >= 0 && Past.snapshotOf(row.key()) >= revision;
+            return isOfDirectory(key) ? new Row(key, counts ? row.value() : HIDDEN) : null;
+        }
+
+        /** Merges before it filters: otherwise each page would pass all the later rows that aren't shown. */
+        @Override
+        protected @Nullable Row advance() {
+            for (Row row = take(); row != null; row = take()) {
+                if (isShown(row.value()) && !Arrays.equals(row.key(), decided)) {
+                    decided = row.key();
+                    return row;
                 }
             }
             return null;
         }
 
-        @Override
-        protected @Nullable Row advance() {
+        private @Nullable Row take() {
             Row one = nextCurrent;
             Row other = nextKept;
-            if (one == null && other == null) {
-                return null;
+            if (one != null && (other == null || Arrays.compareUnsigned(one.key(), other.key()) <= 0)) {
+                nextCurrent = current();
+                return one;
             }
-            int order = one == null ? 1 : other == null ? -1 : Arrays.compareUnsigned(one.key(), other.key());
-            nextCurrent = order <= 0 ? current() : one;
-            nextKept = order >= 0 ? kept() : other;
-            return order <= 0 ? one : other;
+            nextKept = other == null ? null : kept();
+            return other;
         }
     }
 }

@@ -32,6 +32,7 @@ final class PathWalk {
     private final FilePath path;
     private final int linksMax;
     private final boolean entersSnapshots;
+    private final long readOnly;
     private final UnaryOperator<LookupResult> missing;
     private int linksFollowed;
     private int linkNesting;
@@ -48,6 +49,7 @@ final class PathWalk {
         this.linksMax = linksMax;
         this.entersSnapshots = entersSnapshots;
         this.missing = missing;
+        readOnly = tree.readOnlyDirectory();
         last = new Found(tree, LookupResult.itself(path, TreeView.ROOT));
     }
 
@@ -69,7 +71,8 @@ final class PathWalk {
     }
 
     /**
-     * Resolves a path in the current tree, for changes: refuses one that leads to a snapshot with EPERM.
+     * Resolves a path in the current tree, for changes: refuses one that leads to a snapshot with EPERM, and one below a
+     * {@link PendingRestore} with EBUSY.
      *
      * @param follow whether to follow a symlink in the last component
      * @throws RefusedException ENOENT, ENOTDIR, ELOOP or ENAMETOOLONG with the component that failed; the last
@@ -89,7 +92,7 @@ final class PathWalk {
 
     /** Resolves a path for reading, also into a snapshot. Otherwise as {@link #resolve(TreeView, FilePath, boolean, int)}. */
     static Found find(TreeView tree, FilePath path, boolean follow, int linksMax) {
-        return new PathWalk(tree, path, linksMax, true, UnaryOperator.identity()).walkInScope(follow);
+        return new PathWalk(tree.forReading(), path, linksMax, true, UnaryOperator.identity()).walkInScope(follow);
     }
 
     /** A directory to list; symlinks are followed. */
@@ -134,6 +137,9 @@ final class PathWalk {
     }
 
     private LookupResult step(long directory, byte[] name, boolean follow, @Nullable LookupResult above) {
+        if (directory == readOnly) {
+            throw PendingRestore.busy(path.prefix(depth));
+        }
         LookupResult place = new LookupResult(path, directory, name, tree.lookup(directory, name), above);
         if (place.dentry() == null) {
             return Arrays.equals(name, SnapshotDirectory.NAME) ? enterSnapshots(place) : place;

@@ -57,7 +57,8 @@ final class Queries {
             return new RevisionedReply(at.revision(), reply, false);
         }
         if (query instanceof Query.GetChanges wanted) {
-            return new RevisionedReply(at.revision(), changes.answer(wanted, newest, at.revision()), false);
+            return new RevisionedReply(
+                    at.revision(), changes.answer(wanted, newest.forReading(), at.revision()), false);
         }
         LockView locks = new LockView(at.view(), newest, at.head()::logClockMillis);
         Reply reply = new QueryHandler(newest, locks, limits, at::revision).answer(query);

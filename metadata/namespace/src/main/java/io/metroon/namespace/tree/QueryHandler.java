@@ -118,9 +118,10 @@ final class QueryHandler implements Query.Handler<Reply> {
             locks.below(dentry.inode()).forEachRemaining(held -> addLive(held, below));
         }
         return new Reply.Locks(
-                locks.covering(place).stream()
-                        .map(held -> held.state(locks.clockMillis()))
-                        .toList(),
+                new LockView(tree.view(), found.tree(), locks::clockMillis)
+                        .covering(place).stream()
+                                .map(held -> held.state(locks.clockMillis()))
+                                .toList(),
                 below);
     }
 
@@ -134,10 +135,13 @@ final class QueryHandler implements Query.Handler<Reply> {
     public Reply handle(Query.GetSnapshots getSnapshots) {
         PathWalk.Found found = PathWalk.directory(tree, getSnapshots.path(), limits.linksFollowedMax());
         long directory = Checks.requireDentry(found.place()).inode();
+        PendingRestore pending = PendingRestore.of(tree.view());
         return found.isPast()
                 ? new Reply.Snapshots(List.of())
                 : new Reply.Snapshots(
-                        new Snapshots(tree.view()).of(directory), new Schedules(tree.view()).of(directory));
+                        new Snapshots(tree.view()).of(directory),
+                        new Schedules(tree.view()).of(directory),
+                        pending != null && pending.target() == directory ? pending.entries() : null);
     }
 
     @Override

@@ -3,12 +3,13 @@ package io.metroon.namespace.tree;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.store.Row;
+import io.metroon.namespace.store.Rows;
 import java.util.List;
 import java.util.OptionalLong;
 
 /**
  * Frees deleted subtrees, snapshots and contents, expired keys and expired locks, a limited number at a time. Or takes a snapshot that is
- * due. Also counts and empties the trash.
+ * due. Also counts and empties the trash, and writes large restores.
  */
 final class ReclaimHandler {
     private final Tree tree;
@@ -16,8 +17,19 @@ final class ReclaimHandler {
     private final LockTable locks;
     private final SnapshotHandler snapshots;
     private final TrashHandler trash;
+    private final RestoreHandler restores;
+    private final PastReclaimer past;
 
-    ReclaimHandler(Tree tree, IdempotencyTable keys, LockTable locks, SnapshotHandler snapshots, TrashHandler trash) {
+    ReclaimHandler(
+            Rows rows,
+            Tree tree,
+            IdempotencyTable keys,
+            LockTable locks,
+            SnapshotHandler snapshots,
+            RestoreHandler restores,
+            TrashHandler trash) {
+        this.restores = restores;
+        past = new PastReclaimer(rows, tree.past(), tree.extents());
         this.trash = trash;
         this.snapshots = snapshots;
         this.tree = tree;
@@ -32,18 +44,23 @@ final class ReclaimHandler {
             return new Reply.Done();
         }
         trash.expire();
+        int left = restores.write(reclaim) ? reclaim.entriesMax() : free(reclaim);
+        keys.expire(left);
+        locks.expire(left);
+        return new Reply.Done();
+    }
+
+    /** Returns how many more entries may be freed. */
+    private int free(Command.Reclaim reclaim) {
         int left = reclaim.entriesMax();
         OptionalLong detached = tree.firstDetached();
         while (left > 0 && detached.isPresent()) {
             left -= free(detached.getAsLong(), left);
             detached = tree.firstDetached();
         }
-        left = tree.past().reclaim(left);
+        left = past.reclaim(left);
         left = tree.extents().reclaim(left, reclaim.retentionMillis());
-        left = trash.count(left);
-        keys.expire(left);
-        locks.expire(left);
-        return new Reply.Done();
+        return trash.count(left);
     }
 
     /**

@@ -4,6 +4,7 @@ import io.metroon.namespace.EntryType;
 import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.FilePath;
+import io.metroon.namespace.Limits;
 import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.Table;
@@ -15,19 +16,29 @@ import org.jspecify.annotations.Nullable;
  * are in memory, so it refuses too much with E2BIG. For one command; apply thread only.
  */
 final class Restorer {
-    private static final int CHANGES_MAX = 10_000;
+    /**
+     * How much may be done.
+     *
+     * @param rows that are only read
+     * @param bytes of inline content, extended attributes and layouts that are written
+     */
+    record Bounds(long changes, long rows, long bytes) {
+        static final Bounds NONE = new Bounds(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
 
-    /** Rows that are only looked at. */
-    private static final int ROWS_MAX = 100_000;
-
-    /** Inline content, extended attributes and layouts that are written, since the eighth feature level. */
-    private static final long BYTES_MAX = 16 << 20;
+        /** As many changes as in a batch; more at the levels that can't write a restore in the background. */
+        static Bounds ofCommand(int level, Limits limits) {
+            return level < FeatureLevel.EIGHTH
+                    ? new Bounds(10_000, 100_000, Long.MAX_VALUE)
+                    : new Bounds(limits.batchItemsMax(), 100_000, 4 << 20);
+        }
+    }
 
     private final Tree tree;
     private final AttributeRules attributeRules;
     private final FilePath path;
     private final SnapshotTree then;
     private final boolean inPlace;
+    private final Bounds bounds;
     private int changes;
     private int visited;
     private long bytes;
@@ -38,7 +49,14 @@ final class Restorer {
      * @param path for refusals
      * @param inPlace whether the entries get their own paths back
      */
-    Restorer(Tree tree, AttributeRules attributeRules, FilePath path, SnapshotTree then, boolean inPlace) {
+    Restorer(
+            Tree tree,
+            AttributeRules attributeRules,
+            FilePath path,
+            SnapshotTree then,
+            boolean inPlace,
+            Bounds bounds) {
+        this.bounds = bounds;
         this.tree = tree;
         this.attributeRules = attributeRules;
         this.path = path;
@@ -48,22 +66,26 @@ final class Restorer {
 
     /** Counts a changed entry. */
     void countChange() {
-        requireBound(++changes, CHANGES_MAX, "changed entries");
+        requireBound(++changes, bounds.changes(), "changed entries");
     }
 
     /** Counts a row that is read. */
     void countRow() {
-        requireBound(++visited, ROWS_MAX, "entries to compare");
+        requireBound(++visited, bounds.rows(), "entries to check");
     }
 
     /** Counts the rows of an entry that is restored, or is replaced and so kept for the new snapshot. */
     void countBytes(TreeView of, Inode inode) {
-        if (tree.level() >= FeatureLevel.EIGHTH) {
-            bytes += inode.hasContentRow() ? inode.size() : 0;
-            bytes += length(inode.target()) + length(of.layout(inode));
-            bytes += inode.hasXattrs() ? length(of.view().get(Table.XATTR, ByteWriter.key(inode.number()))) : 0;
-            requireBound(bytes, BYTES_MAX, "bytes of small files and attributes");
-        }
+
+        bytes += inode.hasContentRow() ? inode.size() : 0;
+        bytes += length(inode.target()) + length(of.layout(inode));
+        bytes += inode.hasXattrs() ? length(of.view().get(Table.XATTR, ByteWriter.key(inode.number()))) : 0;
+        requireBound(bytes, bounds.bytes(), "bytes of small files and attributes");
+    }
+
+    /** The bytes counted so far. */
+    long bytes() {
+        return bytes;
     }
 
     private static long length(byte @Nullable [] value) {
@@ -75,8 +97,8 @@ final class Restorer {
             throw Checks.refused(
                     ErrorCode.E2BIG,
                     path,
-                    "more than " + most + " " + what + " are too much for one step: undelete deleted directories first,"
-                            + " restore it in parts, or copy it from the snapshot");
+                    "more than " + most + " " + what
+                            + " are too much for one step: restore it in parts, or copy it from the snapshot");
         }
     }
 
@@ -112,7 +134,17 @@ final class Restorer {
         draft.hasLayout = layout != null;
     }
 
-    void restoreAttributes(Inode.Draft draft, Inode before) {
+    /** Sets the attributes of a directory back, which keeps its inode. */
+    void restoreDirectory(long directory) {
+        Inode now = tree.directory(directory);
+        countBytes(tree, now);
+        LookupResult itself = LookupResult.itself(path, directory);
+        Inode.Draft draft = tree.change(itself, now);
+        restoreAttributes(draft, then.directory(directory));
+        tree.save(itself, draft.done());
+    }
+
+    private void restoreAttributes(Inode.Draft draft, Inode before) {
         countBytes(then, before);
         draft.mode = before.mode();
         draft.owner = before.owner();
@@ -125,21 +157,54 @@ final class Restorer {
         }
     }
 
-    /** Copies an entry of the snapshot, with everything below it. */
-    Inode copy(Inode before, LookupResult to) {
-        countChange();
+    /** Refuses what {@link #copy} would, without writing. Reads nothing if no entry can be refused. */
+    void requireAllCopyable(Inode before) {
+        if (!then.permissions().isSuperuser() || (!inPlace && mayHaveLayouts())) {
+            requireEachCopyable(before);
+        }
+    }
+
+    private boolean mayHaveLayouts() {
+        Iterator<Row> kept = tree.view().scan(Table.PAST, Past.start(Table.LAYOUT, new byte[0]));
+        return tree.view().scan(Table.LAYOUT, new byte[0]).hasNext()
+                || (kept.hasNext() && Past.isOf(Table.LAYOUT, kept.next().key()));
+    }
+
+    private void requireEachCopyable(Inode before) {
+        countRow();
+        requireCopyable(before);
+        if (before.isDirectory()) {
+            then.children(before.number(), new byte[0])
+                    .forEachRemaining(child -> requireEachCopyable(then.inode(Dentry.decode(child.value()))));
+        }
+    }
+
+    private void requireCopyable(Inode before) {
         then.permissions().requireRestorable(path, before);
         if (before.hasLayout() && !inPlace) {
             throw Checks.refused(
                     ErrorCode.ENODATA, path, "two files must not have the same layout: restore it in place");
         }
+    }
+
+    /** Copies an entry of the snapshot without those below it, but with their {@link Reach}. */
+    Inode copyAlone(Inode before, LookupResult to) {
         Inode.Draft draft = tree.create(before.type());
+        draft.reach = before.reach();
         draft.parent = before.isDirectory() ? to.directory() : 0;
         draft.target = before.target();
         restoreContent(draft, before);
         restoreAttributes(draft, before);
         Inode made = draft.done();
         tree.link(to, made);
+        return made;
+    }
+
+    /** Copies an entry of the snapshot, with everything below it. */
+    Inode copy(Inode before, LookupResult to) {
+        countChange();
+        requireCopyable(before);
+        Inode made = copyAlone(before.with(Reach.NONE), to);
         tree.extendPaths(to, made);
         if (before.type() == EntryType.DIRECTORY) {
             Iterator<Row> children = then.children(before.number(), new byte[0]);

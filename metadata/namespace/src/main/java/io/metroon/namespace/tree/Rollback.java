@@ -41,14 +41,14 @@ final class Rollback {
     private final Set<Long> loose = new LinkedHashSet<>();
 
     /** A rollback of {@code top}: the directory of the snapshot, or one that was below it. */
-    Rollback(Rows rows, Tree tree, AttributeRules attributeRules, FilePath path, SnapshotTree then, long top) {
+    Rollback(Rows rows, Tree tree, Restorer restorer, FilePath path, SnapshotTree then, long top) {
         this.rows = rows;
         this.tree = tree;
         this.path = path;
         this.top = top;
         this.then = then;
         revision = then.revision();
-        restorer = new Restorer(tree, attributeRules, path, then, true);
+        this.restorer = restorer;
     }
 
     private record Changed(long directory, int depth) {}
@@ -130,11 +130,7 @@ final class Rollback {
             changed |= restoreEntry(directory, name);
         }
         if (changed || now.version() != before.version()) {
-            LookupResult itself = LookupResult.itself(path, directory);
-            Inode.Draft draft = tree.change(itself, tree.directory(directory));
-            restorer.countBytes(tree, now);
-            restorer.restoreAttributes(draft, before);
-            tree.save(itself, draft.done());
+            restorer.restoreDirectory(directory);
         }
     }
 
@@ -148,8 +144,12 @@ final class Rollback {
                 names.add(Dentry.name(Past.keyOf(key)));
             }
         }
-        Iterator<Row> children =
-                renamed ? tree.children(directory, new byte[0]) : List.<Row>of().iterator();
+        List<byte[]> added = renamed ? NewNames.since(rows, revision, directory) : List.of();
+        if (added != null) {
+            names.addAll(added);
+            return names;
+        }
+        Iterator<Row> children = tree.children(directory, new byte[0]);
         while (children.hasNext()) {
             Row child = children.next();
             restorer.countRow();

@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Counts what {@link Past#reclaim} would free if a snapshot were deleted. For one query. */
+/** Counts what {@link PastReclaimer} would free if a snapshot were deleted. For one query. */
 final class SnapshotCost {
     /** Rows that are read at most, since other queries wait for the thread. */
     private static final int ROWS_MAX = 100_000;
@@ -77,8 +77,8 @@ final class SnapshotCost {
     }
 
     private void add(byte[] place, byte[] value, Holders heirs) {
-        Inode inode = Past.inode(view, place, value);
-        if (inode == null || Past.inherited(view, place, value, heirs) != null) {
+        Inode inode = PastReclaimer.inode(view, place, value);
+        if (inode == null || PastReclaimer.inherited(view, place, value, heirs) != null) {
             return;
         }
         entries++;

@@ -60,7 +60,7 @@ final class SnapshotDirectory extends TreeView {
     }
 
     @Override
-    Iterator<Row> children(long directory, byte[] from) {
+    Lookahead<Row> children(long directory, byte[] from) {
         Iterator<Row> rows = snapshots.rows(top, from);
         return new Lookahead<>() {
             @Override

@@ -22,25 +22,27 @@ final class SnapshotHandler implements SnapshotChange.Handler<Reply> {
     private static final long EVERY_MILLIS_MIN = Duration.ofMinutes(1).toMillis();
     private static final long EVERY_MILLIS_MAX = Duration.ofDays(366).toMillis();
     private static final int KEEP_MAX = 1_000;
+
+    /** How long a schedule waits for a restore before it looks again. */
+    private static final long POSTPONED_MILLIS = 60_000;
     /** Housekeeping looks at all of them each time. */
     private static final int SCHEDULES_MAX = 1_000;
 
     private final Rows rows;
     private final Tree tree;
-    private final AttributeRules attributeRules;
-    private final LockRules lockRules;
+    private final RestoreHandler restores;
     private final Snapshots snapshots;
     private final Schedules schedules;
     private final Limits limits;
 
     SnapshotHandler(Rows rows, Tree tree, AttributeRules attributeRules, LockRules lockRules, Limits limits) {
-        this.attributeRules = attributeRules;
-        this.lockRules = lockRules;
+
         this.rows = rows;
         this.tree = tree;
         this.limits = limits;
         snapshots = new Snapshots(rows);
         schedules = new Schedules(rows);
+        restores = new RestoreHandler(rows, tree, this, attributeRules, lockRules, limits);
     }
 
     @Override
@@ -50,9 +52,12 @@ final class SnapshotHandler implements SnapshotChange.Handler<Reply> {
     }
 
     /** Nothing may have changed at the revision of this entry. */
-    private DirectorySnapshot take(FilePath path, long directory, Name name, boolean held) {
+    DirectorySnapshot take(FilePath path, long directory, Name name, boolean held) {
         requireFree(path, directory, name);
         tree.past().requireRoom();
+        if (PendingRestore.overlaps(tree, directory)) {
+            throw PendingRestore.busy(path);
+        }
         DirectorySnapshot taken = new DirectorySnapshot(
                 name, rows.revision() - 1, tree.nowNanos(), tree.permissions().user(), held);
         put(directory, taken);
@@ -63,91 +68,16 @@ final class SnapshotHandler implements SnapshotChange.Handler<Reply> {
 
     @Override
     public Reply handle(SnapshotChange.Rollback rollback) {
-        FilePath path = rollback.path();
-        LookupResult place = PathWalk.resolve(tree, path, true, limits.linksFollowedMax());
-        long directory = Checks.requireDirectory(place).inode();
-        tree.permissions().require(path, tree.permissions().isSuperuser());
-        long revision = requireThere(rollback, directory).revision();
-        return rollBack(new SnapshotTree(tree, directory, revision), place, rollback.kept());
-    }
-
-    private Reply rollBack(SnapshotTree then, LookupResult place, Name kept) {
-        long top = Checks.requireDentry(place).inode();
-        return replace(place, then.top(), kept, () -> {
-            new Rollback(rows, tree, attributeRules, place.path(), then, top).run();
-            tree.changes().restored(place, tree.directory(top));
-        });
+        return restores.handle(rollback);
     }
 
     @Override
     public Reply handle(SnapshotChange.Restore restore) {
-        PathWalk.Found from = PathWalk.find(tree, restore.source(), false, limits.linksFollowedMax());
-        Inode before = from.inode();
-        if (!(from.tree() instanceof SnapshotTree then)) {
-            throw Checks.refused(ErrorCode.EINVAL, restore.source(), "a symlink leads out of the snapshot");
-        }
-        boolean inPlace = restore.to() == null;
-        LookupResult to = PathWalk.resolve(
-                tree, restore.target(), inPlace && restore.entry().isRoot(), limits.linksFollowedMax());
-        Restorer restorer = new Restorer(tree, attributeRules, restore.source(), then, inPlace);
-        if (to.dentry() == null) {
-            tree.permissions().requireAddable(to);
-            lockRules.requireNamesUnlocked(to.path(), to.directory());
-            added(to, restorer.copy(before, to));
-            return new Reply.Snapshots(List.of());
-        }
-        Inode now = tree.inode(to.dentry());
-        // Behind a symlink that leads out, the new snapshot would not show what is replaced.
-        if (!inPlace || !tree.isWithin(now.isDirectory() ? now.number() : to.directory(), then.top())) {
-            throw Checks.refused(ErrorCode.EEXIST, to.path(), "exists already: restore to another path");
-        }
-        tree.permissions().require(to.path(), requireOwn(restore.path()) == then.top());
-        if (now.isDirectory()
-                && now.number() == before.number()
-                && tree.permissions().isSuperuser()) {
-            return rollBack(then, to, restore.kept());
-        }
-        tree.permissions().require(to.path(), now.number() != then.top());
-        requireRemovable(to, now);
-        return replace(to, then.top(), restore.kept(), () -> {
-            tree.unlink(to.directory(), Checks.requireName(to));
-            tree.dispose(now);
-            tree.changes().deleted(to, now);
-            added(to, restorer.copy(before, to));
-        });
+        return restores.handle(restore);
     }
 
-    /** Requires what a recursive delete does. */
-    private void requireRemovable(LookupResult place, Inode inode) {
-        tree.permissions().requireRemovable(place, inode);
-        tree.past().requireNoneIn(place.path(), inode);
-        if (inode.isDirectory()) {
-            SubtreeCheck.requireDeletable(tree, place.path(), inode);
-        }
-    }
-
-    private void added(LookupResult place, Inode inode) {
-        tree.namesChanged(place.directory());
-        tree.changes().arrived(place, inode);
-    }
-
-    /** Changes an entry and what is below it, after taking a snapshot of a directory at or above it. */
-    private Reply replace(LookupResult place, long directory, Name name, Runnable change) {
-        Inode replaced = tree.inode(Checks.requireDentry(place));
-        lockRules.requireRemovable(place, replaced);
-        lockRules.drop(replaced);
-        DirectorySnapshot kept = take(place.path(), directory, name, false);
-        boolean done = false;
-        try {
-            change.run();
-            done = true;
-        } finally {
-            if (!done) {
-                // The caller takes back the rows.
-                tree.past().forget(directory, kept);
-            }
-        }
-        return new Reply.Snapshots(List.of(kept));
+    RestoreHandler restores() {
+        return restores;
     }
 
     @Override
@@ -173,6 +103,9 @@ final class SnapshotHandler implements SnapshotChange.Handler<Reply> {
         if (deleted.held()) {
             throw Checks.refused(
                     ErrorCode.EBUSY, delete.path(), "snapshot " + delete.name() + " is held: release it first");
+        }
+        if (PendingRestore.needs(rows, deleted.revision())) {
+            throw PendingRestore.busy(delete.path());
         }
         remove(directory, deleted);
         return new Reply.Done();
@@ -254,9 +187,16 @@ final class SnapshotHandler implements SnapshotChange.Handler<Reply> {
             return true;
         }
         SnapshotSchedule schedule = Schedules.decode(due);
+        if (PendingRestore.overlaps(tree, directory)) {
+            SnapshotSchedule later = new SnapshotSchedule(
+                    schedule.name(), schedule.everyMillis(), schedule.keep(), now + POSTPONED_MILLIS);
+            rows.put(Table.SNAPSHOT, due.key(), Schedules.encode(later, rows.revision()));
+            return true;
+        }
         rows.put(Table.SNAPSHOT, due.key(), Schedules.encode(schedule.after(now), rows.revision()));
         List<DirectorySnapshot> earlier = snapshots.of(directory).stream()
                 .filter(snapshot -> !snapshot.held() && schedule.owns(snapshot.name()))
+                .filter(snapshot -> !PendingRestore.needs(rows, snapshot.revision()))
                 .toList();
         int tooMany = Math.max(0, earlier.size() + 1 - schedule.keep());
         earlier.subList(0, tooMany).forEach(snapshot -> remove(directory, snapshot));
@@ -279,7 +219,7 @@ final class SnapshotHandler implements SnapshotChange.Handler<Reply> {
         rows.put(Table.SNAPSHOT, ByteWriter.key(directory), RowFormat.of(rows.revision(), now));
     }
 
-    private long requireOwn(FilePath path) {
+    long requireOwn(FilePath path) {
         LookupResult place = PathWalk.resolve(tree, path, true, limits.linksFollowedMax());
         long directory = Checks.requireDirectory(place).inode();
         tree.permissions().requireOwner(path, tree.directory(directory));
@@ -292,7 +232,7 @@ final class SnapshotHandler implements SnapshotChange.Handler<Reply> {
         }
     }
 
-    private DirectorySnapshot requireThere(SnapshotChange change, long directory) {
+    DirectorySnapshot requireThere(SnapshotChange change, long directory) {
         DirectorySnapshot found = snapshots.get(directory, change.name().bytes());
         if (found == null) {
             throw Checks.refused(ErrorCode.ENOENT, change.path(), "has no snapshot " + change.name());

@@ -139,7 +139,19 @@ final class StateCheck implements SnapshotReader.RowCheck {
             case SHARED -> require(RowFormat.payload(row.value()).int64() > 0, "a shared content has no further owner");
             case TRASH -> addTrash(row);
             case PAST_SUM -> PastSum.decode(row.value());
+            case NEW_NAME -> requireDirectory(ByteWriter.int64At(row.key(), 0));
+            case RESTORE -> addRestore(row);
             case UPLOAD, DOOMED, META -> {}
+        }
+    }
+
+    private void addRestore(Row row) {
+        if (Arrays.equals(row.key(), PendingRestore.KEY)) {
+            PendingRestore pending = PendingRestore.decode(row.value());
+            requireDirectory(pending.target());
+            require(snapshots.contains(pending.revision()), "a restore reads a snapshot that doesn't exist");
+        } else {
+            requireDirectory(ByteWriter.int64At(row.key(), 0));
         }
     }
 

@@ -30,6 +30,7 @@ final class Tree extends TreeView {
     private final Rows rows;
     private final Extents extents;
     private final Past past;
+    private final NewNames newNames;
     private final ChangeRecorder changes = new ChangeRecorder(this);
     private long nowNanos;
     private long clockMillis;
@@ -39,6 +40,19 @@ final class Tree extends TreeView {
         this.rows = rows;
         extents = new Extents(rows);
         past = new Past(rows, extents);
+        newNames = new NewNames(rows, past);
+    }
+
+    /** To be called when the rows were replaced. */
+    void reset() {
+        past.reset();
+        newNames.reset();
+    }
+
+    @Override
+    long readOnlyDirectory() {
+        PendingRestore pending = past.count() == 0 ? null : PendingRestore.of(rows);
+        return pending == null ? 0 : pending.target();
     }
 
     /** The chunked contents. */
@@ -160,8 +174,9 @@ final class Tree extends TreeView {
             saveRow(inode);
         }
         Dentry dentry = embeds ? new Dentry(inode.number(), inode.type(), inode) : inode.dentry();
-        byte[] key = Dentry.key(place.directory(), Checks.requireName(place));
-        rows.put(Table.DENTRY, key, dentry.encode(rows.revision()));
+        byte[] name = Checks.requireName(place);
+        byte[] before = rows.put(Table.DENTRY, Dentry.key(place.directory(), name), dentry.encode(rows.revision()));
+        newNames.written(place.directory(), name, before);
     }
 
     /** Whether a saved inode is in its dentry: a file or symlink with one name, since the third feature level. */
@@ -226,7 +241,7 @@ final class Tree extends TreeView {
     /** Removes a name. */
     void unlink(long directory, byte[] name) {
         past.keepEntry(directory, name);
-        rows.remove(Table.DENTRY, Dentry.key(directory, name));
+        newNames.removed(directory, name, rows.remove(Table.DENTRY, Dentry.key(directory, name)));
     }
 
     /** Sets version and times of a directory after a change of its names. */

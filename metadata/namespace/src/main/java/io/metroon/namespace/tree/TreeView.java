@@ -27,10 +27,40 @@ class TreeView {
     static final long ROOT = Counters.ROOT_INODE;
 
     private final View view;
+
+    /** The rows of entries; not those of the view while a restore is pending. */
+    private final View entries;
+
     private Admission admission = Admission.SYSTEM;
 
     TreeView(View view) {
+        this(view, view);
+    }
+
+    private TreeView(View view, View entries) {
         this.view = view;
+        this.entries = entries;
+    }
+
+    /** The current tree as readers see it: with the result of a {@link PendingRestore}. */
+    final TreeView forReading() {
+        PendingRestore pending = PendingRestore.of(view);
+        if (pending == null) {
+            return this;
+        }
+        TreeView restored = new TreeView(view, new RestoredView(view, pending));
+        restored.serve(admission);
+        return restored;
+    }
+
+    /** Whether this is the newest tree, read from its own rows. */
+    final boolean isPlain() {
+        return this == newest() && entries == view;
+    }
+
+    /** The directory below which commands can't change anything, since it is being restored; 0 for none. */
+    long readOnlyDirectory() {
+        return 0;
     }
 
     /** Sets who sends the commands and queries from here on. */
@@ -113,7 +143,7 @@ class TreeView {
 
     /** The entry of a name, or null. */
     @Nullable Dentry lookup(long directory, byte[] name) {
-        byte[] value = view.get(Table.DENTRY, Dentry.key(directory, name));
+        byte[] value = entries.get(Table.DENTRY, Dentry.key(directory, name));
         return value == null ? null : Dentry.decode(value);
     }
 
@@ -133,7 +163,7 @@ class TreeView {
     }
 
     private Inode row(long number) {
-        byte[] value = view.get(Table.INODE, ByteWriter.key(number));
+        byte[] value = entries.get(Table.INODE, ByteWriter.key(number));
         if (value == null) {
             throw new IllegalStateException("inode " + number + " is missing");
         }
@@ -146,8 +176,8 @@ class TreeView {
     }
 
     /** The dentry rows of a directory, from a name on, in byte order. */
-    Iterator<Row> children(long directory, byte[] from) {
-        Iterator<Row> rows = view.scan(Table.DENTRY, Dentry.key(directory, from));
+    Lookahead<Row> children(long directory, byte[] from) {
+        Iterator<Row> rows = entries.scan(Table.DENTRY, Dentry.key(directory, from));
         return new Lookahead<>() {
             @Override
             protected @Nullable Row advance() {
@@ -199,7 +229,7 @@ class TreeView {
     }
 
     private byte[] required(Table table, Inode inode) {
-        byte[] value = view.get(table, ByteWriter.key(inode.number()));
+        byte[] value = entries.get(table, ByteWriter.key(inode.number()));
         if (value == null) {
             throw new IllegalStateException(table + " of inode " + inode.number() + " is missing");
         }
@@ -208,7 +238,7 @@ class TreeView {
 
     /** A directory, or null if there is none with this number. */
     @Nullable Inode find(long number) {
-        byte[] value = view.get(Table.INODE, ByteWriter.key(number));
+        byte[] value = entries.get(Table.INODE, ByteWriter.key(number));
         return value == null ? null : Inode.decode(number, value);
     }
 

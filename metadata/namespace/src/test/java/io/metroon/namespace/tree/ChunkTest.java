@@ -218,12 +218,12 @@ class ChunkTest {
         tester.must(put("/f", upload), delete("/f"));
         assertThat(tester.held()).hasSize(768);
         tester.stampMillis += RETENTION - 1;
-        tester.must(new Command.Reclaim(1, RETENTION));
+        tester.must(new Command.Reclaim(1, RETENTION, true));
         assertThat(tester.held()).hasSize(768);
 
-        tester.must(new Command.Reclaim(1, 0));
+        tester.must(new Command.Reclaim(1, 0, true));
         assertThat(tester.held()).hasSize(512);
-        tester.must(new Command.Reclaim(1, 0), new Command.Reclaim(1, 0), new Command.Reclaim(1, 0));
+        tester.must(new Command.Reclaim(1, 0, true), new Command.Reclaim(1, 0, true), new Command.Reclaim(1, 0, true));
         assertThat(tester.held()).isEmpty();
     }
 

@@ -38,6 +38,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DirectorySnapshotTest {
     private static final Caller ADA = new Caller("ada", List.of("ada"));
@@ -275,6 +277,23 @@ class DirectorySnapshotTest {
         assertThat(differences("/d", "t", "t", 100)).isEmpty();
         // On pages of one, a move is a deletion and a creation.
         assertThat(differences("/d", "s", "t", 1)).hasSize(expected.size() + 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 10_010})
+    void newNames_areFound_howeverMany_andWhateverHappensToThemLater(int names) {
+        tester.must(directory("/d"), file("/d/old"), take("/d", "s"));
+        for (int i = 0; i < names; i++) {
+            tester.run(file("/d/" + i));
+        }
+        tester.must(take("/d", "t"), delete("/d/0"), content("/d/1", "x"), file("/d/later"), file("/d/last"));
+
+        assertThat(differences("/d", "s", "t", 7_000))
+                .hasSize(names)
+                .contains("CREATED null /d/0", "CREATED null /d/1");
+        tester.must(drop("/d", "t"));
+        tester.reclaim();
+        assertThat(differences("/d", "s", null, 7_000)).hasSize(names + 1).contains("CREATED null /d/1");
     }
 
     @Test

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class RestoreTest {
     private final Tester tester = new Tester();
 
-    private static Command restore(String from, @Nullable String to) {
+    static Command restore(String from, @Nullable String to) {
         return new Command.Snapshot(
                 SnapshotChange.Restore.of(path(from), to == null ? null : path(to), Name.of("kept")));
     }

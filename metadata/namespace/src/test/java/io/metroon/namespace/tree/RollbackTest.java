@@ -17,6 +17,7 @@ import io.metroon.namespace.Command;
 import io.metroon.namespace.Command.RenameMode;
 import io.metroon.namespace.EntryType;
 import io.metroon.namespace.ErrorCode;
+import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Limits;
 import io.metroon.namespace.Name;
@@ -27,6 +28,7 @@ import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.Stat;
 import io.metroon.namespace.TrashItem;
 import io.metroon.namespace.TrashLimits;
+import io.metroon.namespace.store.NamespaceStore;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.time.Duration;
@@ -46,7 +48,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RollbackTest {
     private final Tester tester = new Tester();
 
-    private static Command back(String path, String name, String kept) {
+    static Command back(String path, String name, String kept) {
         return new Command.Snapshot(new SnapshotChange.Rollback(path(path), Name.of(name), Name.of(kept)));
     }
 
@@ -99,22 +101,8 @@ class RollbackTest {
     }
 
     @Test
-    @Tag("full")
-    void aTreeThatIsTooLargeToCopy_isSetBackAfterItWasUndeleted() {
-        tester.must(directory("/d"), directory("/d/large"));
-        for (int i = 0; i < 260; i++) {
-            tester.must(content("/d/large/" + i, "x".repeat(64 << 10)));
-        }
-        tester.must(take("/d", "s"), delete("/d/large/0"), deleteAll("/d/large"));
-        assertThat(tester.refused(back("/d", "s", "undo")).detail()).contains("16777216 bytes", "undelete");
-
-        tester.must(undelete("/d/large", "/d/large"), back("/d", "s", "undo"));
-
-        assertThat(tester.names("/d/large")).hasSize(260);
-    }
-
-    @Test
-    void tooMuchForOneStep_isRefused() {
+    void beforeTheEighthLevel_tooMuchForOneStepIsRefused() {
+        Tester tester = new Tester(NamespaceStore.inMemory(), Limits.DEFAULT, FeatureLevel.SEVENTH);
         tester.must(directory("/d"), take("/d", "s"));
         for (int i = 0; i <= 10_000; i++) {
             tester.must(file("/d/" + i));
@@ -172,7 +160,7 @@ class RollbackTest {
         for (int round = 0; round < 12; round++) {
             for (int step = 0; step < 25; step++) {
                 tester.stampMillis++;
-                tester.run(shuffle(random));
+                tester.run(shuffle(tester, random));
             }
             taken.add(lines(tester, path("/d")));
             if (round % 2 == 0) {
@@ -192,7 +180,7 @@ class RollbackTest {
         Namespace.checkSnapshot(new ByteArrayInputStream(tester.snapshot()));
     }
 
-    private Command shuffle(Random random) {
+    static Command shuffle(Tester tester, Random random) {
         List<String> all = lines(tester, FilePath.ROOT).keySet().stream()
                 .filter(one -> !one.equals("/"))
                 .toList();
@@ -236,7 +224,7 @@ class RollbackTest {
     }
 
     /** What a rollback gives back: everything but inodes, versions and the time of the last change. */
-    private static Map<String, String> lines(Tester any, FilePath top) {
+    static Map<String, String> lines(Tester any, FilePath top) {
         Map<String, String> lines = new TreeMap<>();
         addLines(any, top, "", lines);
         return lines;

@@ -104,7 +104,7 @@ public final class Tester {
 
     /** Whether a {@link Command.Reclaim} would free something now. */
     boolean hasReclaimable() {
-        return namespace.hasReclaimable(stampMillis, Command.Reclaim.RETENTION_MILLIS);
+        return namespace.isRestoring() || namespace.hasReclaimable(stampMillis, Command.Reclaim.RETENTION_MILLIS);
     }
 
     /** Reclaims until nothing is left to free. */

@@ -1,0 +1,181 @@
+package io.metroon.namespace.tree;
+
+import io.metroon.namespace.ErrorCode;
+import io.metroon.namespace.FilePath;
+import io.metroon.namespace.bytes.ByteReader;
+import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.store.Lookahead;
+import io.metroon.namespace.store.Row;
+import io.metroon.namespace.store.RowFormat;
+import io.metroon.namespace.store.Rows;
+import io.metroon.namespace.store.Table;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes some rows of a {@link PendingRestore}. First it searches the directories that have changed since the snapshot, then it compares
+ * their entries by name. What is new is deleted, and what is missing or has moved is copied. Nothing here is refused: the command that
+ * began the restore has checked it. For one command; apply thread only.
+ */
+final class RestoreWriter {
+    /** A change takes about as long as reading so many rows. */
+    private static final int ROWS_PER_CHANGE = 10;
+
+    private static final int BYTES_PER_ROW = 256;
+    private static final byte[] NONE = {};
+
+    private final Rows rows;
+    private final Tree tree;
+    private final PendingRestore pending;
+    private final SnapshotTree then;
+    private final Restorer restorer;
+    private long rowsLeft;
+    private int changes;
+
+    /** A writer that changes about {@code entriesMax} entries. */
+    RestoreWriter(Rows rows, Tree tree, AttributeRules attributeRules, PendingRestore pending, int entriesMax) {
+        this.rows = rows;
+        this.tree = tree;
+        this.pending = pending;
+        then = pending.snapshot(tree);
+        restorer = new Restorer(tree, attributeRules, FilePath.ROOT, then, true, Restorer.Bounds.NONE);
+        rowsLeft = (long) entriesMax * ROWS_PER_CHANGE;
+    }
+
+    /** Lets a restore take effect. Its target has the right attributes already. */
+    static void begin(Rows rows, Tree tree, FilePath path, SnapshotTree then, long source, long target) {
+        if (PendingRestore.of(rows) != null) {
+            throw PendingRestore.busy(path);
+        }
+        byte[] search = source == target ? ByteWriter.key(then.revision()) : NONE;
+        PendingRestore pending = new PendingRestore(target, source, then.top(), then.revision(), 0, search);
+        for (long directory : tree.past().directories()) {
+            if (tree.isWithin(directory, target) && !pending.keeps(tree, directory)) {
+                throw Checks.refused(
+                        ErrorCode.EBUSY, path, "a new or moved directory below has snapshots: delete these first");
+            }
+        }
+        pending.save(rows);
+        if (source != target) {
+            enqueue(rows, target, source, NONE);
+        }
+    }
+
+    private static void enqueue(Rows rows, long directory, long source, byte[] from) {
+        rows.put(Table.RESTORE, ByteWriter.key(directory), RowFormat.of(rows.revision(), Dentry.key(source, from)));
+    }
+
+    private boolean mayGoOn() {
+        return rowsLeft > restorer.bytes() / BYTES_PER_ROW;
+    }
+
+    void run() {
+        if (pending.isSearching()) {
+            pending.after(0, search()).save(rows);
+            return;
+        }
+        while (mayGoOn()) {
+            Iterator<Row> queue = rows.scan(Table.RESTORE, ByteWriter.key(TreeView.ROOT));
+            if (!queue.hasNext()) {
+                finish();
+                return;
+            }
+            Row next = queue.next();
+            ByteReader in = RowFormat.payload(next.value());
+            restoreEntries(ByteWriter.int64At(next.key(), 0), in.int64(), in.rest());
+        }
+        pending.after(changes, NONE).save(rows);
+    }
+
+    /** Returns where to go on. */
+    private byte[] search() {
+        Iterator<Row> changed = rows.scan(Table.PAST_DIRECTORY, pending.search());
+        while (changed.hasNext() && mayGoOn()) {
+            long directory = ByteWriter.int64At(changed.next().key(), Long.BYTES);
+            if (pending.keeps(tree, directory)) {
+                enqueue(rows, directory, directory, NONE);
+            }
+            rowsLeft -= ROWS_PER_CHANGE;
+        }
+        return changed.hasNext() ? changed.next().key() : NONE;
+    }
+
+    private void restoreEntries(long directory, long source, byte[] from) {
+        Lookahead<Row> current = tree.children(directory, from);
+        Lookahead<Row> wanted = then.children(source, from);
+        while (current.hasNext() || wanted.hasNext()) {
+            byte[] name = firstName(current, wanted);
+            if (!mayGoOn()) {
+                enqueue(rows, directory, source, name);
+                return;
+            }
+            LookupResult place = new LookupResult(FilePath.ROOT, directory, name, take(current, name));
+            boolean changed = restoreEntry(place, take(wanted, name));
+            changes += changed ? 1 : 0;
+            rowsLeft -= changed ? ROWS_PER_CHANGE : 1;
+        }
+        if (directory == source && directory != pending.target()) {
+            restorer.restoreDirectory(directory);
+        }
+        rows.remove(Table.RESTORE, ByteWriter.key(directory));
+        rowsLeft -= ROWS_PER_CHANGE;
+    }
+
+    private static byte[] firstName(Lookahead<Row> one, Lookahead<Row> other) {
+        return Stream.of(one.peek(), other.peek())
+                .filter(Objects::nonNull)
+                .map(row -> Dentry.name(row.key()))
+                .min(Arrays::compareUnsigned)
+                .orElseThrow();
+    }
+
+    /** Takes the next entry if it has this name. */
+    private static @Nullable Dentry take(Lookahead<Row> entries, byte[] name) {
+        Row next = entries.peek();
+        return next != null && Arrays.equals(Dentry.name(next.key()), name)
+                ? Dentry.decode(entries.next().value())
+                : null;
+    }
+
+    /** Returns whether anything was different. */
+    private boolean restoreEntry(LookupResult place, @Nullable Dentry before) {
+        Dentry now = place.dentry();
+        if (now != null && before != null && now.inode() == before.inode()) {
+            return !now.isDirectory() && restorer.restoreFile(place, then.inode(before));
+        }
+        if (now != null) {
+            Inode inode = tree.inode(now);
+            restorer.countBytes(tree, inode);
+            tree.unlink(place.directory(), Checks.requireName(place));
+            tree.dispose(inode);
+        }
+        if (before != null) {
+            Inode made = restorer.copyAlone(then.inode(before), place);
+            if (made.isDirectory()) {
+                tree.nameDirectory(place, made);
+                enqueue(rows, made.number(), before.inode(), NONE);
+            }
+        }
+        return true;
+    }
+
+    /** Watchers are told once more, since inode numbers and versions are final only now. */
+    private void finish() {
+        rows.remove(Table.RESTORE, PendingRestore.KEY);
+        LookupResult place = LookupResult.itself(FilePath.ROOT, pending.target(), placeOf(pending.target()));
+        Inode done = tree.change(place, tree.directory(pending.target())).done();
+        tree.save(place, done);
+        tree.changes().restored(place, done);
+    }
+
+    private @Nullable LookupResult placeOf(long directory) {
+        Inode inode = tree.directory(directory);
+        return directory == TreeView.ROOT
+                ? null
+                : new LookupResult(
+                        FilePath.ROOT, inode.parent(), tree.nameOf(inode), inode.dentry(), placeOf(inode.parent()));
+    }
+}

@@ -1,0 +1,210 @@
+package io.metroon.namespace.tree;
+
+import static io.metroon.namespace.tree.RestoreTest.restore;
+import static io.metroon.namespace.tree.RollbackTest.back;
+import static io.metroon.namespace.tree.RollbackTest.lines;
+import static io.metroon.namespace.tree.Tester.by;
+import static io.metroon.namespace.tree.Tester.chmod;
+import static io.metroon.namespace.tree.Tester.content;
+import static io.metroon.namespace.tree.Tester.delete;
+import static io.metroon.namespace.tree.Tester.deleteAll;
+import static io.metroon.namespace.tree.Tester.directory;
+import static io.metroon.namespace.tree.Tester.file;
+import static io.metroon.namespace.tree.Tester.link;
+import static io.metroon.namespace.tree.Tester.path;
+import static io.metroon.namespace.tree.Tester.rename;
+import static io.metroon.namespace.tree.Tester.take;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.metroon.namespace.Command;
+import io.metroon.namespace.Command.RenameMode;
+import io.metroon.namespace.ErrorCode;
+import io.metroon.namespace.FilePath;
+import io.metroon.namespace.Limits;
+import io.metroon.namespace.Name;
+import io.metroon.namespace.Query;
+import io.metroon.namespace.Refusal;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.SnapshotChange;
+import io.metroon.namespace.TrashLimits;
+import io.metroon.namespace.store.MemoryRunFiles;
+import io.metroon.namespace.store.NamespaceStore;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Restores that are written in the background; here those of more than two entries. To repeat one seed: {@code -Dnamespace.seed=N}. */
+class LargeRestoreTest {
+    private static final Limits LIMITS = new Limits(64 << 10, 40, 32, 5, 2, 50, 20_000);
+
+    private final Tester tester = new Tester(LIMITS);
+
+    private void damage() {
+        tester.must(chmod("/", 0777), directory("/d"), directory("/d/same"), file("/d/same/f"), directory("/d/gone"));
+        tester.must(content("/d/gone/f", "1"), content("/d/g", "1"), link("/d/gone/up", "../g"), take("/d", "s"));
+        tester.must(deleteAll("/d/gone"), content("/d/g", "2"), file("/d/new"));
+    }
+
+    private void assertBusy(Command... commands) {
+        for (Command command : commands) {
+            assertThat(tester.refused(command).code()).as("%s", command).isEqualTo(ErrorCode.EBUSY);
+        }
+    }
+
+    @Test
+    void readersSeeTheResultAtOnce_andUnchangedEntriesKeepTheirInodes() {
+        damage();
+        tester.must(take("/d/same", "nested"));
+        long inode = tester.stat("/d/same/f").inode();
+
+        assertThat(((Reply.Snapshots) tester.run(back("/d", "s", "undo"))).restoring())
+                .isZero();
+
+        for (int round = 0; round < 2; round++) {
+            assertThat(tester.names("/d")).containsExactly("g", "gone", "same");
+            assertThat(tester.read("/d/gone/up") + tester.read("/d/.snapshot/undo/g"))
+                    .isEqualTo("12");
+            assertThat(tester.stat("/d/same/f").inode()).isEqualTo(inode);
+            assertThat(tester.names("/d/same/.snapshot")).containsExactly("nested");
+            tester.reclaim();
+        }
+    }
+
+    @Test
+    void whatWouldDisturbIt_orSeeHalfOfIt_isRefusedUntilItIsWritten() {
+        damage();
+        tester.must(directory("/p"), restore("/d/.snapshot/s", "/p/copy"));
+        Command drop = new Command.Snapshot(new SnapshotChange.Delete(path("/d"), Name.of("s")));
+
+        assertBusy(
+                file("/p/copy/x"), delete("/p/copy"), deleteAll("/p"), take("/", "t"), drop, back("/d", "s", "undo"));
+        assertBusy(rename("/d/same", "/p/copy", RenameMode.REPLACE), rename("/d/g", "/p/copy/g", RenameMode.REPLACE));
+        tester.must(file("/p/beside"), rename("/p", "/q", RenameMode.REPLACE));
+        tester.reclaim();
+
+        tester.must(file("/q/copy/x"), take("/", "t"), drop);
+    }
+
+    @Test
+    void aDiffWithNow_andASchedule_waitForIt() {
+        damage();
+        tester.must(back("/d", "s", "undo"));
+        tester.must(new Command.Snapshot(new SnapshotChange.Schedule(FilePath.ROOT, Name.of("daily"), 86_400_000, 1)));
+
+        assertThat(tester.refused(new Query.GetDifferences(path("/d"), Name.of("s"), null, 10, null))
+                        .code())
+                .isEqualTo(ErrorCode.EBUSY);
+        tester.reclaim();
+        assertThat(tester.exists("/.snapshot")).isFalse();
+        tester.pass(60_000);
+        assertThat(tester.names("/.snapshot")).hasSize(1);
+    }
+
+    @Test
+    void whatCouldFailLater_isRefusedAtTheStart() {
+        damage();
+        tester.must(directory("/d/nested"), take("/d/nested", "t"), by("ada", directory("/ada")));
+        tester.must(
+                by("ada", file("/ada/a")),
+                by("ada", file("/ada/b")),
+                take("/ada", "own"),
+                file("/ada/roots"),
+                take("/ada", "s"));
+
+        assertBusy(back("/d", "s", "undo"));
+        assertThat(tester.refused(by("ada", restore("/ada/.snapshot/s", "/copy")))
+                        .code())
+                .isEqualTo(ErrorCode.EPERM);
+        tester.must(by("ada", restore("/ada/.snapshot/own", "/copy")));
+    }
+
+    @Test
+    void onALowDisk_itPauses_andSpaceIsFreed() {
+        damage();
+        tester.must(back("/d", "s", "undo"), Tester.emptyTrash());
+        long entries = tester.namespace.usage().entries();
+
+        for (int i = 0; i < 10; i++) {
+            tester.must(new Command.Reclaim(100, 0, false));
+        }
+
+        assertThat(tester.namespace.isRestoring()).isTrue();
+        assertThat(tester.namespace.usage().entries()).isEqualTo(entries - 3);
+    }
+
+    @Test
+    void aStep_isBoundedInBytes() {
+        tester.must(directory("/d"));
+        for (int i = 0; i < 20; i++) {
+            tester.must(content("/d/" + i, "x".repeat(64 << 10)));
+        }
+        tester.must(take("/d", "s"), restore("/d/.snapshot/s", "/copy"), new Command.Reclaim(100));
+
+        assertThat(((Reply.Snapshots) tester.ask(new Query.GetSnapshots(path("/copy")))).restoring())
+                .isBetween(1L, 5L);
+    }
+
+    static LongStream seeds() {
+        Long one = Long.getLong("namespace.seed");
+        return one != null ? LongStream.of(one) : new Random().longs(Integer.getInteger("namespace.seeds", 3));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void afterEveryStep_theDirectoryIsAsInTheSnapshot_alsoOnAReplicaThatLoadsTheState(long seed) throws IOException {
+        Random random = new Random(seed);
+        Tester any = new Tester(new NamespaceStore(new MemoryRunFiles(), Runnable::run, 10_000), LIMITS);
+        RandomCommands commands = new RandomCommands(random, "/d");
+        List<Map<String, String>> taken = new ArrayList<>();
+        any.must(directory("/d"));
+        for (int round = 0; round < 8; round++) {
+            for (int step = 0; step < 20; step++) {
+                any.stampMillis++;
+                any.run(RollbackTest.shuffle(any, random));
+                any.run(random.nextInt(6) == 0 ? commands.chunks(any.stampMillis) : commands.next());
+            }
+            taken.add(lines(any, path("/d")));
+            any.must(take("/d", "s" + round));
+            int wanted = random.nextInt(round + 1);
+            String to = random.nextInt(3) == 0 ? "/copy" + round : "/d";
+            Reply reply = any.run(
+                    to.equals("/d") ? back("/d", "s" + wanted, "kept") : restore("/d/.snapshot/s" + wanted, to));
+            any.run(new Command.Snapshot(new SnapshotChange.Delete(path("/d"), Name.of("kept"))));
+            if (reply instanceof Refusal refusal) {
+                assertThat(refusal.code()).as("seed %d", seed).isEqualTo(ErrorCode.ENODATA);
+            } else {
+                write(
+                        any,
+                        random,
+                        () -> assertThat(lines(any, path(to)))
+                                .as("seed %d", seed)
+                                .isEqualTo(taken.get(wanted)));
+            }
+        }
+        any.pass(TrashLimits.DEFAULT.keepMillis());
+        for (int round = 0; round < taken.size(); round++) {
+            assertThat(lines(any, path("/d/.snapshot/s" + round)))
+                    .as("seed %d", seed)
+                    .isEqualTo(taken.get(round));
+        }
+    }
+
+    private void write(Tester any, Random random, Runnable check) throws IOException {
+        check.run();
+        while (any.namespace.isRestoring()) {
+            tester.load(any.snapshot());
+            tester.stampMillis = any.stampMillis;
+            Command step = new Command.Reclaim(1 + random.nextInt(6), 0, random.nextInt(4) > 0);
+            any.must(step);
+            tester.must(step);
+            assertThat(tester.rowsDigest()).isEqualTo(any.rowsDigest());
+            check.run();
+        }
+    }
+}
