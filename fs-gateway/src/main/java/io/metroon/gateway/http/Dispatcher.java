@@ -93,7 +93,7 @@ public final class Dispatcher {
         HttpServerRequest request = routing.request();
         Sender sender = proxyRules.senderOf(request);
         Admission.Place place = resource.admissionOr(admission).placeFor(sender.client());
-        Turns.Turn turn = turns.next();
+        Turns.Turn turn = turns.next(RequestBody.isLargePost(request));
         Runnable end = () -> {
             place.leave();
             turn.end();

@@ -5,6 +5,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
 import java.util.List;
@@ -132,5 +133,14 @@ final class RequestBody {
         } catch (ProblemException tooMuch) {
             whole.tryFail(tooMuch);
         }
+    }
+
+    /** Whether a request is a POST of 1,000 bytes or more, or of an unknown length: usually a batch. */
+    static boolean isLargePost(HttpServerRequest request) {
+        if (!request.method().equals(HttpMethod.POST)) {
+            return false;
+        }
+        String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
+        return length == null || length.length() > 3;
     }
 }

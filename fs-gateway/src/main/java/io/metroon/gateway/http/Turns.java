@@ -42,6 +42,12 @@ public final class Turns {
     /** The pause after a request of a flood, as a multiple of the time that it took. */
     private static final int PAUSE_FACTOR = 3;
 
+    /** The same after a large request, if another client came meanwhile and probably waited for it. */
+    private static final int PENALTY_FACTOR = 30;
+
+    /** So that a flood still advances when the node is slow. */
+    private static final long PENALTY_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(300);
+
     private final int servedMax;
     private final LongSupplier clockNanos;
     private final Map<String, Client> clients = new HashMap<>();
@@ -95,9 +101,13 @@ public final class Turns {
         this.clockNanos = clockNanos;
     }
 
-    /** The turn of a request, which {@link Turn#take} takes. Call it on the request's event loop. */
-    Turn next() {
-        return new Turn(Vertx.currentContext());
+    /**
+     * The turn of a request, which {@link Turn#take} takes. Call it on the request's event loop.
+     *
+     * @param large whether it may bring many operations
+     */
+    Turn next(boolean large) {
+        return new Turn(Vertx.currentContext(), large);
     }
 
     /** How many requests wait. */
@@ -108,12 +118,14 @@ public final class Turns {
     /** One request's turn. Call {@link #end} in any case. */
     final class Turn {
         private final Context context;
+        private final boolean large;
         private final Promise<Void> granted = Promise.promise();
         private @Nullable Client client;
         private State state = State.NEW;
         private long beganNanos;
 
-        private Turn(Context context) {
+        private Turn(Context context, boolean large) {
+            this.large = large;
             this.context = context;
         }
 
@@ -175,6 +187,12 @@ public final class Turns {
             mine.served.add(this);
         }
 
+        private long pauseNanos(long tookNanos) {
+            boolean wasInTheWay = large && modestNanos - beganNanos > 0;
+            long penalty = wasInTheWay ? Math.min(PENALTY_FACTOR * tookNanos, PENALTY_NANOS_MAX) : 0;
+            return Math.max(PAUSE_FACTOR * tookNanos, penalty);
+        }
+
         /** The request is answered, or its client is gone. */
         void end() {
             synchronized (Turns.this) {
@@ -182,7 +200,7 @@ public final class Turns {
                 if (mine != null && state == State.COUNTED) {
                     mine.ended++;
                     mine.endedNanos = clockNanos.getAsLong();
-                    mine.pauseNanos = PAUSE_FACTOR * (mine.endedNanos - beganNanos);
+                    mine.pauseNanos = pauseNanos(mine.endedNanos - beganNanos);
                     tickFor(mine, context);
                 } else if (mine != null && state == State.WAITING) {
                     mine.waiting.remove(this);

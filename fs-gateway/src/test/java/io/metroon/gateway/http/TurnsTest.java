@@ -53,7 +53,7 @@ final class TurnsTest {
     }
 
     private boolean take(String client) {
-        Turns.Turn turn = turns.next();
+        Turns.Turn turn = turns.next(true);
         int number = begun.size();
         begun.add(turn);
         Future<Void> taken = turn.take(client);
@@ -108,7 +108,7 @@ final class TurnsTest {
 
     @Test
     void aFlood_hasOneRequestServedAndThenPauses_untilTheOthersAreSilent() {
-        endFirstRequestsAfterTenMillis(100);
+        endFirstRequestsAfterTenMillis(100, 0);
 
         assertThat(waitingAfter(29)).isEqualTo(98);
         assertThat(waitingAfter(1)).isEqualTo(97);
@@ -117,19 +117,28 @@ final class TurnsTest {
     }
 
     @Test
+    void aLargeRequestThatWasInSomebodysWay_makesItsFloodPauseTenTimesAsLong() {
+        endFirstRequestsAfterTenMillis(100, 5);
+
+        assertThat(waitingAfter(299)).isEqualTo(98);
+        assertThat(waitingAfter(1)).isEqualTo(97);
+    }
+
+    @Test
     void aShortQueue_isNoFlood() {
-        endFirstRequestsAfterTenMillis(64);
+        endFirstRequestsAfterTenMillis(64, 0);
 
         assertThat(waitingAfter(0)).isEqualTo(60);
     }
 
-    private void endFirstRequestsAfterTenMillis(int requests) {
+    private void endFirstRequestsAfterTenMillis(int requests, int otherAfterMillis) {
         turns = new Turns(SERVED_MAX, clockNanos::get);
         atOnce(() -> {
             take("modest");
             take("greedy", requests);
+            clockNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(otherAfterMillis));
             boolean served = take("modest");
-            clockNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(10));
+            clockNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(10L - otherAfterMillis));
             begun.subList(0, 1 + SERVED_MAX).forEach(Turns.Turn::end);
             return served;
         });
@@ -141,11 +150,11 @@ final class TurnsTest {
         atOnce(() -> {
                     String name = "/" + clockNanos;
                     for (int place = 0; place < SERVED_MAX; place++) {
-                        Turns.Turn turn = turns.next();
+                        Turns.Turn turn = turns.next(true);
                         turn.takeAside(name);
                         turn.end();
                     }
-                    return turns.next().takeAside(name);
+                    return turns.next(true).takeAside(name);
                 })
                 .await();
         return turns.waiting();
