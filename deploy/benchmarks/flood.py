@@ -24,6 +24,7 @@ import time
 QUIET = "none"
 PERIOD_SECONDS = 1.0
 SETTLE_SECONDS = 0.2
+OVERLOAD_SECONDS = 5
 MEAN_PAUSE_SECONDS = 0.003
 LENGTH = re.compile(rb"content-length: (\d+)", re.I)
 
@@ -64,11 +65,11 @@ def is_complete(response):
     return len(response) >= end + 4 + int(length[1]) if length else response.endswith(b"\r\n0\r\n\r\n")
 
 
-def flooder(orders, port, login, connections):
+def flooder(orders, port, login):
     """Floods as each order says, and replies with the number of responses in that time."""
     numbers = itertools.count()
     while True:
-        kind, seconds = orders.recv()
+        kind, seconds, connections = orders.recv()
         credentials = "" if kind == "refused" else f"Authorization: {login}\r\n"
 
         def send(connection):
@@ -125,21 +126,26 @@ def measure(options, port, token):
     root.send("POST", "/v1/batch", creates("/many/", 1000))
     bystander = Client(port, add_user(root, port, "bystander"))
     orders, theirs = multiprocessing.Pipe()
-    multiprocessing.Process(target=flooder, args=(theirs, port, add_user(root, port, "flooder"), options.connections), daemon=True).start()
+    multiprocessing.Process(target=flooder, args=(theirs, port, add_user(root, port, "flooder")), daemon=True).start()
     theirs.close()
     for kind in options.floods:
-        orders.send((kind, options.warm_up / len(options.floods)))
+        orders.send((kind, options.warm_up / len(options.floods), options.connections))
         orders.recv()
         orders.recv()
-    stand_by(bystander, options.warm_up / 4)
+    for connections in options.overload:
+        orders.send(("create", OVERLOAD_SECONDS, connections))
+        orders.recv()
+        print(f"the flooder alone, {connections} connections: {orders.recv() / OVERLOAD_SECONDS:.0f} creates a second")
+    stand_by(bystander, options.warm_up / 2)
     times, rates = collections.defaultdict(list), collections.Counter()
     for kind in [QUIET, *options.floods] * options.rounds:
         # The flood outlasts the bystander's period.
         seconds = PERIOD_SECONDS + 1.5 * SETTLE_SECONDS
         if kind != QUIET:
-            orders.send((kind, seconds))
+            orders.send((kind, seconds, options.connections))
             orders.recv()
-        stand_by(bystander, SETTLE_SECONDS)
+        # The nodes are still closing the connections of the last flood when a quiet period begins.
+        stand_by(bystander, PERIOD_SECONDS if kind == QUIET else SETTLE_SECONDS)
         for operation, millis in stand_by(bystander, PERIOD_SECONDS):
             times[kind, operation].append(millis)
         if kind != QUIET:
@@ -162,6 +168,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.ArgumentDefaultsHelpFormatter)
     parser.add_argument("--floods", nargs="+", choices=FLOODS, default=list(FLOODS), help="a list has 1,000 entries, a batch 100 creates")
     parser.add_argument("--connections", type=int, default=256, help="of the flooder")
+    parser.add_argument("--overload", nargs="+", type=int, default=[], help="first measure the flooder alone, with so many connections")
     parser.add_argument("--rounds", type=int, default=6, help="each has a second of every flood, and one without")
     parser.add_argument("--warm-up", type=float, default=12, help="seconds of floods before the first round")
     parser.add_argument("--port", type=int, default=18420, help="HTTP port of the first node")

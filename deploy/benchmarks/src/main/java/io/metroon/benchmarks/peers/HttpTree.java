@@ -5,8 +5,10 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
 import java.io.IOException;
@@ -14,18 +16,20 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The namespace of a cluster of Metroon as any HTTP client sees it: one request for each operation, to the leader, over
- * 64 connections. Reads answers to the end, but doesn't parse them.
+ * 64 connections, or over one with HTTP/2. Reads answers to the end, but doesn't parse them.
  */
 abstract class HttpTree implements FileTree, AutoCloseable {
     private static final int CONNECTIONS = 64;
 
     private final Vertx vertx = Vertx.vertx();
-    private final HttpClient client = vertx.createHttpClient(
-            new PoolOptions().setHttp1MaxSize(CONNECTIONS).setMaxWaitQueueSize(-1));
+    private final HttpClient client;
     private final String url;
 
     /** The namespace behind the URL of a node. */
-    HttpTree(String url) {
+    HttpTree(String url, HttpVersion version) {
+        client = vertx.createHttpClient(
+                new HttpClientOptions().setProtocolVersion(version).setHttp2ClearTextUpgrade(false),
+                new PoolOptions().setHttp1MaxSize(CONNECTIONS).setMaxWaitQueueSize(-1));
         this.url = url;
     }
 

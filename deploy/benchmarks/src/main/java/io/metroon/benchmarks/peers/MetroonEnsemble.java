@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.metroon.cli.bench.FileTree;
 import io.metroon.cli.bench.MetroonTree;
 import io.metroon.client.MetroonClient;
+import io.vertx.core.http.HttpVersion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,10 +48,13 @@ final class MetroonEnsemble implements Ensemble {
                 .build();
     }
 
-    /** A cluster that is reached through the Java client, through plain HTTP requests, and perhaps through WebHDFS. */
-    static Factory factory(Path launcher, boolean webHdfs) {
+    /** A cluster that is reached through the Java client, through plain HTTP requests, and perhaps through WebHDFS and HTTP/2. */
+    static Factory factory(Path launcher, boolean webHdfs, boolean http2) {
         Map<String, Function<String, HttpTree>> ways = new LinkedHashMap<>();
-        ways.put("plain HTTP", RestTree::new);
+        ways.put("plain HTTP", url -> new RestTree(url, HttpVersion.HTTP_1_1));
+        if (http2) {
+            ways.put("HTTP/2", url -> new RestTree(url, HttpVersion.HTTP_2));
+        }
         if (webHdfs) {
             ways.put("WebHDFS", WebHdfsTree::new);
         }

@@ -67,6 +67,9 @@ final class Peers implements Callable<Integer> {
     @Option(names = "--webhdfs", description = "Measure Metroon through WebHDFS too.")
     private boolean webHdfs;
 
+    @Option(names = "--http2", description = "Measure plain requests over one HTTP/2 connection too.")
+    private boolean http2;
+
     @Option(names = "--rounds", paramLabel = "N", description = "Trials of each. Default: ${DEFAULT-VALUE}.")
     private int rounds = 3;
 
@@ -163,7 +166,7 @@ final class Peers implements Callable<Integer> {
     private void start(Progress progress) throws IOException, InterruptedException {
         Path launcher = Path.of(System.getProperty("metroon.launcher", "metroon"));
         Map<String, Ensemble.Factory> all = new LinkedHashMap<>();
-        all.put("metroon", MetroonEnsemble.factory(launcher, webHdfs));
+        all.put("metroon", MetroonEnsemble.factory(launcher, webHdfs, http2));
         builds.forEach((name, build) -> all.put(name, MetroonEnsemble.factory(build.toAbsolutePath(), name)));
         known.forEach((name, starter) -> {
             if (peers.isEmpty() || peers.contains(name)) {

@@ -2,13 +2,14 @@ package io.metroon.benchmarks.peers;
 
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpVersion;
 import io.vertx.core.json.JsonObject;
 import java.util.concurrent.CompletableFuture;
 
 /** The namespace through the routes below {@code /v1}. */
 final class RestTree extends HttpTree {
-    RestTree(String url) {
-        super(url);
+    RestTree(String url, HttpVersion version) {
+        super(url, version);
     }
 
     @Override

@@ -2,12 +2,13 @@ package io.metroon.benchmarks.peers;
 
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpVersion;
 import java.util.concurrent.CompletableFuture;
 
 /** The namespace through WebHDFS. A create takes two requests, as with Hadoop's client. */
 final class WebHdfsTree extends HttpTree {
     WebHdfsTree(String url) {
-        super(url + "/webhdfs/v1");
+        super(url + "/webhdfs/v1", HttpVersion.HTTP_1_1);
     }
 
     @Override

@@ -6,23 +6,31 @@ import io.metroon.cli.bench.Load;
 import io.metroon.cli.bench.LoadGenerator;
 import io.metroon.cli.bench.Workload;
 import io.metroon.cli.bench.Workload.Kind;
+import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.MetroonClient;
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
+import io.metroon.client.Snapshots;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * How long others wait while somebody imports files or deletes a large directory. Alone and import take turns, since
+ * How long others wait while somebody imports files, deletes a snapshot or a large directory, or restores one. Alone and import take turns, since
  * the machine may be busy.
  */
 final class Bystanders {
     private static final int PER_SECOND = 200;
+    private static final String IMPORTS = "/imports";
     private static final List<Kind> KINDS = List.of(Kind.STAT, Kind.CREATE);
 
     private final OneNode node;
+    private final BlockingMetroonClient client;
     private final ManyFiles tree;
     private final Progress progress;
     private final List<Wait> waits = new ArrayList<>();
@@ -31,19 +39,22 @@ final class Bystanders {
     private enum Neighbour {
         NOBODY,
         IMPORT,
-        DELETE
+        SNAPSHOT_DELETE,
+        DELETE,
+        RESTORE
     }
 
     private record Wait(Neighbour neighbour, Kind kind, double millis) {}
 
-    Bystanders(OneNode node, ManyFiles tree, Progress progress) {
+    Bystanders(OneNode node, BlockingMetroonClient client, ManyFiles tree, Progress progress) {
+        this.client = client;
         this.node = node;
         this.tree = tree;
         this.progress = progress;
     }
 
     /** Measures in rounds, and passes on one row for each neighbour: the 99th percentiles of stats and creates in ms. */
-    void measure(int rounds, Duration each, Duration warmUp, Runnable delete, Consumer<List<String>> rows)
+    void measure(int rounds, Duration each, Duration warmUp, String large, Consumer<List<String>> rows)
             throws IOException, InterruptedException {
         Workload workload = new Workload(tree, "/bystander", ManyFiles.IN_DIRECTORY);
         workload.prepare();
@@ -51,7 +62,7 @@ final class Bystanders {
         generator.run(Kind.MIX, new Load.InFlight(4), warmUp, Duration.ZERO);
         for (int round = 0; round < rounds; round++) {
             measure(Neighbour.NOBODY, generator, each);
-            Process importer = beginImport("/import" + round);
+            Process importer = beginImport(IMPORTS + "/files/" + round);
             try {
                 measure(Neighbour.IMPORT, generator, each);
             } finally {
@@ -59,14 +70,57 @@ final class Bystanders {
                 importer.waitFor();
             }
         }
-        delete.run(); // answers at once; the node then frees the entries in the background
+        // The node does all of the following in the background.
+        client.snapshots().delete(MetroonPath.of(IMPORTS), snapshotOfDeletedImports());
+        for (int round = 0; round < rounds && keptEntries() > 0; round++) {
+            measure(Neighbour.SNAPSHOT_DELETE, generator, each);
+        }
+        deleteForGood(large);
         for (int round = 0; round < rounds; round++) {
             measure(Neighbour.DELETE, generator, each);
         }
+        rows.accept(List.of("entries restored a second", Samples.number(measureRestore(rounds, generator, each))));
         rows.accept(List.of("meanwhile", "stat p99 ms", "create p99 ms"));
         for (Neighbour neighbour : Neighbour.values()) {
             rows.accept(List.of(neighbour.name(), text(neighbour, Kind.STAT), text(neighbour, Kind.CREATE)));
         }
+    }
+
+    private void deleteForGood(String directory) {
+        client.delete(MetroonPath.of(directory), true);
+        client.trash().empty();
+    }
+
+    private Octets snapshotOfDeletedImports() throws InterruptedException {
+        Octets name = client.snapshots().create(MetroonPath.of(IMPORTS)).name();
+        deleteForGood(IMPORTS + "/files");
+        long before;
+        do {
+            before = keptEntries();
+            TimeUnit.SECONDS.sleep(2);
+        } while (keptEntries() > before);
+        return name;
+    }
+
+    private long keptEntries() {
+        return client.cluster().retained().snapshotEntries();
+    }
+
+    /** Restores all files to another path, and doesn't wait for the end. Returns the entries written in a second. */
+    private double measureRestore(int rounds, LoadGenerator generator, Duration each) throws InterruptedException {
+        AtomicLong written = new AtomicLong();
+        Snapshots snapshots = client.snapshots().withProgress(written::set);
+        MetroonPath from = MetroonPath.of(
+                "/.snapshot/" + snapshots.create(MetroonPath.ROOT).name());
+        Thread restore = new Thread(() -> snapshots.restore(from, MetroonPath.of("/restored")), "restore");
+        long began = System.nanoTime();
+        restore.start();
+        for (int round = 0; round < rounds && restore.isAlive(); round++) {
+            measure(Neighbour.RESTORE, generator, each);
+        }
+        restore.interrupt();
+        restore.join();
+        return written.get() * 1e9 / (System.nanoTime() - began);
     }
 
     private void measure(Neighbour neighbour, LoadGenerator generator, Duration each) throws InterruptedException {

@@ -9,7 +9,6 @@ import io.metroon.cli.bench.MetroonTree;
 import io.metroon.cli.bench.Workload;
 import io.metroon.cli.bench.Workload.Kind;
 import io.metroon.client.MetroonClient;
-import io.metroon.client.MetroonPath;
 import io.metroon.localcluster.LocalClusterException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -157,16 +156,8 @@ final class Scale implements Callable<Integer> {
         if (rounds > 0) {
             progress.at("one wide directory");
             measureWide(node, client);
-            new Bystanders(node, tree, progress)
-                    .measure(
-                            rounds,
-                            Duration.ofSeconds(seconds),
-                            Duration.ofSeconds(warmUpSeconds),
-                            () -> {
-                                client.blocking().delete(MetroonPath.of(WIDE), true);
-                                client.blocking().trash().empty();
-                            },
-                            this::row);
+            new Bystanders(node, client.blocking(), tree, progress)
+                    .measure(rounds, Duration.ofSeconds(seconds), Duration.ofSeconds(warmUpSeconds), WIDE, this::row);
         }
     }
 
