@@ -21,11 +21,14 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Housekeeping implements Runnable {
     /** A request waits for so many rows at most once: about a millisecond. */
-    private static final int ENTRIES_MAX = 250;
+    private static final int ENTRIES_MAX = 100;
+
+    /** More, since those who write into the directory wait for the end. */
+    private static final int RESTORED_MAX = 200;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    /** After something was freed, since there is often more. */
-    private static final long SOON_MILLIS = 25;
+    /** The pause after each command. */
+    private static final long SOON_MILLIS = 15;
 
     private final Namespace namespace;
     private final ReplicatedNamespace service;
@@ -33,7 +36,9 @@ public final class Housekeeping implements Runnable {
     private final NodeContent content;
     private final long retentionMillis;
     private final Executor soon;
-    private CompletableFuture<?> underWay = CompletableFuture.completedFuture(null);
+
+    /** Also during the pause: a periodic call would otherwise begin a second series of commands. */
+    private boolean underWay;
 
     public Housekeeping(
             Namespace namespace,
@@ -67,7 +72,7 @@ public final class Housekeeping implements Runnable {
     @Override
     public synchronized void run() {
         boolean leads = leads();
-        if (!underWay.isDone()) {
+        if (underWay) {
             return;
         }
         // A refused or lost proposal is repeated at the next call.
@@ -76,7 +81,7 @@ public final class Housekeeping implements Runnable {
         } else if (needsRoom() && namespace.retained().trashItems() > 0) {
             propose(new Command.Trash(new TrashChange.MakeRoom()));
         } else if (leads && !needsRoom() && namespace.isRestoring()) {
-            propose(new Command.Reclaim(ENTRIES_MAX, retentionMillis, true));
+            propose(new Command.Reclaim(RESTORED_MAX, retentionMillis, true));
         } else if (hasReclaimable(leads) || content.waitsForClock(service.clockMillis())) {
             propose(new Command.Reclaim(ENTRIES_MAX, retentionMillis, false));
         }
@@ -87,7 +92,13 @@ public final class Housekeeping implements Runnable {
     }
 
     private void propose(Command command) {
-        underWay = replica.propose(service.encode(command, null), SpaceEffect.SHRINKS, TIMEOUT)
-                .whenComplete((done, failure) -> soon.execute(this));
+        CompletableFuture<?> unused = replica.propose(service.encode(command, null), SpaceEffect.SHRINKS, TIMEOUT)
+                .whenComplete((done, failure) -> soon.execute(this::resume));
+        underWay = true;
+    }
+
+    private synchronized void resume() {
+        underWay = false;
+        run();
     }
 }
