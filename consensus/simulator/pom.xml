@@ -13,7 +13,8 @@
     <simulation.seeds>150</simulation.seeds>
     <simulation.long>0</simulation.long>
     <!-- Many short-lived objects, few that stay, two busy threads: the serial collector takes the least of the cores. -->
-    <test.jvm>-XX:+UseSerialGC -Xmx1g</test.jvm>
+    <!-- With less inlining the second compiler is done sooner. -->
+    <test.jvm>-XX:+UseSerialGC -Xmx1g -XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6</test.jvm>
     <test.mode>concurrent</test.mode>
     <test.classes>2</test.classes>
   </properties>

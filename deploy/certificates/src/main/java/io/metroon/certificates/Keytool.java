@@ -24,6 +24,9 @@ final class Keytool implements AutoCloseable {
     /** The store is in a private directory for a second, and then deleted: its password protects nothing. */
     private static final String PASSWORD = "temporary";
 
+    /** PKCS12 would derive several keys from that password, which takes longer than making the certificate. */
+    private static final String STORE_TYPE = "JKS";
+
     private static final String AUTHORITY = "authority";
     private static final String MADE = "made";
     private static final int LIST_DAYS = 36_500;
@@ -33,7 +36,7 @@ final class Keytool implements AutoCloseable {
 
     private Keytool(Path directory) {
         this.directory = directory;
-        this.store = directory.resolve("store.p12");
+        this.store = directory.resolve("store.jks");
     }
 
     /**
@@ -51,7 +54,7 @@ final class Keytool implements AutoCloseable {
     /** Sets the authority that signs. */
     void load(Certificate certificate, PrivateKey key) throws IOException {
         try (OutputStream out = Files.newOutputStream(store)) {
-            KeyStore keys = KeyStore.getInstance("PKCS12");
+            KeyStore keys = KeyStore.getInstance(STORE_TYPE);
             keys.load(null, null);
             keys.setKeyEntry(AUTHORITY, key, PASSWORD.toCharArray(), new Certificate[] {certificate});
             keys.store(out, PASSWORD.toCharArray());
@@ -87,7 +90,7 @@ final class Keytool implements AutoCloseable {
                 "-file",
                 file.toString(),
                 "-storetype",
-                "PKCS12",
+                STORE_TYPE,
                 "-keystore",
                 store.toString(),
                 "-storepass",
@@ -109,6 +112,8 @@ final class Keytool implements AutoCloseable {
                 "-genkeypair",
                 "-alias",
                 MADE,
+                "-keypass",
+                PASSWORD,
                 "-keyalg",
                 "EC",
                 "-groupname",
@@ -120,7 +125,7 @@ final class Keytool implements AutoCloseable {
                 "-validity",
                 Integer.toString(life.days()),
                 "-storetype",
-                "PKCS12",
+                STORE_TYPE,
                 "-keystore",
                 store.toString(),
                 "-storepass",
@@ -141,7 +146,7 @@ final class Keytool implements AutoCloseable {
 
     private Made made() throws IOException {
         try (InputStream in = Files.newInputStream(store)) {
-            KeyStore keys = KeyStore.getInstance("PKCS12");
+            KeyStore keys = KeyStore.getInstance(STORE_TYPE);
             keys.load(in, PASSWORD.toCharArray());
             return new Made((X509Certificate) keys.getCertificate(MADE), (PrivateKey)
                     keys.getKey(MADE, PASSWORD.toCharArray()));

@@ -10,7 +10,6 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How long writes stop when the leader dies, and when it transfers leadership. Three nodes with default settings. */
@@ -26,9 +25,9 @@ class FailoverTest {
     private static final int WRITES_A_TRANSFER = 6;
 
     @ParameterizedTest
-    @CsvSource({"paxos, 50", "raft, 6"})
-    void kill_ofTheLeader_theNextWriteIsAcknowledgedWithinASecond_atWorstInTwo(String engine, int trials)
-            throws Exception {
+    @ValueSource(strings = {"paxos", "raft"})
+    void kill_ofTheLeader_theNextWriteIsAcknowledgedWithinASecond_atWorstInTwo(String engine) throws Exception {
+        int trials = engine.equals("paxos") ? Integer.getInteger("metroon.kills", 50) : 6;
         List<Duration> spans = new ArrayList<>();
         try (TestCluster cluster = TestCluster.start(3, engine)) {
             for (int trial = 0; trial < trials; trial++) {

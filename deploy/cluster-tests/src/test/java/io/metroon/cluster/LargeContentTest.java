@@ -55,6 +55,7 @@ class LargeContentTest {
     @Test
     void twoGibibytes_andFiftyThousandFiles_areReadBackIntact_withHeapsOf512MiB() throws Exception {
         try (TestCluster cluster = TestCluster.start(3)) {
+            cluster.optimize();
             cluster.restartWith("512m", "");
             List<Long> processes = cluster.nodes().stream().map(cluster::pid).toList();
             writeAndReadLarge(cluster);

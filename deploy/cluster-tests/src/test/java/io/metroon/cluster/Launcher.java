@@ -19,7 +19,7 @@ final class Launcher {
      */
     static final String NODE_OPTIONS =
             "-Xmx192m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10"
-                    + " -Duser.language=ar -Duser.country=EG";
+                    + " -Dmetroon.password.iterations=10000 -Duser.language=ar -Duser.country=EG";
 
     /** Numbers with a decimal comma, which no output may show. */
     private static final String COMMAND_OPTIONS = "-Duser.language=de -Duser.country=DE";

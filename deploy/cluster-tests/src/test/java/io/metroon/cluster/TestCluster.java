@@ -125,6 +125,13 @@ final class TestCluster implements AutoCloseable {
         awaitReady();
     }
 
+    /** From the next start on, nodes have the optimizing compiler. Only its code hashes with the processor's own instructions. */
+    void optimize() {
+        commands.replaceAll((node, command) -> command.stream()
+                .filter(word -> !word.matches("-XX:(TieredStopAtLevel|CompileThresholdScaling)=.*"))
+                .toList());
+    }
+
     /** Restarts the nodes, which then reach each other through the network. Don't use {@code up} after that. */
     void startThrough(FaultyNetwork network) {
         startThrough(network, "");

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * changes, it counts no more.
  */
 public final class Passwords {
-    /** What OWASP recommends for this function since 2023. Each stored hash names its own number. */
-    private static final int ITERATIONS = 210_000;
+    /** What OWASP recommends for this function since 2023. Each stored hash names its own number; tests use fewer. */
+    private static final int ITERATIONS = Integer.getInteger("metroon.password.iterations", 210_000);
 
     private static final int SALT_BYTES = 16;
     private static final int BYTES_MIN = 8;
