@@ -1105,6 +1105,7 @@ paths:
       operationId: metrics
       tags: [operations]
       summary: Metrics in the Prometheus text format
+      description: Once there are users, for superusers and for members of the group `metrics`.
       responses:
         "200":
           description: The metrics

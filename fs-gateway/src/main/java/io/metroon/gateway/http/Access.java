@@ -8,6 +8,8 @@ public enum Access {
     USERS,
     /** Superusers, with a password or a token that is not limited to a directory. */
     OPERATOR,
+    /** Operators, and members of the group {@code metrics}. */
+    MONITOR,
     /** The other nodes of the cluster. The resource itself checks that it is one. */
     PEER
 }

@@ -104,9 +104,12 @@ public final class Authenticator {
                         .orElseGet(() -> verify(Login.parse(String.valueOf(field)), sender.client(), context))
                         .compose(known -> known.isPresent() ? Future.succeededFuture(known) : unnamed(request, sender));
         boolean changes = !BrowserRules.READS.contains(request.method());
+        if (access == Access.MONITOR && service.hasUsers()) {
+            return caller.compose(known -> require(new AccountQuery.Monitor(), known, false, context));
+        }
         // A change is checked even if this node knows no users: it may lag.
         return access == Access.OPERATOR && (changes || service.hasUsers() || field != null)
-                ? caller.compose(known -> requireOperator(known, changes, context)
+                ? caller.compose(known -> require(new AccountQuery.Operator(changes), known, changes, context)
                         .onFailure(refusal -> auditRefusal(request, sender, known, refusal)))
                 : caller;
     }
@@ -257,15 +260,12 @@ public final class Authenticator {
                         : Optional.empty());
     }
 
-    private Future<Optional<Caller>> requireOperator(Optional<Caller> caller, boolean changes, Context context) {
+    private Future<Optional<Caller>> require(
+            AccountQuery right, Optional<Caller> caller, boolean changes, Context context) {
         NamespaceService asked = caller.map(service::as).orElse(service);
         // Reads must work without a quorum, which is when an operator needs them.
         return Future.fromCompletionStage(
-                        asked.query(
-                                new Query.Account(new AccountQuery.Operator(changes)),
-                                changes ? EVERYWHERE : HERE,
-                                timeout),
-                        context)
+                        asked.query(new Query.Account(right), changes ? EVERYWHERE : HERE, timeout), context)
                 .map(answer -> {
                     if (answer.reply() instanceof Refusal refusal) {
                         throw HttpErrors.refused(refusal, answer.revision(), List.of());

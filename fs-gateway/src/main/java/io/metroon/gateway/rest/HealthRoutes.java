@@ -56,7 +56,7 @@ final class HealthRoutes {
                 Resource.at(Access.PUBLIC, "/health/ready")
                         .reads(HttpMethod.GET, Json.MEDIA_TYPE, this::ready)
                         .urgent(),
-                Resource.at(Access.USERS, "/metrics")
+                Resource.at(Access.MONITOR, "/metrics")
                         .reads(HttpMethod.GET, METRICS_TYPE, this::metrics)
                         .urgent(),
                 Resource.at(Access.PUBLIC, "/openapi.yaml")

@@ -22,16 +22,21 @@ const sum = (numbers) => numbers.reduce((total, number) => total + number, 0);
 
 /** Counters of all nodes that answer, and the slowest node's time for a change. */
 async function sample(nodes) {
+  let forbidden = false;
   const texts = await Promise.all(
     nodes.map((node) =>
       request("/metrics", { signal: AbortSignal.timeout(SAMPLE_MILLIS) }, node.http)
         .then((response) => response.text())
-        .catch(() => null),
+        .catch((failure) => {
+          forbidden ||= failure.code === "EPERM";
+          return null;
+        }),
     ),
   );
   const all = texts.map((text, i) => ({ text, id: nodes[i].id })).filter(({ text }) => text !== null);
   const slowest = (quantile) => Math.max(0, ...all.map(({ text }) => sum(metric(text, "metroon_commit_seconds", quantile)))) * 1000;
   return {
+    forbidden,
     at: Date.now() / 1000,
     ids: all.map(({ id }) => id).join(),
     requests: sum(all.flatMap(({ text }) => metric(text, "metroon_http_requests_seconds_count"))),
@@ -91,8 +96,10 @@ const history = { points: [], last: null, logs: new Map() };
 
 function Charts({ nodes }) {
   const [points, setPoints] = useState(history.points);
+  const [forbidden, setForbidden] = useState(false);
   useRepeated(async () => {
     const now = await sample(nodes);
+    setForbidden(now.forbidden);
     const before = history.last;
     history.last = now;
     for (const log of now.logs) {
@@ -111,6 +118,9 @@ function Charts({ nodes }) {
       setPoints(history.points);
     }
   }, SAMPLE_MILLIS, [nodes.map((node) => node.http).join()]);
+  if (forbidden) {
+    return p(null, "The charts are for superusers, and for members of the group metrics.");
+  }
   const column = (i) => points.map((point) => point[i]);
   return div(
     { class: "grid" },

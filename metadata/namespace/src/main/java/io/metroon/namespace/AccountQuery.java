@@ -22,4 +22,10 @@ public sealed interface AccountQuery {
      * @param changes whether a token that only reads is refused too
      */
     record Operator(boolean changes) implements AccountQuery {}
+
+    /** Whether the caller may read metrics: {@link Reply.Done} for an {@link Operator} and for members of one group, else EPERM. */
+    record Monitor() implements AccountQuery {
+        /** So that a scraper needs no token of a superuser, which reads all files. */
+        public static final String GROUP = "metrics";
+    }
 }

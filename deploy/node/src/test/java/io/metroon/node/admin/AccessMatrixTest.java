@@ -249,6 +249,16 @@ final class AccessMatrixTest {
     }
 
     @Test
+    void theGroupMetrics_readsMetrics_andNoBackup() {
+        String user = "{\"name\":\"scraper\",\"groups\":[\"metrics\"],\"password\":\"" + PASSWORD + "\"}";
+        must(201, send(Who.ROOT, "POST", new Ask(Row.CHANGE, "/v1/users", user)));
+        String login = token(basic("scraper", PASSWORD), "{\"readOnly\":true}");
+
+        must(200, metroon.send("GET", "/metrics", "Authorization", login));
+        must(403, metroon.send("GET", "/v1/backup", "Authorization", login));
+    }
+
+    @Test
     void everyRouteOfTheDocument_letsInWhomItShould() throws IOException {
         Map<String, Ask> matrix = new LinkedHashMap<>();
         String file = TREE + "/f";
@@ -312,7 +322,7 @@ final class AccessMatrixTest {
         matrix.put("GET /v1/backup", new Ask(Row.READ, "/v1/backup", ""));
         matrix.put("GET /health/live", new Ask(Row.PUBLIC, "/health/live", ""));
         matrix.put("GET /health/ready", new Ask(Row.PUBLIC, "/health/ready", ""));
-        matrix.put("GET /metrics", new Ask(Row.ANY_USER, "/metrics", ""));
+        matrix.put("GET /metrics", new Ask(Row.READ, "/metrics", ""));
         matrix.put("GET /openapi.yaml", new Ask(Row.PUBLIC, "/openapi.yaml", ""));
         matrix.put("GET /metroon.proto", new Ask(Row.PUBLIC, "/metroon.proto", ""));
         JsonNode document = OpenApiTest.document();

@@ -153,6 +153,16 @@ record Accounts(View view) {
                     ? new Refusal(ErrorCode.EACCES, "the token only reads", null)
                     : new Reply.Done();
         }
+        if (about instanceof AccountQuery.Monitor) {
+            Caller caller = permissions.caller();
+            return permissions.isOperator() || (caller != null && caller.isIn(AccountQuery.Monitor.GROUP))
+                    ? new Reply.Done()
+                    : new Refusal(
+                            ErrorCode.EPERM,
+                            "only superusers and members of the group " + AccountQuery.Monitor.GROUP
+                                    + " may read metrics",
+                            null);
+        }
         boolean all = permissions.isOperator();
         String self = permissions.user();
         return new Reply.Accounts(
