@@ -42,11 +42,11 @@ public final class Turns {
     /** The pause after a request of a flood, as a multiple of the time that it took. */
     private static final int PAUSE_FACTOR = 3;
 
-    /** The same after a large request, if another client came meanwhile and probably waited for it. */
-    private static final int PENALTY_FACTOR = 30;
+    /** The same after a large request, if another client came meanwhile and probably waited for it. So about 1 % of their requests do. */
+    private static final int PENALTY_FACTOR = 100;
 
     /** So that a flood still advances when the node is slow. */
-    private static final long PENALTY_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(300);
+    private static final long PENALTY_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(800);
 
     private final int servedMax;
     private final LongSupplier clockNanos;

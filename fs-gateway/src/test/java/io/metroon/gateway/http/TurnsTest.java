@@ -117,10 +117,10 @@ final class TurnsTest {
     }
 
     @Test
-    void aLargeRequestThatWasInSomebodysWay_makesItsFloodPauseTenTimesAsLong() {
+    void aLargeRequestThatWasInSomebodysWay_makesItsFloodPauseMuchLonger() {
         endFirstRequestsAfterTenMillis(100, 5);
 
-        assertThat(waitingAfter(299)).isEqualTo(98);
+        assertThat(waitingAfter(799)).isEqualTo(98);
         assertThat(waitingAfter(1)).isEqualTo(97);
     }
 
