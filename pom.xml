@@ -491,6 +491,8 @@
             <systemPropertyVariables>
               <!-- Without the second compiler, a password takes over a second. -->
               <metroon.password.iterations>10000</metroon.password.iterations>
+              <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
+              <junit.jupiter.extensions.autodetection.include>io.metroon.testing.*</junit.jupiter.extensions.autodetection.include>
               <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
               <junit.jupiter.execution.parallel.config.executor-service>worker_thread_pool</junit.jupiter.execution.parallel.config.executor-service>
               <junit.jupiter.execution.parallel.mode.classes.default>${test.mode}</junit.jupiter.execution.parallel.mode.classes.default>

@@ -45,6 +45,11 @@
       <artifactId>metroon-certificates</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.metroon</groupId>
+      <artifactId>metroon-testing</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
   <build>
     <plugins>

@@ -49,6 +49,11 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.metroon</groupId>
+      <artifactId>metroon-testing</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
   <build>
     <plugins>
@@ -68,6 +73,8 @@
             <include>**/*Test.java</include>
           </includes>
           <systemPropertyVariables>
+            <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
+            <junit.jupiter.extensions.autodetection.include>io.metroon.testing.*</junit.jupiter.extensions.autodetection.include>
             <metroon.distribution>${distribution.directory}</metroon.distribution>
             <metroon.checkout>${project.basedir}/../..</metroon.checkout>
             <metroon.reports>${project.build.directory}</metroon.reports>

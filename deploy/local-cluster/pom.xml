@@ -8,6 +8,10 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>metroon-local-cluster</artifactId>
+  <properties>
+    <!-- No other module is left to use the second processor meanwhile. -->
+    <forkCount>2</forkCount>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.metroon</groupId>
@@ -50,6 +54,11 @@
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.metroon</groupId>
+      <artifactId>metroon-testing</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -8,6 +8,10 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>metroon-node</artifactId>
+  <properties>
+    <!-- No other module is left to use the second processor meanwhile. -->
+    <forkCount>2</forkCount>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.metroon</groupId>

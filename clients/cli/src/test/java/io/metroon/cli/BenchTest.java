@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ class BenchTest {
     }
 
     @Test
+    @Tag("full")
     void bench_measuresEachKindAtEachLevel() {
         int code = metroon.run(
                 "bench", "--in-flight", "1,8", "--seconds", "1", "--warm-up", "0", "--ops", "create,stat,rename,mix");

@@ -3,9 +3,11 @@ package io.metroon.benchmarks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Repeats the measurement behind the choice of transport. */
+@Tag("full")
 class ClientCostTest {
     @Test
     void bothClients_areMeasured() throws IOException, InterruptedException {

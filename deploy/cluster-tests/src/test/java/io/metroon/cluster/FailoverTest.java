@@ -27,7 +27,16 @@ class FailoverTest {
     @ParameterizedTest
     @ValueSource(strings = {"paxos", "raft"})
     void kill_ofTheLeader_theNextWriteIsAcknowledgedWithinASecond_atWorstInTwo(String engine) throws Exception {
-        int trials = engine.equals("paxos") ? Integer.getInteger("metroon.kills", 50) : 6;
+        killLeaders(engine, 6);
+    }
+
+    @Test
+    @Tag("long")
+    void kill_ofFiftyLeadersInARow_staysWithinTheSameBounds() throws Exception {
+        killLeaders("paxos", 50);
+    }
+
+    private static void killLeaders(String engine, int trials) throws Exception {
         List<Duration> spans = new ArrayList<>();
         try (TestCluster cluster = TestCluster.start(3, engine)) {
             for (int trial = 0; trial < trials; trial++) {

@@ -28,8 +28,9 @@ class KillTest {
 
     @Test
     @Tag("full")
-    void kill_manyTimesUnderLoad_losesNothingAcknowledged() throws Exception {
-        killUnderLoad(Integer.getInteger("metroon.kills", 30));
+    @Tag("long")
+    void kill_thirtyTimesUnderLoad_losesNothingAcknowledged() throws Exception {
+        killUnderLoad(30);
     }
 
     private static void killUnderLoad(int kills) throws Exception {

@@ -6,6 +6,7 @@ import io.metroon.cluster.Linearizability.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the search with histories that some order explains, and with histories that none does. */
@@ -131,6 +132,7 @@ class LinearizabilityTest {
     }
 
     @Test
+    @Tag("full")
     void historiesWithManyUnansweredChanges_areAccepted_whateverTheirOutcome() {
         for (int seed = 0; seed < 30; seed++) {
             List<Observed> history = withUnanswered(new Random(seed));

@@ -43,7 +43,7 @@ class ThreeHostsTest {
     @BeforeAll
     static void install() throws Exception {
         hosts = new Hosts("fd91::");
-        servers = new Servers(hosts, Servers.currentPackage());
+        servers = new Servers(hosts, Servers.currentPackage(), true);
         client = servers.client();
         first = servers.server(1);
         second = servers.server(2);

@@ -19,7 +19,8 @@ class ThreeHostsUpgradeTest {
         Program.require("git", "mvn");
         try (Hosts hosts = new Hosts("10.91.0.");
                 Program admin = new Program("earlier")) {
-            Servers servers = new Servers(hosts, Servers.packageOf(new EarlierRelease(admin, EARLIER).checkout()));
+            Servers servers =
+                    new Servers(hosts, Servers.packageOf(new EarlierRelease(admin, EARLIER).checkout()), false);
             Path current = Servers.currentPackage();
             ServersLoad load = new ServersLoad(servers);
             for (Host server : servers.all()) {

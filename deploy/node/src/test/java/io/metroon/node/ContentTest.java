@@ -30,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -153,6 +154,7 @@ class ContentTest {
     }
 
     @Test
+    @Tag("full")
     void replacedAndDeletedContent_leavesNoChunk() {
         put(1, "/f", bytes(CHUNK + 1));
         put(2, "/f", bytes(CHUNK));
@@ -163,6 +165,7 @@ class ContentTest {
     }
 
     @Test
+    @Tag("full")
     void anAbortedUpload_createsNoFile_andLeavesNoChunk() throws IOException {
         for (String framing : List.of("Content-Length: 20000000", "Transfer-Encoding: chunked")) {
             try (Socket socket = new Socket(
@@ -241,6 +244,7 @@ class ContentTest {
     }
 
     @Test
+    @Tag("full")
     void theSameKey_givesTheFirstAnswerOnce() {
         byte[] bytes = bytes(CHUNK + 1);
         HttpResponse<byte[]> first = send(1, "PUT", "/v1/content/once", bytes, "Idempotency-Key", "k");

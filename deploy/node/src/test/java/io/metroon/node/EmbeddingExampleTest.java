@@ -7,10 +7,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles and runs docs/examples/embedding as a user would. */
+@Tag("full")
 class EmbeddingExampleTest {
     private static final Path SOURCE = Path.of("../../docs/examples/embedding/Embedding.java");
 

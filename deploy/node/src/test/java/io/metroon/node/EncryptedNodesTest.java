@@ -54,12 +54,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes with TLS on all ports, in this process. */
 @ExtendWith(VertxExtension.class)
+@Tag("full")
 class EncryptedNodesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

@@ -10,12 +10,14 @@ import io.metroon.consensus.LogRecord;
 import io.metroon.consensus.Vote;
 import io.metroon.replica.disk.MemoryDisk;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests the recovery rules of {@code docs/formats/log.md} with all possible faults of a small log. Damage of synced records never hides
  * an acknowledged vote. Unsynced records never prevent a start, and never require data from a peer.
  */
+@Tag("full")
 class ExhaustiveRecoveryTest {
     private static final int BLOCK = 128;
     private static final LogSettings SMALL = new LogSettings(16 * BLOCK, BLOCK, true);

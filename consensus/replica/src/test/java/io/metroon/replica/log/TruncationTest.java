@@ -6,6 +6,7 @@ import io.metroon.consensus.LogRecord;
 import io.metroon.consensus.Vote;
 import io.metroon.replica.disk.MemoryDisk;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Dropped entries are never recovered, whatever is damaged. */
@@ -56,6 +57,7 @@ class TruncationTest {
     }
 
     @Test
+    @Tag("full")
     void anyFlippedBit_restoresNoDroppedEntry() throws IOException {
         LogModel model = truncated();
         for (int bit = 0; bit < SMALL.segmentBytes() * 8; bit++) {

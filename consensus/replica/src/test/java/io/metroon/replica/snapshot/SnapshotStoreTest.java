@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -58,6 +59,7 @@ class SnapshotStoreTest {
     }
 
     @Test
+    @Tag("full")
     void powerFailsAtAnyOperation_leavesTheOldOrTheNewSnapshot_whole() throws IOException {
         MemoryDisk counting = new MemoryDisk(4_096);
         SnapshotStore first = open(counting);

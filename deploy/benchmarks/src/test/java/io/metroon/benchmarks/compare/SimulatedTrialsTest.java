@@ -8,9 +8,11 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One seed of the comparison in the simulator, and the reports of it. */
+@Tag("full")
 class SimulatedTrialsTest {
     private static final Circumstances CIRCUMSTANCES =
             new Circumstances("metroon compare --seeds 1", "2026-01-01T00:00:00Z", "<a machine>", "0.1.0");

@@ -24,12 +24,14 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which tokens of an identity provider count. */
 @ExtendWith(VertxExtension.class)
+@Tag("full")
 class OpenIdProviderTest {
     private static final String AUDIENCE = "metroon";
     private static final long SKEW_SECONDS = 30;

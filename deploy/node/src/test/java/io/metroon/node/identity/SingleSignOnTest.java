@@ -18,11 +18,13 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Users who log in with tokens of an identity provider. */
 @ExtendWith(VertxExtension.class)
+@Tag("full")
 class SingleSignOnTest {
     private static final String ROOT =
             "Basic " + Base64.getEncoder().encodeToString("root:long enough".getBytes(StandardCharsets.UTF_8));

@@ -53,6 +53,7 @@ class NamespaceSimulationTest {
     private long turnedAway;
 
     @Test
+    @Tag("full")
     void everyReply_isThatOfAPlainTree_onEverySeed() {
         batch("memory", MemoryRunFiles::new, Integer.getInteger("simulation.seeds", SEEDS));
     }
@@ -177,7 +178,7 @@ class NamespaceSimulationTest {
             if (failure != null) {
                 failures.add("seed " + seed + " on " + store + ": " + failure);
                 print(failures.get(failures.size() - 1)
-                        + "\n  replay: mvn -o -pl deploy/node -am package -Dtest=NamespaceSimulationTest"
+                        + "\n  replay: mvn -o -pl deploy/node -am package -DexcludedGroups= -Dtest=NamespaceSimulationTest"
                         + " -Dsurefire.failIfNoSpecifiedTests=false -Dsimulation.seed=" + seed);
             }
         }

@@ -103,7 +103,7 @@ class CommandCodecTest {
                 new Command.Copy(path("/a"), true, path("/b"), true),
                 new Command.Guarded(guard, lock),
                 new Command.Guarded(guard, new Command.Batch(items)),
-                new Command.Reclaim(9, 3, true),
+                new Command.Reclaim(9, 3, false),
                 new Command.RaiseLevel(2),
                 new Command.StageChunks(null, List.of(chunk)),
                 new Command.StageChunks(upload, List.of(chunk, chunk)),

@@ -21,10 +21,12 @@ import java.util.ServiceLoader;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The contract of every content store, and what is special about one that all nodes share. */
+@Tag("full")
 class S3ContentStoreTest extends ContentStoreContract {
     @TempDir
     Path temporary;
