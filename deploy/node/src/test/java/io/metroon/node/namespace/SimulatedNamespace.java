@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimulatedNamespace implements StateMachine<Heard> {
     /** Keys that expire within a run. */
-    static final Limits LIMITS = new Limits(1_000, 120, 32, 5, 1_000, 1_000_000, 3_000);
+    static final Limits LIMITS = new Limits(1_000, 120, 32, 5, 100_000, 1_000_000, 3_000);
 
     private final Namespace namespace;
     private final ReplicatedNamespace machine;

@@ -48,7 +48,8 @@ final class RestoredView implements View {
             return now.view().get(table, key);
         }
         byte[] value = then.get(table, keyThen(key));
-        if (value == null) {
+        // A reader of an earlier restore may ask for any provisional number. The way up from there must end.
+        if (value == null || inode == PROVISIONAL + TreeView.ROOT) {
             return null;
         }
         return switch (table) {

@@ -19,6 +19,7 @@ import io.metroon.namespace.Command;
 import io.metroon.namespace.Command.RenameMode;
 import io.metroon.namespace.EntryFormat;
 import io.metroon.namespace.ErrorCode;
+import io.metroon.namespace.Limits;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
@@ -219,5 +220,21 @@ class EncodedPageTest {
                 .isNull();
         assertThat(pages.at(tester.namespace.state(), new KeptPages.Key(92, 10, lines)))
                 .isNotNull();
+    }
+
+    @Test
+    void aPageOfALargeRestore_isNotKept() {
+        tester.must(directory("/d"), directory("/d/e"));
+        for (int i = 0; i <= Limits.DEFAULT.batchItemsMax(); i++) {
+            tester.must(file("/d/e/" + i));
+        }
+        tester.must(Tester.take("/", "s"), Tester.deleteAll("/d/e"));
+        page("/d");
+
+        tester.must(RollbackTest.back("/", "s", "kept"));
+
+        assertThat(page("/d")).contains("\ne ");
+        tester.reclaim();
+        page("/d");
     }
 }

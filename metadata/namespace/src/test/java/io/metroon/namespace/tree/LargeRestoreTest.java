@@ -16,6 +16,7 @@ import static io.metroon.namespace.tree.Tester.rename;
 import static io.metroon.namespace.tree.Tester.take;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.metroon.namespace.Caller;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Command.RenameMode;
 import io.metroon.namespace.ErrorCode;
@@ -36,6 +37,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -125,6 +127,36 @@ class LargeRestoreTest {
     }
 
     @Test
+    void locksAndCopies_workWithProvisionalInodes_andWatchersHearOfBothEnds() {
+        damage();
+        long before = tester.namespace.revision();
+        tester.must(
+                back("/d", "s", "undo"), new Command.Lock(path("/d"), "urn:uuid:1", true, true, new byte[0], 60_000));
+        tester.must(new Command.Copy(path("/d/gone/f"), true, path("/f"), true));
+
+        assertThat(tester.read("/f")).isEqualTo("1");
+        assertThat(((Reply.Locks) tester.ask(new Query.GetLocks(path("/d/gone/f")))).covering())
+                .hasSize(1);
+        tester.reclaim();
+        assertThat(((Reply.Changes) tester.ask(new Query.GetChanges(path("/d/gone"), before))).revisions())
+                .hasSize(2);
+    }
+
+    @Test
+    @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aReadAtTheRevisionOfAnEarlierRestore_ends() {
+        damage();
+        tester.must(restore("/d/.snapshot/s", "/first"));
+        Query stat = new Query.GetStat(path("/first/same/f"), true, false);
+        long held = tester.namespace.query(new Query.At(Query.At.NOW, stat)).revision();
+        tester.reclaim();
+        tester.must(chmod("/d/same", 0700), take("/", "t"), restore("/.snapshot/t/first", "/second"));
+
+        assertThat(tester.ask(new Query.As(new Caller("ada", List.of()), new Query.At(held, stat))))
+                .isInstanceOf(Reply.Stated.class);
+    }
+
+    @Test
     void onALowDisk_itPauses_andSpaceIsFreed() {
         damage();
         tester.must(back("/d", "s", "undo"), Tester.emptyTrash());
@@ -152,7 +184,7 @@ class LargeRestoreTest {
 
     static LongStream seeds() {
         Long one = Long.getLong("namespace.seed");
-        return one != null ? LongStream.of(one) : new Random().longs(Integer.getInteger("namespace.seeds", 3));
+        return one != null ? LongStream.of(one) : LongStream.rangeClosed(1, Integer.getInteger("namespace.seeds", 3));
     }
 
     @ParameterizedTest

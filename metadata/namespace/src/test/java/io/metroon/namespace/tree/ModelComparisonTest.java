@@ -46,7 +46,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * seed: {@code -Dnamespace.seed=N}.
  */
 public class ModelComparisonTest {
-    private static final Limits LIMITS = new Limits(64, 40, 32, 5, 1_000, 50, 20_000);
+    /** With such large batches every restore is written at once, as in the model. */
+    private static final Limits LIMITS = new Limits(64, 40, 32, 5, 100_000, 50, 20_000);
+
     private static final int STEPS = 2_000;
     private static final int LANES = 3;
 
