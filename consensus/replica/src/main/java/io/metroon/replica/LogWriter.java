@@ -167,7 +167,7 @@ final class LogWriter {
         environment.logLane().execute(() -> {
             // Write first: a chosen value may still be queued while the log has an older vote for its slot.
             writeAndSync();
-            boolean written = !broken && unfinished == null && isQueueEmpty();
+            boolean written = !broken && !ended && unfinished == null && isQueueEmpty();
             boolean readable = written && wanted.fromSlot() <= wanted.toSlot();
             answer.accept(readable ? log.read(wanted.fromSlot(), wanted.toSlot(), wanted.bytesMax()) : List.of());
         });

@@ -1,5 +1,7 @@
 package io.metroon.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.metroon.cluster.Hosts.Host;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,14 +29,12 @@ final class ServersLoad {
     void awaitWritesAt(int... numbers) throws IOException {
         int before = acknowledged().size();
         for (int number : numbers) {
-            String server = servers.server(number).name();
+            Host server = servers.server(number);
             Servers.await()
-                    .alias("writes at " + server)
-                    .until(() -> acknowledged().stream()
-                                    .skip(before)
-                                    .filter(name -> name.startsWith(server))
-                                    .count()
-                            >= WRITES);
+                    .untilAsserted(() -> assertThat(
+                                    acknowledged().stream().skip(before).filter(name -> name.startsWith(server.name())))
+                            .as("writes at %s, which logged:%n%s", server.name(), Servers.journal(server))
+                            .hasSizeGreaterThanOrEqualTo(WRITES));
         }
     }
 

@@ -34,6 +34,7 @@ class ThreeHostsUpgradeTest {
             }
             load.requireNothingLost();
             servers.awaitHealthy(3);
+            servers.onEach("systemctl stop metroon");
         }
     }
 }

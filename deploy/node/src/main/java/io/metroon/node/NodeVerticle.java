@@ -76,7 +76,11 @@ final class NodeVerticle extends VerticleBase {
         if (!NodeExit.isRefusal(cause)) {
             LOG.error("the cause of the failure:", cause);
         }
-        LOG.error("node {} stops: {}: {}", config.node(), reason, String.valueOf(cause.getMessage()));
+        LOG.error(
+                "node {} stops: {}: {}",
+                config.node(),
+                reason,
+                Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
         serving.tryFail(cause);
         onFailure.onFailure(reason, cause);
     }
