@@ -20,6 +20,7 @@
     </developer>
   </developers>
   <modules>
+    <module>.mvn/compiler</module>
     <module>testing</module>
     <module>consensus/core</module>
     <module>consensus/replica</module>
@@ -675,6 +676,32 @@
                 <annotationProcessorPaths combine.self="override"/>
                 <proc>none</proc>
               </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
+      <!-- Loads Error Prone once for all modules. Not for the module that does it, nor for deploy/metroon: they have no tests. -->
+      <id>shared-compiler-plugins</id>
+      <activation>
+        <file>
+          <exists>${basedir}/src/test</exists>
+        </file>
+      </activation>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <dependencies>
+                <dependency>
+                  <groupId>io.metroon</groupId>
+                  <artifactId>metroon-build-compiler</artifactId>
+                  <version>${revision}</version>
+                </dependency>
+              </dependencies>
             </plugin>
           </plugins>
         </pluginManagement>
