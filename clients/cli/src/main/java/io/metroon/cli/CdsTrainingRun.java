@@ -3,6 +3,7 @@ package io.metroon.cli;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.metroon.cli.console.Arguments;
+import io.metroon.cli.console.HomeDirectory;
 import io.metroon.cli.console.Terminal;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -10,6 +11,8 @@ import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
@@ -44,22 +47,28 @@ public final class CdsTrainingRun {
             "put /dev/null /a",
             "xattr list /a",
             "lock --list /a",
+            "snapshot list /a",
+            "trash list",
+            "user list",
             "status",
+            "status --json",
             "members list",
             "engine raft");
 
     private CdsTrainingRun() {}
 
-    /** Takes no arguments. */
+    /** Takes an empty directory, which stands for the home directory. */
     public static void main(String[] args) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", CdsTrainingRun::answer);
-        server.start();
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
         Terminal process = Terminal.ofProcess();
-        Map<String, String> environment = Map.of(
-                "METROON_ENDPOINTS", "http://127.0.0.1:" + server.getAddress().getPort());
-        Terminal terminal = new Terminal(process.in(), nowhere, nowhere, false, false, environment, process.home());
+        Path home = Path.of(args[0]);
+        Files.writeString(
+                Files.createDirectories(HomeDirectory.defaultCluster(home)).resolve("cluster.json"),
+                "{\"nodes\":[{\"http\":\"127.0.0.1:" + server.getAddress().getPort() + "\"}]}");
+        Terminal terminal = new Terminal(process.in(), nowhere, nowhere, false, false, Map.of(), home);
+        server.start();
         for (String command : COMMANDS) {
             int unused = Main.run(terminal, Arguments.exact(command.split(" ", -1)));
         }

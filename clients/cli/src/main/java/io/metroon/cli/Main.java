@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -34,6 +35,8 @@ public final class Main {
 
     /** Runs the command and ends the process with its {@link ExitCode}. */
     public static void main(String[] args) {
+        // No option has these types, and loading their converters takes time.
+        System.setProperty("picocli.converters.excludes", "java.sql.*,java.time.(?!Duration|Instant).*");
         Terminal terminal = Terminal.ofProcess();
         int code = run(terminal, Arguments.exact(args));
         terminal.out().flush();
@@ -114,9 +117,9 @@ public final class Main {
                 .setExecutionStrategy(new NextCommand(terminal))
                 .setUsageHelpAutoWidth(true)
                 .setCaseInsensitiveEnumValuesAllowed(true)
-                .registerConverter(io.metroon.client.MetroonPath.class, PathArguments::remote)
-                .registerConverter(io.metroon.client.Octets.class, PathArguments::bytes)
-                .registerConverter(java.nio.file.Path.class, PathArguments::local)
+                .registerConverter(io.metroon.client.MetroonPath.class, new Converter<>(PathArguments::remote))
+                .registerConverter(io.metroon.client.Octets.class, new Converter<>(PathArguments::bytes))
+                .registerConverter(java.nio.file.Path.class, new Converter<>(PathArguments::local))
                 .setAbbreviatedOptionsAllowed(false);
     }
 
@@ -139,6 +142,14 @@ public final class Main {
                     .build());
         }
         command.getSubcommands().values().forEach(Main::hideHelp);
+    }
+
+    /** A lambda of picocli's interface would keep that and all its built-in converters out of the class data archive. */
+    private record Converter<T>(Function<String, T> parser) implements CommandLine.ITypeConverter<T> {
+        @Override
+        public T convert(String argument) {
+            return parser.apply(argument);
+        }
     }
 
     /** Passes the terminal to commands and mixins whose constructor takes one. */

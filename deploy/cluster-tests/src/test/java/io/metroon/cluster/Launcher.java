@@ -17,9 +17,8 @@ final class Launcher {
      * A small heap and only the first compiler, since most nodes live for seconds: this saves a sixth of the work at
      * start. And a locale with its own digits, which must not appear in files and responses.
      */
-    static final String NODE_OPTIONS =
-            "-Xmx192m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10"
-                    + " -Dmetroon.password.iterations=10000 -Duser.language=ar -Duser.country=EG";
+    static final String NODE_OPTIONS = "-Xmx192m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=2"
+            + " -Dmetroon.password.iterations=10000 -Duser.language=ar -Duser.country=EG";
 
     /** Numbers with a decimal comma, which no output may show. */
     private static final String COMMAND_OPTIONS = "-Duser.language=de -Duser.country=DE";

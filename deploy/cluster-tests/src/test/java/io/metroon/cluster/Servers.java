@@ -106,12 +106,12 @@ final class Servers {
 
     /** The first host makes them for all. */
     private static void archiveClasses(Host host) throws IOException, InterruptedException {
-        for (String list : List.of("cli.jsa.classes", "node.jsa.classes")) {
+        for (String list : List.of("cli.classes", "node.classes")) {
             Files.copy(Launcher.home().resolve(list), host.home().resolve(list), StandardCopyOption.REPLACE_EXISTING);
         }
         host.run("""
                 archive() {
-                    [ -f "/run/hosts/$1" ] || java -Xshare:dump "-XX:SharedClassListFile=$1.classes" "-XX:SharedArchiveFile=/run/hosts/$1" -cp "$2"
+                    [ -f "/run/hosts/$1" ] || java -Xshare:dump "-XX:SharedClassListFile=${1%.jsa}.classes" "-XX:SharedArchiveFile=/run/hosts/$1" -cp "$2"
                     install -m 644 "/run/hosts/$1" /usr/share/metroon
                 }
                 archive cli.jsa /usr/share/metroon/lib/metroon-cli-*.jar

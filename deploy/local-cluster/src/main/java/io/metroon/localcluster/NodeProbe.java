@@ -53,13 +53,19 @@ final class NodeProbe {
 
     /** The number of the leader as this node knows it; empty when there is none or the node doesn't answer. */
     OptionalInt leader(Address http) {
-        int leader = cluster(http).map(status -> status.path("leader").asInt(0)).orElse(0);
+        int leader = document(http, "/v1/cluster?self")
+                .map(status -> status.path("leader").asInt(0))
+                .orElse(0);
         return leader > 0 ? OptionalInt.of(leader) : OptionalInt.empty();
     }
 
     /** The state of the cluster as this node knows it; empty when the node doesn't answer. */
     Optional<JsonNode> cluster(Address http) {
-        try (InputStream body = open(http, "/v1/cluster").getInputStream()) {
+        return document(http, "/v1/cluster");
+    }
+
+    private Optional<JsonNode> document(Address http, String path) {
+        try (InputStream body = open(http, path).getInputStream()) {
             return Optional.of(JSON.readTree(body.readNBytes(BODY_BYTES_MAX)));
         } catch (IOException e) {
             return Optional.empty();
@@ -68,12 +74,8 @@ final class NodeProbe {
 
     /** The node's own status; empty when it doesn't answer. */
     Optional<JsonNode> self(Address http) {
-        try (InputStream body = open(http, "/v1/cluster?self").getInputStream()) {
-            return Optional.of(
-                    JSON.readTree(body.readNBytes(BODY_BYTES_MAX)).path("nodes").path(0));
-        } catch (IOException e) {
-            return Optional.empty();
-        }
+        return document(http, "/v1/cluster?self")
+                .map(status -> status.path("nodes").path(0));
     }
 
     /** The node's alarms; none when it doesn't answer. */

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 
 /** Waits for nodes to become ready, with one timeout for all of them. */
 final class Readiness {
-    private static final Duration POLL = Duration.ofMillis(30);
+    private static final Duration POLL = Duration.ofMillis(50);
     private static final Duration FIRST_WORD = Duration.ofSeconds(3);
 
     private final long began = System.nanoTime();

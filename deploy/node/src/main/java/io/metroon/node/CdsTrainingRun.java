@@ -5,41 +5,82 @@ import io.metroon.node.config.ClusterBootstrap;
 import io.metroon.node.config.ConfigException;
 import io.metroon.node.config.NodeConfig;
 import io.metroon.node.config.NodeConfigFile;
+import io.metroon.node.config.NodeDirectory;
+import io.metroon.node.config.NodeSettings;
+import io.metroon.node.config.SecretFile;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpMethod;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
- * Starts a node in an empty directory, sends it a few requests and closes it. The launcher runs this with
- * {@code java -XX:ArchiveClassesAtExit}: with the archive of the loaded classes, nodes start in half the time.
+ * Starts two nodes in an empty directory, sends them a few requests and closes them. The launcher puts the classes that they load into
+ * a class data archive. With it, nodes start in half the time.
  */
 public final class CdsTrainingRun {
     private CdsTrainingRun() {}
 
     /** Runs in the directory given as the only argument; the exit code is 0 on success. */
-    public static void main(String[] args) throws IOException, ConfigException {
+    public static void main(String[] args) throws IOException, ConfigException, TimeoutException {
         NodeRun.configureLogging();
-        List<NodeConfig.Addresses> members =
-                List.of(new NodeConfig.Addresses(1, Address.loopback(0), Address.loopback(0)));
-        Path directory = Path.of(args[0]);
-        new ClusterBootstrap(members).format(1, directory);
-        Path file = directory.resolve("node.yaml");
-        NodeConfigFile.write(file, new NodeConfig(1, directory, members));
-        NodeConfig config = NodeConfigFile.read(file);
+        int status = 1;
+        try {
+            run(Path.of(args[0]));
+            status = 0;
+        } finally {
+            // The threads of the nodes would keep the process alive.
+            System.exit(status);
+        }
+    }
+
+    private static void run(Path root) throws IOException, ConfigException, TimeoutException {
+        List<NodeConfig.Addresses> members = List.of(
+                new NodeConfig.Addresses(1, freePort(), freePort()),
+                new NodeConfig.Addresses(2, freePort(), freePort()));
+        ClusterBootstrap cluster = new ClusterBootstrap(members);
+        String secret = SecretFile.draw();
+        List<Vertx> nodes = new ArrayList<>();
+        for (NodeConfig.Addresses member : members) {
+            NodeDirectory directory = NodeDirectory.of(root, member.node());
+            cluster.format(member.node(), Files.createDirectories(directory.root()));
+            new SecretFile(directory).write(secret);
+            NodeConfigFile.write(directory.config(), new NodeConfig(member.node(), directory.root(), members));
+            nodes.add(start(NodeSettings.read(directory.config()).config()));
+        }
+        HttpClient client = nodes.get(0).createHttpClient();
+        for (NodeConfig.Addresses member : members) {
+            await(ask(client, member.http().port()));
+        }
+        await(client.close());
+        await(Future.all(nodes.stream().map(Vertx::close).toList()));
+    }
+
+    private static Address freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return Address.loopback(socket.getLocalPort());
+        }
+    }
+
+    private static Vertx start(NodeConfig config) throws TimeoutException {
+        NodeLog.audit(config.data());
         NodeVerticle node = new NodeVerticle(config, (reason, cause) -> {});
         Vertx vertx = ConnectionLimit.vertx(config);
-        HttpClient client = vertx.createHttpClient();
-        vertx.deployVerticle(node)
-                .compose(deployed -> node.serving())
-                .compose(serving -> ask(client, node.httpPort()))
-                .compose(asked -> client.close())
-                .compose(closed -> vertx.close())
-                .onComplete(done -> System.exit(done.succeeded() ? 0 : 1));
+        await(vertx.deployVerticle(node).compose(deployed -> node.serving()));
+        return vertx;
+    }
+
+    private static void await(Future<?> step) throws TimeoutException {
+        step.await(1, TimeUnit.MINUTES);
     }
 
     private static Future<?> ask(HttpClient client, int port) {

@@ -1,7 +1,8 @@
 package io.metroon.cli.console;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.UnavailableException;
 import java.io.IOException;
@@ -263,12 +264,15 @@ public final class ClusterOptions {
             }
             return DEFAULT_ENDPOINT;
         }
-        try {
+        // Without an ObjectMapper, whose start takes an eighth of a command's time.
+        try (JsonParser json = new JsonFactory().createParser(file.toFile())) {
             List<String> urls = new ArrayList<>();
-            JsonNode cluster = new ObjectMapper().readTree(file.toFile());
             String scheme = Files.exists(authorityOf(directory)) ? "https://" : "http://";
-            cluster.path("nodes")
-                    .forEach(node -> urls.add(scheme + node.path("http").asText()));
+            while (json.nextToken() != null) {
+                if (json.hasToken(JsonToken.VALUE_STRING) && "http".equals(json.currentName())) {
+                    urls.add(scheme + json.getText());
+                }
+            }
             return urls.isEmpty() ? DEFAULT_ENDPOINT : String.join(",", urls);
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);

@@ -1,7 +1,6 @@
 package io.metroon.cli.console;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
@@ -11,8 +10,6 @@ import picocli.CommandLine.Option;
 
 /** Standard output: text, or JSON with {@code --json}. */
 public final class Output {
-    private static final ObjectMapper JSON = new ObjectMapper();
-
     private final Terminal terminal;
 
     @Option(names = "--json", description = "Print JSON, one document per line.")
@@ -40,17 +37,9 @@ public final class Output {
     /** With {@code --json}, prints a document on one line. */
     public void json(Consumer<ObjectNode> fill) {
         if (json) {
-            ObjectNode document = JSON.createObjectNode();
+            ObjectNode document = JsonNodeFactory.instance.objectNode();
             fill.accept(document);
-            print(document);
-        }
-    }
-
-    private void print(ObjectNode document) {
-        try {
-            terminal.out().println(JSON.writeValueAsString(document));
-        } catch (JsonProcessingException impossible) {
-            throw new IllegalStateException(impossible);
+            terminal.out().println(document);
         }
     }
 

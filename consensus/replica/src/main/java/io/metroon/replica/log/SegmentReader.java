@@ -72,11 +72,10 @@ final class SegmentReader {
     }
 
     private static boolean allZero(byte[] bytes, int from, int length) {
-        if (length == 0) {
-            return true;
-        }
-        // Compares the range with itself, shifted by one: vectorized, and needs no second array.
-        return bytes[from] == 0 && Arrays.equals(bytes, from, from + length - 1, bytes, from + 1, from + length);
+        int word = Math.min(length, Long.BYTES);
+        // Compares the range with itself, shifted by a word: vectorized, and needs no second array of its size.
+        return Arrays.equals(bytes, from, from + word, new byte[word], 0, word)
+                && Arrays.equals(bytes, from, from + length - word, bytes, from + word, from + length);
     }
 
     /**
