@@ -24,7 +24,7 @@ import java.util.zip.CRC32C;
  * big-endian.
  *
  * <pre>
- * manifest = "METROONR" format(4)=2 runs(4) run* states(4) state* crc
+ * manifest = "METROONR" format(4)=3 runs(4) run* states(4) state* crc
  * run      = nameLength(2) name slices(4) crc*      one for each MiB
  * state    = headLength(4) head noteLength(4) note runs(4) number(4)*
  *                                                   newest run first, by their places in the list above, from 0
@@ -32,16 +32,17 @@ import java.util.zip.CRC32C;
  * </pre>
  *
  * The first state is the current one, the others are kept, newest first. Format 1 had one state: its head, and for each
- * run name, length (8) and the CRC32C of the whole file.
+ * run name, length (8) and the CRC32C of the whole file. Format 2 is like 3, but none of its runs is a {@link BlockTree}.
  *
  * @param runs of all states
  * @param states the current one first
  */
 record Manifest(List<Run> runs, List<State> states) {
     static final String FILE = "manifest";
-    static final int FORMAT = 2;
+    static final int FORMAT = 3;
 
     private static final int FIRST_FORMAT = 1;
+    private static final int SECOND_FORMAT = 2;
     private static final byte[] MAGIC = {'M', 'E', 'T', 'R', 'O', 'O', 'N', 'R'};
 
     /**
@@ -91,7 +92,9 @@ record Manifest(List<Run> runs, List<State> states) {
         if (format == FIRST_FORMAT) {
             return readFirstFormat(in);
         }
-        UnknownFormatException.requireFormat("namespace store", format, FORMAT);
+        if (format != SECOND_FORMAT) {
+            UnknownFormatException.requireFormat("namespace store", format, FORMAT);
+        }
         List<Run> runs = new ArrayList<>();
         for (int left = in.int32(); left > 0; left--) {
             runs.add(new Run(in.string(), numbers(in)));

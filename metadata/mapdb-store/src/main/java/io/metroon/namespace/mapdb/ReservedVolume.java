@@ -19,14 +19,12 @@ import org.slf4j.LoggerFactory;
  * A memory-mapped file whose blocks are allocated before they are mapped. MapDB's own volume maps sparse files: on a
  * full disk a write to the mapping fails in the middle of an update, which kills the process or corrupts the map. This
  * volume extends the file with ordinary writes, which fail cleanly and can be retried. While the disk is full, the
- * writer waits in {@link #reserveAhead}, before it changes anything and without blocking readers.
+ * writer waits.
  */
 final class ReservedVolume extends ByteBufferVol {
     private static final int SLICE_SHIFT = 20;
     private static final int SLICE_BYTES = 1 << SLICE_SHIFT;
     private static final ByteBuffer ZEROS = ByteBuffer.allocate(SLICE_BYTES);
-    /** Enough for one command, unless it writes much content. */
-    private static final int SLICES_AHEAD = 1;
 
     private static final long RETRY_NANOS = 100_000_000;
     private static final Logger LOG = LoggerFactory.getLogger(ReservedVolume.class);
@@ -35,7 +33,6 @@ final class ReservedVolume extends ByteBufferVol {
     private final Growth growth;
     private final Predicate<IOException> isFull;
     private final FileChannel channel;
-    private long reserved;
 
     /** How to extend a file. Tests replace it. */
     @FunctionalInterface
@@ -86,19 +83,6 @@ final class ReservedVolume extends ByteBufferVol {
         }
     }
 
-    /** Allocates the next slices; waits while the disk is full. Called by the writer thread. */
-    void reserveAhead() {
-        long wanted = (long) (slices.length + SLICES_AHEAD) << SLICE_SHIFT;
-        if (wanted > reserved) {
-            try {
-                reserve(wanted);
-                reserved = wanted;
-            } catch (IOException e) {
-                throw new UncheckedIOException("can't extend " + path, e);
-            }
-        }
-    }
-
     private ByteBuffer[] mapped(int from, int to) throws IOException {
         ByteBuffer[] all = Arrays.copyOf(slices, to);
         for (int slice = from; slice < to; slice++) {
@@ -137,8 +121,7 @@ final class ReservedVolume extends ByteBufferVol {
         }
         growLock.lock();
         try {
-            // Releases the reserved slices. Otherwise the file would grow at every start.
-            channel.truncate(length());
+
             slices = new ByteBuffer[0];
             channel.close();
         } catch (IOException e) {

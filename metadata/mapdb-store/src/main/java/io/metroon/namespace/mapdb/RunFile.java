@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -15,27 +14,20 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Iterator;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import org.jspecify.annotations.Nullable;
-import org.mapdb.BTreeMap;
 import org.mapdb.DB;
 import org.mapdb.DBMaker;
 import org.mapdb.Serializer;
 
 /**
- * A run in a memory-mapped MapDB file that was written once. It is opened with the first read. Large values are records
- * of their own, so that reading a row doesn't read those beside it.
+ * A run in a memory-mapped MapDB file that was written once. It is opened with the first read.
  */
 final class RunFile implements SortedRows {
-    private static final int NODE_ENTRIES_MAX = 32;
-    private static final int VALUE_BYTES_MAX = 1 << 10;
-    /** Begins a reference to a large value. No row begins with it, since its first byte is a format. */
-    private static final byte REFERENCE = 0;
 
     /** With {@link #CACHED_BYTES_MAX}, the cache of a run takes at most 1.3 MiB. */
     private static final int CACHED_ROWS = 4_096;
@@ -43,7 +35,7 @@ final class RunFile implements SortedRows {
     private static final int CACHED_BYTES_MAX = 256;
 
     private static final String DAMAGED = ".damaged";
-    private static final String MAP = "rows";
+    private static final String ROOT = "root";
     private static final String FILTER = "filter";
 
     private final Path path;
@@ -56,17 +48,12 @@ final class RunFile implements SortedRows {
      *
      * @param cache the row last found for each hash, since most paths lead through the same directories
      */
-    private record Content(
-            DB db, BTreeMap<byte[], byte[]> rows, KeyFilter filter, AtomicReferenceArray<@Nullable Row> cache) {}
+    private record Content(DB db, StoredRows rows, KeyFilter filter, AtomicReferenceArray<@Nullable Row> cache) {}
 
     private RunFile(Path path, int[] checksums, Consumer<String> onDamage) {
         this.path = path;
         this.checksums = checksums;
         this.onDamage = onDamage;
-    }
-
-    private static DB.TreeMapMaker<byte[], byte[]> map(DB db) {
-        return db.treeMap(MAP, NodeArrays.INSTANCE, NodeArrays.INSTANCE).maxNodeSize(NODE_ENTRIES_MAX);
     }
 
     /**
@@ -92,13 +79,13 @@ final class RunFile implements SortedRows {
         }
         try {
             KeyFilter filter = new KeyFilter();
-            DB.TreeMapSink<byte[], byte[]> sink = map(db).createFromSink();
+            BlockTree.Writer tree = new BlockTree.Writer(db.getStore());
             while (rows.hasNext()) {
                 Row row = rows.next();
                 filter.add(row.key());
-                sink.put(row.key(), stored(db, row.value()));
+                tree.add(row);
             }
-            sink.create();
+            db.atomicLong(ROOT, tree.finish()).create();
             db.atomicVar(FILTER, Serializer.BYTE_ARRAY).create().set(filter.encode());
         } finally {
             db.close();
@@ -108,14 +95,6 @@ final class RunFile implements SortedRows {
             channel.force(true);
         }
         return new RunFile(path, CheckedVolume.checksums(path), onDamage);
-    }
-
-    private static byte[] stored(DB db, byte[] value) {
-        if (value.length <= VALUE_BYTES_MAX) {
-            return value;
-        }
-        long record = db.getStore().put(value, Serializer.BYTE_ARRAY);
-        return ByteBuffer.allocate(9).put(REFERENCE).putLong(record).array();
     }
 
     /**
@@ -156,9 +135,16 @@ final class RunFile implements SortedRows {
         Content opened = content;
         if (opened == null) {
             CheckedVolume volume = new CheckedVolume(path, checksums, this::setAside);
-            DB db = DBMaker.volumeDB(volume, true).readOnly().make();
+            // Readers of a file that never changes need no locks.
+            DB db = DBMaker.volumeDB(volume, true)
+                    .readOnly()
+                    .concurrencyDisable()
+                    .make();
+            StoredRows rows = db.exists(ROOT)
+                    ? new BlockTree(db.getStore(), db.atomicLong(ROOT).open().get())
+                    : new TreeMapRows(db);
             byte[] filter = db.atomicVar(FILTER, Serializer.BYTE_ARRAY).open().get();
-            opened = new Content(db, map(db).open(), KeyFilter.decode(filter), new AtomicReferenceArray<>(CACHED_ROWS));
+            opened = new Content(db, rows, KeyFilter.decode(filter), new AtomicReferenceArray<>(CACHED_ROWS));
             content = opened;
             UnpackedLibrary.delete();
         }
@@ -202,39 +188,16 @@ final class RunFile implements SortedRows {
         if (cached != null && Arrays.equals(cached.key(), key)) {
             return cached.value();
         }
-        byte[] value = value(open, open.rows().get(key));
+        byte[] value = open.rows().get(key);
         if (value != null && key.length + value.length <= CACHED_BYTES_MAX) {
             open.cache().lazySet(place, new Row(key, value));
         }
         return value;
     }
 
-    private static byte @Nullable [] value(Content open, byte @Nullable [] stored) {
-        return stored == null || stored.length == 0 || stored[0] != REFERENCE
-                ? stored
-                : open.db().getStore().get(ByteBuffer.wrap(stored, 1, 8).getLong(), Serializer.BYTE_ARRAY);
-    }
-
     @Override
     public Iterator<Row> scan(byte[] from) {
-        Content open = content();
-        Iterator<Map.Entry<byte[], byte[]>> entries = open.rows().entryIterator(from, true, null, false);
-        return new Iterator<>() {
-            @Override
-            public boolean hasNext() {
-                return entries.hasNext();
-            }
-
-            @Override
-            public Row next() {
-                Map.Entry<byte[], byte[]> entry = entries.next();
-                byte[] value = value(open, entry.getValue());
-                if (value == null) {
-                    throw new IllegalStateException("a value is missing in " + path);
-                }
-                return new Row(entry.getKey(), value);
-            }
-        };
+        return content().rows().scan(from);
     }
 
     void close() {

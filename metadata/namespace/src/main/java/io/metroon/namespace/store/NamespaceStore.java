@@ -1,10 +1,12 @@
 package io.metroon.namespace.store;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NamespaceStore implements View, AutoCloseable {
     private static final byte[] REMOVED = {};
-    private static final byte[] NOWHERE = {};
+
     /** A scan that passes more removed rows than this before its first row is remembered. */
     private static final int REMOVED_ROWS_MAX = 64;
 
@@ -47,12 +49,14 @@ public final class NamespaceStore implements View, AutoCloseable {
     private RowTree recent = new RowTree();
     private EmptyRanges empty = EmptyRanges.NONE;
     private RecentChanges recentChanges = new RecentChanges();
-    private RowTree.Version savedRows = recent.version();
+    private final RowCache cache = new RowCache();
+
+    /** Since the last savepoint, oldest first. */
+    private final List<Undo> undos = new ArrayList<>();
+
     private EmptyRanges savedEmpty = empty;
     private List<SortedRows> files;
     private Layers below;
-    /** A place without a row below the tree. Each new name is looked up, and then set. */
-    private byte[] absentBelow = NOWHERE;
 
     /** Newest first. */
     private final Deque<Leaving> leaving = new ArrayDeque<>();
@@ -60,6 +64,9 @@ public final class NamespaceStore implements View, AutoCloseable {
     private int changes;
     private StateHeader head = StateHeader.EMPTY;
     private boolean loaded;
+
+    /** What the tree in memory had at a place before a change. */
+    private record Undo(byte[] place, byte @Nullable [] value) {}
 
     /** Rows that no longer change, and whether they are in a run. */
     private record Leaving(RowTree.Version rows, CompletableFuture<Void> written) {}
@@ -106,19 +113,13 @@ public final class NamespaceStore implements View, AutoCloseable {
     @Override
     public byte @Nullable [] get(Table table, byte[] key) {
         byte[] place = table.place(key);
-        byte[] value = recent.get(place);
-        return value == null ? getBelow(place) : live(value);
-    }
-
-    private byte @Nullable [] getBelow(byte[] place) {
-        if (Arrays.equals(place, absentBelow)) {
-            return null;
-        }
-        byte[] value = below.get(place);
+        byte[] value = cache.get(place);
         if (value == null) {
-            absentBelow = place;
+            value = recent.get(place);
+            value = value == null ? Objects.requireNonNullElse(below.get(place), REMOVED) : value;
+            cache.put(place, value);
         }
-        return value;
+        return live(value);
     }
 
     private static byte @Nullable [] live(byte @Nullable [] value) {
@@ -139,10 +140,16 @@ public final class NamespaceStore implements View, AutoCloseable {
     /** Sets a value, of at least one byte. Returns the previous one, or null. */
     public byte @Nullable [] put(Table table, byte[] key, byte[] value) {
         byte[] place = table.place(key);
+        byte[] cached = cache.get(place);
+        // A batch writes the same row of a directory for each of its names.
+        if (Arrays.equals(cached, value)) {
+            return cached;
+        }
         changed(table, key);
         empty = empty.without(place);
-        byte[] before = recent.put(place, value);
-        return before == null ? getBelow(place) : live(before);
+        cache.put(place, value);
+        byte[] before = write(place, value);
+        return live(before != null ? before : cached != null ? cached : below.get(place));
     }
 
     /** Removes a row. Returns its value, or null if there was none. */
@@ -150,8 +157,19 @@ public final class NamespaceStore implements View, AutoCloseable {
         byte[] place = table.place(key);
         changed(table, key);
         byte[] hidden = below.get(place);
-        byte[] before = hidden == null ? recent.remove(place) : recent.put(place, REMOVED);
+        byte[] before = write(place, hidden == null ? null : REMOVED);
+        cache.put(place, REMOVED);
         return before == null ? hidden : live(before);
+    }
+
+    private byte @Nullable [] write(byte[] place, byte @Nullable [] value) {
+        byte[] before = set(place, value);
+        undos.add(new Undo(place, before));
+        return before;
+    }
+
+    private byte @Nullable [] set(byte[] place, byte @Nullable [] value) {
+        return value == null ? recent.remove(place) : recent.put(place, value);
     }
 
     private void changed(Table table, byte[] key) {
@@ -161,13 +179,17 @@ public final class NamespaceStore implements View, AutoCloseable {
 
     /** Starts a unit that {@link #rollback} undoes. */
     public void savepoint() {
-        savedRows = recent.version();
+        undos.clear();
         savedEmpty = empty;
     }
 
     /** Undoes every change since the last {@link #savepoint}. */
     public void rollback() {
-        recent.restore(savedRows);
+        while (!undos.isEmpty()) {
+            Undo undo = undos.remove(undos.size() - 1);
+            set(undo.place(), undo.value());
+            cache.remove(undo.place());
+        }
         empty = savedEmpty;
     }
 
@@ -184,6 +206,7 @@ public final class NamespaceStore implements View, AutoCloseable {
     /** Ends a log entry: its changes become visible with the returned state. */
     public NamespaceState publish(StateHeader at) {
         head = at;
+        savepoint();
         if (loaded) {
             runs.commit(at, notes.get());
             loaded = false;
@@ -218,7 +241,7 @@ public final class NamespaceStore implements View, AutoCloseable {
 
     private void stack() {
         files = runs.newestFirst();
-        absentBelow = NOWHERE;
+
         below = new Layers(files, EmptyRanges.NONE);
         leaving.descendingIterator().forEachRemaining(older -> below = below.under(older.rows(), EmptyRanges.NONE));
     }
@@ -269,6 +292,7 @@ public final class NamespaceStore implements View, AutoCloseable {
             throw new IllegalStateException("the store is not empty");
         }
         runs.load(rows);
+        cache.clear();
         loaded = true;
         stack();
     }
@@ -283,7 +307,8 @@ public final class NamespaceStore implements View, AutoCloseable {
     private void forget() {
         recent = new RowTree();
         recentChanges = new RecentChanges();
-        savedRows = recent.version();
+        undos.clear();
+        cache.clear();
         empty = EmptyRanges.NONE;
         savedEmpty = empty;
         leaving.clear();

@@ -50,13 +50,6 @@ final class RowTree {
         return new Version(root, bytes);
     }
 
-    /** Returns to an earlier version. */
-    void restore(Version version) {
-        owner = new Object();
-        root = version.root;
-        bytes = version.bytes;
-    }
-
     /** The heap that the rows take, approximately. */
     long bytes() {
         return bytes;
@@ -94,7 +87,7 @@ final class RowTree {
         return before;
     }
 
-    /** Compares as {@link Arrays#compareUnsigned} does, and faster if the first 8 to 24 bytes differ. */
+    /** Compares as {@link Arrays#compareUnsigned} does, and faster for short keys. */
     private static int compare(byte[] a, byte[] b) {
         int words = Math.min(a.length, b.length) >> 3;
         for (int i = 0; i < words; i++) {
@@ -104,7 +97,12 @@ final class RowTree {
                 return Long.compareUnsigned(left, right);
             }
         }
-        return Arrays.compareUnsigned(a, words << 3, a.length, b, words << 3, b.length);
+        for (int i = words << 3; i < a.length && i < b.length; i++) {
+            if (a[i] != b[i]) {
+                return Byte.compareUnsigned(a[i], b[i]);
+            }
+        }
+        return a.length - b.length;
     }
 
     private static long weight(byte[] key, byte[] value) {

@@ -73,7 +73,7 @@ public final class Rows implements View {
      */
     public byte @Nullable [] put(Table table, byte[] key, byte[] value) {
         byte[] before = store.put(table, key, value);
-        // A batch writes the same row of a directory for each of its names.
+
         if (!Arrays.equals(before, value)) {
             forget(table, key, before);
             digest.add(table, key, value);
