@@ -20,22 +20,18 @@ import java.util.concurrent.TimeUnit;
  * a large delete never crowds out requests. Any node whose disk is low has the trash emptied, since such a node stops leading.
  */
 public final class Housekeeping implements Runnable {
-    /** A request waits for so many rows at most once: about a millisecond. */
-    private static final int ENTRIES_MAX = 100;
-
-    /** More, since those who write into the directory wait for the end. */
-    private static final int RESTORED_MAX = 200;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    /** The pause after each command. */
-    private static final long SOON_MILLIS = 15;
+    private static final long RETRY_MILLIS = 15;
 
     private final Namespace namespace;
     private final ReplicatedNamespace service;
     private final Replica<RevisionedReply> replica;
     private final NodeContent content;
     private final long retentionMillis;
-    private final Executor soon;
+    private final Executor executor;
+    private final HousekeepingPace pace = new HousekeepingPace(System.nanoTime());
+    private long steps;
 
     /** Also during the pause: a periodic call would otherwise begin a second series of commands. */
     private boolean underWay;
@@ -52,7 +48,7 @@ public final class Housekeeping implements Runnable {
         this.replica = replica;
         this.content = content;
         this.retentionMillis = retentionMillis;
-        this.soon = CompletableFuture.delayedExecutor(SOON_MILLIS, TimeUnit.MILLISECONDS, executor);
+        this.executor = executor;
     }
 
     /** Whether anything may be due. Mostly false on a follower, whose threads can then sleep. Never blocks. */
@@ -75,15 +71,18 @@ public final class Housekeeping implements Runnable {
         if (underWay) {
             return;
         }
+        // Each log entry that is no step stands for a request, at any node.
+        pace.sample(System.nanoTime(), namespace.revision() - steps + service.operationsWithoutEntries());
+        int entries = pace.entries(needsRoom());
         // A refused or lost proposal is repeated at the next call.
         if (leads && service.commonFeatureLevel() > namespace.featureLevel()) {
             propose(new Command.RaiseLevel(service.commonFeatureLevel()));
         } else if (needsRoom() && namespace.retained().trashItems() > 0) {
             propose(new Command.Trash(new TrashChange.MakeRoom()));
         } else if (leads && !needsRoom() && namespace.isRestoring()) {
-            propose(new Command.Reclaim(RESTORED_MAX, retentionMillis, true));
+            propose(new Command.Reclaim(entries, retentionMillis, true));
         } else if (hasReclaimable(leads) || content.waitsForClock(service.clockMillis())) {
-            propose(new Command.Reclaim(ENTRIES_MAX, retentionMillis, false));
+            propose(new Command.Reclaim(entries, retentionMillis, false));
         }
     }
 
@@ -92,13 +91,21 @@ public final class Housekeeping implements Runnable {
     }
 
     private void propose(Command command) {
+        long pause = pace.pauseMillis(command instanceof Command.Reclaim reclaim && reclaim.restores());
         CompletableFuture<?> unused = replica.propose(service.encode(command, null), SpaceEffect.SHRINKS, TIMEOUT)
-                .whenComplete((done, failure) -> soon.execute(this::resume));
+                .whenComplete((done, failure) -> resumeAfter(failure == null ? pause : RETRY_MILLIS));
+        steps++;
         underWay = true;
+    }
+
+    private void resumeAfter(long millis) {
+        CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run)
+                .execute(this::resume);
     }
 
     private synchronized void resume() {
         underWay = false;
-        run();
+        // Under overload this is rejected, and the next periodic call goes on.
+        executor.execute(this);
     }
 }

@@ -42,6 +42,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +57,7 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
     private final Namespace namespace;
     private final Executor readers;
     private final LongConsumer onCommitted;
+    private final LongAdder withoutEntries = new LongAdder();
     private volatile @Nullable Replica<RevisionedReply> replica;
     private @Nullable Listener listener;
 
@@ -106,12 +108,20 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
                     ServiceException.Kind.UNAVAILABLE,
                     "there can be users, snapshots and a trash when every member of the cluster has this release"));
         }
+        if ((command instanceof Command.As as ? as.command() : command) instanceof Command.Batch batch) {
+            withoutEntries.add(batch.items().size() - 1L);
+        }
         long began = System.nanoTime();
         return translated(
                 serving.propose(encode(command, key), need(command), timeout).thenApply(committed -> {
                     onCommitted.accept(System.nanoTime() - began);
                     return committed.reply();
                 }));
+    }
+
+    /** How many operations at this node had no log entry of their own: reads, and further items of batches. */
+    long operationsWithoutEntries() {
+        return withoutEntries.sum();
     }
 
     /** Encodes a command for the log, with what every member supports. */
@@ -159,6 +169,7 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
         if (serving == null) {
             return recovering();
         }
+        withoutEntries.increment();
         return translated(evaluate(serving, read, level(mode), System.nanoTime() + timeout.toNanos()));
     }
 
