@@ -157,7 +157,8 @@ public final class Snapshots {
 
     /**
      * Sets a directory back to one of its snapshots, in one step. Only superusers may do it. If over 1,000 entries have changed, the
-     * directory is read-only until the cluster has written them. This method waits for that, unless it is interrupted or can't ask.
+     * cluster writes them in the background, while the directory can be used. This method waits for that, unless it is interrupted
+     * or can't ask.
      *
      * @return a new snapshot of what was there before
      */
@@ -165,11 +166,11 @@ public final class Snapshots {
         ObjectNode body = JSON.createObjectNode();
         body.put("pathBytes", directory.encoded()).put("snapshotBytes", name.encoded());
         JsonNode answer = operations.json("POST", "/v1/rollback", bytes(body));
-        awaitWritable(directory, answer);
+        awaitWritten(directory, answer);
         return read(answer);
     }
 
-    private void awaitWritable(MetroonPath directory, JsonNode answer) {
+    private void awaitWritten(MetroonPath directory, JsonNode answer) {
         try {
             for (JsonNode state = answer; state.has("restoring"); state = operations.document(target(directory))) {
                 progress.accept(state.get("restoring").asLong());
@@ -193,7 +194,7 @@ public final class Snapshots {
     public Optional<Snapshot> restore(MetroonPath from) {
         ObjectNode body = JSON.createObjectNode().put("fromBytes", from.encoded());
         JsonNode answer = operations.json("POST", "/v1/restore", bytes(body));
-        awaitWritable(StatJson.path(answer, "path"), answer);
+        awaitWritten(StatJson.path(answer, "path"), answer);
         return Optional.ofNullable(answer.get("kept")).map(Snapshots::read);
     }
 
@@ -201,7 +202,7 @@ public final class Snapshots {
     public void restore(MetroonPath from, MetroonPath to) {
         ObjectNode body =
                 JSON.createObjectNode().put("fromBytes", from.encoded()).put("toBytes", to.encoded());
-        awaitWritable(to, operations.json("POST", "/v1/restore", bytes(body)));
+        awaitWritten(to, operations.json("POST", "/v1/restore", bytes(body)));
     }
 
     /** Counts what only one snapshot holds. Only the owner of the directory and superusers may do it. */

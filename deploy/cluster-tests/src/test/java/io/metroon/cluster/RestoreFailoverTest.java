@@ -17,7 +17,7 @@ class RestoreFailoverTest {
     private static final int BATCH = 1_000;
 
     @Test
-    void aLargeRollback_isWholeForReaders_andEndsUnderAnotherLeader() throws Exception {
+    void aLargeRollback_isWholeAndWritable_andEndsUnderAnotherLeader() throws Exception {
         try (TestCluster cluster = TestCluster.start(3)) {
             cluster.run("mkdir", "/d");
             for (int first = 0; first < FILES; first += BATCH) {
@@ -39,18 +39,20 @@ class RestoreFailoverTest {
                             cluster.url(leader) + "/v1/rollback",
                             "{\"path\":\"/\",\"snapshot\":\"s\"}",
                             Map.of());
+            Http.Answer added = cluster.http().send("PUT", cluster.url(leader) + "/v1/fs/d/more");
             cluster.kill(leader);
 
+            assertThat(added.status()).isEqualTo(201);
+
             assertThat(began.text()).contains("restoring");
-            assertThat(cluster.run("ls", "/d", "--timeout", "60").out()).hasLineCount(FILES);
+            assertThat(cluster.run("ls", "/d", "--timeout", "60").out()).hasLineCount(FILES + 1);
             cluster.revive(leader);
             cluster.awaitReady();
             Awaitility.await()
                     .atMost(Duration.ofMinutes(2))
-                    .until(() -> cluster.http()
-                                    .send("PUT", cluster.url(1) + "/v1/fs/d/more")
-                                    .status()
-                            == 201);
+                    .until(
+                            () -> cluster.http().send("GET", cluster.url(1) + "/v1/snapshots/"),
+                            answer -> answer.status() == 200 && !answer.text().contains("restoring"));
             cluster.run("snapshot", "restore", "/.snapshot/s/d", "/copy");
             cluster.run("touch", "/copy/more");
             assertThat(cluster.run("ls", "/copy").out())

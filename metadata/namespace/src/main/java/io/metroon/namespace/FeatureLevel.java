@@ -37,8 +37,11 @@ public final class FeatureLevel {
      */
     public static final int EIGHTH = 8;
 
+    /** A directory can be changed while a large restore of it is written. */
+    public static final int NINTH = 9;
+
     /** The highest level that this release supports. */
-    public static final int NEWEST = EIGHTH;
+    public static final int NEWEST = NINTH;
 
     private FeatureLevel() {}
 

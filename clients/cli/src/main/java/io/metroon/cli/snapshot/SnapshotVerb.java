@@ -44,7 +44,7 @@ import picocli.CommandLine.Spec;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class SnapshotVerb implements Runnable {
-    private static final String WRITING = "Restored, read-only until written";
+    private static final String WRITING = "Restored and usable; writing";
 
     @Spec
     private CommandSpec spec;

@@ -73,7 +73,9 @@ public enum Table {
     /** Directory (8), revision (8) of a row in {@link #DENTRY}, name → nothing: the name is newer than a snapshot. */
     NEW_NAME(52, 22),
     /** A restore that is being written: see {@code PendingRestore}. */
-    RESTORE(53, 23);
+    RESTORE(53, 23),
+    /** What commands have used below it: see {@code RestoreMarks}. */
+    RESTORE_MARK(54, 24);
 
     /** Every snapshot has the tables up to this code. Later tables are left out while they are empty. */
     private static final int FIRST_VERSION_CODES = 8;

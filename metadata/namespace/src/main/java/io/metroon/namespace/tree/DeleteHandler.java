@@ -27,6 +27,7 @@ final class DeleteHandler {
             Checks.requireDirectory(place);
         }
         Checks.requireCondition(delete.condition(), delete.path(), inode);
+        tree.requireWritten(place);
         tree.past().requireNoneIn(delete.path(), inode);
         if (inode.isDirectory() && delete.recursive()) {
             SubtreeCheck.requireDeletable(tree, delete.path(), inode);

@@ -76,7 +76,7 @@ public final class Namespace implements AutoCloseable {
         this.store = store;
         this.limits = limits;
         rows = new Rows(store);
-        tree = new Tree(rows);
+        tree = new Tree(rows, limits);
         keys = new IdempotencyTable(rows, limits);
         commands = new CommandHandler(rows, tree, keys, limits);
         clock = new LogClock(nanoTime);

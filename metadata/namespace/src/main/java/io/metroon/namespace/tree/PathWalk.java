@@ -32,7 +32,7 @@ final class PathWalk {
     private final FilePath path;
     private final int linksMax;
     private final boolean entersSnapshots;
-    private final long readOnly;
+
     private final UnaryOperator<LookupResult> missing;
     private int linksFollowed;
     private int linkNesting;
@@ -49,7 +49,7 @@ final class PathWalk {
         this.linksMax = linksMax;
         this.entersSnapshots = entersSnapshots;
         this.missing = missing;
-        readOnly = tree.readOnlyDirectory();
+
         last = new Found(tree, LookupResult.itself(path, TreeView.ROOT));
     }
 
@@ -71,8 +71,8 @@ final class PathWalk {
     }
 
     /**
-     * Resolves a path in the current tree, for changes: refuses one that leads to a snapshot with EPERM, and one below a
-     * {@link PendingRestore} with EBUSY.
+     * Resolves a path in the current tree, for changes: refuses one that leads to a snapshot with EPERM. Below a
+     * {@link PendingRestore} it writes the entries on its way.
      *
      * @param follow whether to follow a symlink in the last component
      * @throws RefusedException ENOENT, ENOTDIR, ELOOP or ENAMETOOLONG with the component that failed; the last
@@ -137,9 +137,7 @@ final class PathWalk {
     }
 
     private LookupResult step(long directory, byte[] name, boolean follow, @Nullable LookupResult above) {
-        if (directory == readOnly) {
-            throw PendingRestore.busy(path.prefix(depth));
-        }
+        tree.prepare(path, depth, directory, name);
         LookupResult place = new LookupResult(path, directory, name, tree.lookup(directory, name), above);
         if (place.dentry() == null) {
             return Arrays.equals(name, SnapshotDirectory.NAME) ? enterSnapshots(place) : place;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A restore that has taken effect, and whose rows are still being written. There is at most one. Readers see its result through
- * {@link RestoredView}, and nothing below its directory can be changed. {@link Table#RESTORE} has two kinds of rows:
+ * {@link RestoredView}, and commands write ahead what they use ({@link RestoreMarks}). {@link Table#RESTORE} has two kinds of rows:
  *
  * <ul>
  *   <li>0 (8) → this record;
@@ -34,6 +34,12 @@ record PendingRestore(long target, long source, long top, long revision, long en
     static @Nullable PendingRestore of(View view) {
         byte[] value = view.get(Table.RESTORE, KEY);
         return value == null ? null : decode(value);
+    }
+
+    /** The same, but only while some of its entries have no rows. */
+    static @Nullable PendingRestore unwritten(View view) {
+        PendingRestore pending = of(view);
+        return pending == null || new RestoreMarks(view).areObsolete() ? null : pending;
     }
 
     static PendingRestore decode(byte[] value) {
@@ -56,6 +62,11 @@ record PendingRestore(long target, long source, long top, long revision, long en
 
     boolean isSearching() {
         return search.length > 0;
+    }
+
+    /** The inode in the snapshot of the target or of an open directory; 0 for any other. */
+    long sourceOfOpen(View view, long directory) {
+        return directory == target ? source : new RestoreMarks(view).sourceOf(directory);
     }
 
     SnapshotTree snapshot(TreeView now) {

@@ -32,6 +32,8 @@ final class RenameHandler {
         Checks.requireName(from);
         LookupResult to = PathWalk.resolve(tree, rename.to(), false, limits.linksFollowedMax());
         Checks.requireName(to);
+        tree.requireWritten(from);
+        tree.requireWritten(to);
         Inode other = to.dentry() == null ? null : tree.inode(to.dentry());
         Checks.requireVersion(rename.fromVersion(), from.path(), moved);
         Checks.requireVersion(rename.toVersion(), to.path(), other);

@@ -54,7 +54,7 @@ final class RestoreHandler {
         if (pending == null || !(reclaim.restores() || pending.isSearching())) {
             return false;
         }
-        new RestoreWriter(rows, tree, attributeRules, pending, reclaim.entriesMax()).run();
+        new RestoreWriter(rows, tree, attributeRules, pending).run(reclaim.entriesMax());
         return true;
     }
 
@@ -144,6 +144,7 @@ final class RestoreHandler {
     /** Requires what a recursive delete does. */
     private void requireRemovable(LookupResult place, Inode inode) {
         tree.permissions().requireRemovable(place, inode);
+        tree.requireWritten(place);
         tree.past().requireNoneIn(place.path(), inode);
         if (inode.isDirectory()) {
             SubtreeCheck.requireDeletable(tree, place.path(), inode);

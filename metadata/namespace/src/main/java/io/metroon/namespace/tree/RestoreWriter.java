@@ -32,17 +32,17 @@ final class RestoreWriter {
     private final PendingRestore pending;
     private final SnapshotTree then;
     private final Restorer restorer;
+    private final RestoreMarks marks;
     private long rowsLeft;
     private int changes;
 
-    /** A writer that changes about {@code entriesMax} entries. */
-    RestoreWriter(Rows rows, Tree tree, AttributeRules attributeRules, PendingRestore pending, int entriesMax) {
+    RestoreWriter(Rows rows, Tree tree, AttributeRules attributeRules, PendingRestore pending) {
         this.rows = rows;
         this.tree = tree;
         this.pending = pending;
         then = pending.snapshot(tree);
         restorer = new Restorer(tree, attributeRules, FilePath.ROOT, then, true, Restorer.Bounds.NONE);
-        rowsLeft = (long) entriesMax * ROWS_PER_CHANGE;
+        marks = new RestoreMarks(rows);
     }
 
     /** Lets a restore take effect. Its target has the right attributes already. */
@@ -72,7 +72,38 @@ final class RestoreWriter {
         return rowsLeft > restorer.bytes() / BYTES_PER_ROW;
     }
 
-    void run() {
+    /** Writes one entry of an open directory for a command that is about to use it, and opens it if it is a directory. */
+    void writeAhead(long directory, long source, byte[] name) {
+        if (marks.has(directory, name)) {
+            return;
+        }
+        Dentry before = then.lookup(source, name);
+        if (!isWritten(directory, name)) {
+            restoreEntry(new LookupResult(FilePath.ROOT, directory, name, tree.lookup(directory, name)), before);
+        }
+        RestoreMarks.mark(rows, directory, name);
+        if (before != null && before.isDirectory()) {
+            Inode now = tree.inode(Objects.requireNonNull(tree.lookup(directory, name)));
+            if (now.number() == before.inode()
+                    && now.version() != then.inode(before).version()) {
+                restorer.restoreDirectory(now.number());
+            }
+            RestoreMarks.open(rows, now.number(), before.inode());
+        }
+    }
+
+    private boolean isWritten(long directory, byte[] name) {
+        byte[] queued = rows.get(Table.RESTORE, ByteWriter.key(directory));
+        return queued == null
+                ? !pending.isSearching()
+                : Arrays.compareUnsigned(
+                                name, Dentry.name(RowFormat.payload(queued).rest()))
+                        < 0;
+    }
+
+    /** Changes about so many entries. */
+    void run(int entriesMax) {
+        rowsLeft = (long) entriesMax * ROWS_PER_CHANGE;
         if (pending.isSearching()) {
             pending.after(0, search()).save(rows);
             return;
@@ -80,8 +111,11 @@ final class RestoreWriter {
         while (mayGoOn()) {
             Iterator<Row> queue = rows.scan(Table.RESTORE, ByteWriter.key(TreeView.ROOT));
             if (!queue.hasNext()) {
-                finish();
-                return;
+                if (RestoreMarks.remove(rows, entriesMax)) {
+                    finish();
+                    return;
+                }
+                break;
             }
             Row next = queue.next();
             ByteReader in = RowFormat.payload(next.value());
@@ -104,6 +138,7 @@ final class RestoreWriter {
     }
 
     private void restoreEntries(long directory, long source, byte[] from) {
+        boolean open = pending.sourceOfOpen(rows, directory) != 0;
         Lookahead<Row> current = tree.children(directory, from);
         Lookahead<Row> wanted = then.children(source, from);
         while (current.hasNext() || wanted.hasNext()) {
@@ -113,18 +148,20 @@ final class RestoreWriter {
                 return;
             }
             LookupResult place = new LookupResult(FilePath.ROOT, directory, name, take(current, name));
-            boolean changed = restoreEntry(place, take(wanted, name));
+            Dentry before = take(wanted, name);
+            boolean changed = !(open && marks.has(directory, name)) && restoreEntry(place, before);
             changes += changed ? 1 : 0;
             rowsLeft -= changed ? ROWS_PER_CHANGE : 1;
         }
-        if (directory == source && directory != pending.target()) {
+        if (directory == source && !open) {
             restorer.restoreDirectory(directory);
         }
         rows.remove(Table.RESTORE, ByteWriter.key(directory));
         rowsLeft -= ROWS_PER_CHANGE;
     }
 
-    private static byte[] firstName(Lookahead<Row> one, Lookahead<Row> other) {
+    /** The lower of the next names. */
+    static byte[] firstName(Lookahead<Row> one, Lookahead<Row> other) {
         return Stream.of(one.peek(), other.peek())
                 .filter(Objects::nonNull)
                 .map(row -> Dentry.name(row.key()))
@@ -133,11 +170,14 @@ final class RestoreWriter {
     }
 
     /** Takes the next entry if it has this name. */
-    private static @Nullable Dentry take(Lookahead<Row> entries, byte[] name) {
+    static @Nullable Row takeRow(Lookahead<Row> entries, byte[] name) {
         Row next = entries.peek();
-        return next != null && Arrays.equals(Dentry.name(next.key()), name)
-                ? Dentry.decode(entries.next().value())
-                : null;
+        return next != null && Arrays.equals(Dentry.name(next.key()), name) ? entries.next() : null;
+    }
+
+    private static @Nullable Dentry take(Lookahead<Row> entries, byte[] name) {
+        Row row = takeRow(entries, name);
+        return row == null ? null : Dentry.decode(row.value());
     }
 
     /** Returns whether anything was different. */

@@ -13,7 +13,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of entries as they will be when a {@link PendingRestore} is written: below its directory they come from the snapshot. An
+ * The rows of entries as they will be when a {@link PendingRestore} is written: below its directory they come from the snapshot,
+ * unless they have {@link RestoreMarks}. An
  * entry that has no row of its own yet gets a provisional inode number, since its old one may be in use elsewhere. For one query.
  */
 final class RestoredView implements View {
@@ -23,11 +24,13 @@ final class RestoredView implements View {
     private final PendingRestore restore;
     private final TreeView now;
     private final PastView then;
+    private final RestoreMarks marks;
     private final Map<Long, Boolean> kept = new HashMap<>();
 
     RestoredView(View current, PendingRestore restore) {
         this.restore = restore;
         now = new TreeView(current);
+        marks = new RestoreMarks(current);
         then = new PastView(current, restore.revision());
     }
 
@@ -35,19 +38,15 @@ final class RestoredView implements View {
         return inode >= PROVISIONAL || kept.computeIfAbsent(inode, directory -> restore.keeps(now, directory));
     }
 
-    private byte[] keyThen(byte[] key) {
-        long inode = ByteWriter.int64At(key, 0);
-        return Dentry.key(inode == restore.target() ? restore.source() : inode % PROVISIONAL, Dentry.name(key));
-    }
-
     @Override
     public byte @Nullable [] get(Table table, byte[] key) {
         long inode = ByteWriter.int64At(key, 0);
-        // The target got its own attributes with the command.
-        if (!isRestored(inode) || (inode == restore.target() && table != Table.DENTRY)) {
+        long source = restore.sourceOfOpen(now.view(), inode);
+        byte[] name = Dentry.name(key);
+        if (source == 0 ? !isRestored(inode) : table != Table.DENTRY || marks.has(inode, name)) {
             return now.view().get(table, key);
         }
-        byte[] value = then.get(table, keyThen(key));
+        byte[] value = then.get(table, Dentry.key(source == 0 ? inode % PROVISIONAL : source, name));
         // A reader of an earlier restore may ask for any provisional number. The way up from there must end.
         if (value == null || inode == PROVISIONAL + TreeView.ROOT) {
             return null;
@@ -63,10 +62,34 @@ final class RestoredView implements View {
     @Override
     public Iterator<Row> scan(Table table, byte[] from) {
         long directory = ByteWriter.int64At(from, 0);
-        if (!isRestored(directory)) {
-            return now.view().scan(table, from);
+        byte[] name = Dentry.name(from);
+        long source = restore.sourceOfOpen(now.view(), directory);
+        if (source != 0) {
+            return withMarked(directory, restored(directory, source, name), now.children(directory, name));
         }
-        Iterator<Row> rows = then.scan(table, keyThen(from));
+        return isRestored(directory)
+                ? restored(directory, directory % PROVISIONAL, name)
+                : now.view().scan(table, from);
+    }
+
+    private Iterator<Row> withMarked(long directory, Lookahead<Row> restored, Lookahead<Row> current) {
+        return new Lookahead<>() {
+            @Override
+            protected @Nullable Row advance() {
+                Row shown = null;
+                while (shown == null && (restored.hasNext() || current.hasNext())) {
+                    byte[] name = RestoreWriter.firstName(restored, current);
+                    Row old = RestoreWriter.takeRow(restored, name);
+                    Row own = RestoreWriter.takeRow(current, name);
+                    shown = marks.has(directory, name) ? own : old;
+                }
+                return shown;
+            }
+        };
+    }
+
+    private Lookahead<Row> restored(long directory, long source, byte[] from) {
+        Iterator<Row> rows = then.scan(Table.DENTRY, Dentry.key(source, from));
         return new Lookahead<>() {
             @Override
             protected @Nullable Row advance() {
@@ -97,7 +120,7 @@ final class RestoredView implements View {
         if (!inode.isDirectory() || isRestored(inode.parent())) {
             return value;
         }
-        long parent = inode.parent() == restore.source() ? restore.target() : PROVISIONAL + inode.parent();
-        return inode.below(parent).encode(RowFormat.revision(value));
+        long open = inode.parent() == restore.source() ? restore.target() : marks.openedFrom(inode.parent());
+        return inode.below(open == 0 ? PROVISIONAL + inode.parent() : open).encode(RowFormat.revision(value));
     }
 }

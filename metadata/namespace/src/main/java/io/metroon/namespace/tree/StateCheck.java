@@ -51,6 +51,7 @@ final class StateCheck implements SnapshotReader.RowCheck {
     private long shares;
     private long lockRows;
     private long trashRows;
+    private boolean restoring;
 
     private Usage usage = new Usage(0, 0, 0, 0);
     private long keys;
@@ -141,6 +142,7 @@ final class StateCheck implements SnapshotReader.RowCheck {
             case PAST_SUM -> PastSum.decode(row.value());
             case NEW_NAME -> requireDirectory(ByteWriter.int64At(row.key(), 0));
             case RESTORE -> addRestore(row);
+            case RESTORE_MARK -> require(restoring, "a restore that has ended has left marks");
             case UPLOAD, DOOMED, META -> {}
         }
     }
@@ -148,6 +150,7 @@ final class StateCheck implements SnapshotReader.RowCheck {
     private void addRestore(Row row) {
         if (Arrays.equals(row.key(), PendingRestore.KEY)) {
             PendingRestore pending = PendingRestore.decode(row.value());
+            restoring = true;
             requireDirectory(pending.target());
             require(snapshots.contains(pending.revision()), "a restore reads a snapshot that doesn't exist");
         } else {

@@ -2,6 +2,8 @@ package io.metroon.namespace.tree;
 
 import io.metroon.namespace.EntryType;
 import io.metroon.namespace.FeatureLevel;
+import io.metroon.namespace.FilePath;
+import io.metroon.namespace.Limits;
 import io.metroon.namespace.Usage;
 import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.store.Counters;
@@ -10,6 +12,7 @@ import io.metroon.namespace.store.Rows;
 import io.metroon.namespace.store.Table;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The current tree, and the steps by which commands change it. Invariants between commands:
@@ -28,6 +31,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class Tree extends TreeView {
     private final Rows rows;
+    private final Limits limits;
     private final Extents extents;
     private final Past past;
     private final NewNames newNames;
@@ -35,8 +39,9 @@ final class Tree extends TreeView {
     private long nowNanos;
     private long clockMillis;
 
-    Tree(Rows rows) {
+    Tree(Rows rows, Limits limits) {
         super(rows);
+        this.limits = limits;
         this.rows = rows;
         extents = new Extents(rows);
         past = new Past(rows, extents);
@@ -49,10 +54,29 @@ final class Tree extends TreeView {
         newNames.reset();
     }
 
+    private @Nullable PendingRestore unwritten() {
+        return past.count() == 0 ? null : PendingRestore.unwritten(rows);
+    }
+
     @Override
-    long readOnlyDirectory() {
-        PendingRestore pending = past.count() == 0 ? null : PendingRestore.of(rows);
-        return pending == null ? 0 : pending.target();
+    void prepare(FilePath path, int depth, long directory, byte[] name) {
+        PendingRestore pending = unwritten();
+        long source = pending == null ? 0 : pending.sourceOfOpen(rows, directory);
+        if (pending == null || source == 0) {
+            return;
+        }
+        if (level() < FeatureLevel.NINTH) {
+            throw PendingRestore.busy(path.prefix(depth));
+        }
+        new RestoreWriter(rows, this, new AttributeRules(this, limits), pending).writeAhead(directory, source, name);
+    }
+
+    /** Refuses to move or remove a directory whose entries a restore may still have to write: EBUSY. */
+    void requireWritten(LookupResult place) {
+        Dentry dentry = place.dentry();
+        if (dentry != null && unwritten() != null && new RestoreMarks(rows).sourceOf(dentry.inode()) != 0) {
+            throw PendingRestore.busy(place.path());
+        }
     }
 
     /** The chunked contents. */

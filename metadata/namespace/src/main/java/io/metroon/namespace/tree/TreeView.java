@@ -44,7 +44,7 @@ class TreeView {
 
     /** The current tree as readers see it: with the result of a {@link PendingRestore}. */
     final TreeView forReading() {
-        PendingRestore pending = PendingRestore.of(view);
+        PendingRestore pending = PendingRestore.unwritten(view);
         if (pending == null) {
             return this;
         }
@@ -58,9 +58,9 @@ class TreeView {
         return this == newest() && entries == view;
     }
 
-    /** The directory below which commands can't change anything, since it is being restored; 0 for none. */
-    long readOnlyDirectory() {
-        return 0;
+    /** Called before a path leads through a name. */
+    void prepare(FilePath path, int depth, long directory, byte[] name) {
+        // Only commands need something.
     }
 
     /** Sets who sends the commands and queries from here on. */

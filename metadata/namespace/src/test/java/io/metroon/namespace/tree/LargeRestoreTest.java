@@ -85,12 +85,54 @@ class LargeRestoreTest {
         Command drop = new Command.Snapshot(new SnapshotChange.Delete(path("/d"), Name.of("s")));
 
         assertBusy(
-                file("/p/copy/x"), delete("/p/copy"), deleteAll("/p"), take("/", "t"), drop, back("/d", "s", "undo"));
-        assertBusy(rename("/d/same", "/p/copy", RenameMode.REPLACE), rename("/d/g", "/p/copy/g", RenameMode.REPLACE));
+                deleteAll("/p/copy/gone"),
+                delete("/p/copy"),
+                deleteAll("/p"),
+                take("/", "t"),
+                drop,
+                back("/d", "s", "undo"));
+        assertBusy(
+                rename("/d/same", "/p/copy", RenameMode.REPLACE), rename("/p/copy/gone", "/out", RenameMode.REPLACE));
         tester.must(file("/p/beside"), rename("/p", "/q", RenameMode.REPLACE));
         tester.reclaim();
 
         tester.must(file("/q/copy/x"), take("/", "t"), drop);
+    }
+
+    @Test
+    void changesMeanwhile_areSeenAtOnce_andTheRestoreLeavesThemAlone() {
+        damage();
+        tester.must(directory("/d/gone"), chmod("/d/same", 0700), back("/d", "s", "undo"));
+
+        tester.must(content("/d/gone/up", "3"), rename("/d/gone/f", "/d/new", RenameMode.NOREPLACE));
+        tester.must(chmod("/d/same", 0711), directory("/d/tmp"), rename("/d/tmp", "/d/gone/out", RenameMode.REPLACE));
+
+        for (int round = 0; round < 2; round++) {
+            assertThat(tester.namespace.isRestoring()).isEqualTo(round == 0);
+            assertThat(tester.names("/d/gone")).containsExactly("out", "up");
+            assertThat(tester.read("/d/g") + tester.read("/d/new") + tester.read("/d/.snapshot/s/g"))
+                    .isEqualTo("311");
+            assertThat(tester.stat("/d/same").mode()).isEqualTo(0711);
+            tester.reclaim();
+        }
+    }
+
+    @Test
+    void aLinkFromAnUnwrittenDirectory_leadsToWhatWasChangedAbove() {
+        tester.must(
+                directory("/d"), directory("/d/a"), directory("/d/a/b"), link("/d/a/b/up", "../f"), take("/d", "s"));
+
+        tester.must(restore("/d/.snapshot/s", "/copy"), content("/copy/a/f", "new"));
+
+        assertThat(tester.read("/copy/a/b/up")).isEqualTo("new");
+    }
+
+    @Test
+    void theRestoredPermissions_decideAboutChanges() {
+        damage();
+        tester.must(chmod("/d/same", 0777), back("/d", "s", "undo"));
+
+        assertThat(tester.refused(by("ada", file("/d/same/x"))).code()).isEqualTo(ErrorCode.EACCES);
     }
 
     @Test
@@ -225,6 +267,57 @@ class LargeRestoreTest {
                     .as("seed %d", seed)
                     .isEqualTo(taken.get(round));
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void commandsMeanwhile_haveTheSameEffect_asAfterItIsWritten(long seed) throws IOException {
+        Random random = new Random(seed);
+        RandomCommands commands = new RandomCommands(random, "/d");
+        Tester written = new Tester(LIMITS);
+        tester.must(directory("/d"));
+        for (int round = 0; round < 6; round++) {
+            for (int step = 0; step < 30; step++) {
+                tester.stampMillis++;
+                tester.run(RollbackTest.shuffle(tester, random));
+                tester.run(commands.next());
+            }
+            tester.must(take("/", "s" + round));
+            if (random.nextInt(3) == 0) {
+                tester.must(rename("/d", "/old" + round, RenameMode.REPLACE));
+            }
+            String snapshot = "s" + random.nextInt(round + 1);
+            Map<String, String> taken = lines(tester, path("/.snapshot/" + snapshot));
+            tester.must(random.nextBoolean() ? back("/", snapshot, "kept" + round) : inPlace(snapshot, "kept" + round));
+            written.load(tester.snapshot());
+            written.stampMillis = tester.stampMillis;
+            written.reclaim();
+            while (tester.namespace.isRestoring()) {
+                applyToBoth(written, random.nextBoolean() ? commands.next() : RollbackTest.shuffle(tester, random));
+                if (random.nextBoolean()) {
+                    tester.must(new Command.Reclaim(1 + random.nextInt(4), 0, random.nextInt(4) > 0));
+                }
+                assertThat(lines(tester, path("/d"))).as("seed %d", seed).isEqualTo(lines(written, path("/d")));
+            }
+            assertThat(lines(tester, path("/.snapshot/" + snapshot))).isEqualTo(taken);
+        }
+    }
+
+    private static Command inPlace(String snapshot, String kept) {
+        return new Command.Snapshot(
+                new SnapshotChange.Restore(FilePath.ROOT, Name.of(snapshot), path("/d"), null, Name.of(kept)));
+    }
+
+    private void applyToBoth(Tester written, Command command) {
+        written.stampMillis = ++tester.stampMillis;
+        String result = result(tester.run(command));
+        if (!result.equals("EBUSY")) {
+            assertThat(result).as("%s", command).isEqualTo(result(written.run(command)));
+        }
+    }
+
+    private static String result(Reply reply) {
+        return reply instanceof Refusal refusal ? refusal.code().name() : "done";
     }
 
     private void write(Tester any, Random random, Runnable check) throws IOException {
