@@ -1,5 +1,6 @@
 package io.metroon.replica.log;
 
+import io.metroon.replica.disk.Checksum;
 import io.metroon.replica.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -19,6 +20,7 @@ final class SegmentReader {
     private final int size;
     private ByteBuffer window = ByteBuffer.allocate(0);
     private int windowAt;
+    private byte[] scratch = {};
 
     SegmentReader(DiskFile file, long segment, int size) {
         this.file = file;
@@ -53,11 +55,22 @@ final class SegmentReader {
 
     /** The payload of the record at this offset; not checked. */
     byte[] payload(RecordHeader header, int offset) {
-        byte[] bytes = new byte[header.length()];
-        load(offset + RecordHeader.BYTES, bytes.length);
-        window.get(offset + RecordHeader.BYTES - windowAt, bytes);
-        Whitening.apply(header, bytes, 0, bytes.length);
-        return bytes;
+        return payload(header, offset, new byte[header.length()]);
+    }
+
+    private byte[] payload(RecordHeader header, int offset, byte[] into) {
+        load(offset + RecordHeader.BYTES, header.length());
+        window.get(offset + RecordHeader.BYTES - windowAt, into, 0, header.length());
+        Whitening.apply(header, into, 0, header.length());
+        return into;
+    }
+
+    /** Whether the payload of the record at this offset has the right checksum. */
+    boolean isIntact(RecordHeader header, int offset) {
+        if (scratch.length < header.length()) {
+            scratch = new byte[header.length()];
+        }
+        return Checksum.crc32c(payload(header, offset, scratch), 0, header.length()) == header.payloadCrc();
     }
 
     boolean isZero(int offset, int length) {

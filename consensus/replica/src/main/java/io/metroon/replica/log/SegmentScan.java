@@ -1,6 +1,5 @@
 package io.metroon.replica.log;
 
-import io.metroon.replica.disk.Checksum;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -160,9 +159,9 @@ final class SegmentScan {
             items.add(new Found(header, offset, State.DAMAGED, EMPTY, identified));
             return -1; // impossible, since the header's checksum is right
         }
-        byte[] payload = reader.payload(header, offset);
-        if (payload.length == 0 || Checksum.crc32c(payload) == header.payloadCrc()) {
-            items.add(new Found(header, offset, State.WHOLE, header.kind().isVote() ? EMPTY : payload, identified));
+        if (header.length() == 0 || reader.isIntact(header, offset)) {
+            byte[] payload = header.kind().isVote() ? EMPTY : reader.payload(header, offset);
+            items.add(new Found(header, offset, State.WHOLE, payload, identified));
         } else {
             State state = isUnwritten(offset, size) ? State.UNWRITTEN : State.DAMAGED;
             items.add(new Found(header, offset, state, EMPTY, identified));
