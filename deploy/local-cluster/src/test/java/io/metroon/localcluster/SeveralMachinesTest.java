@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.metroon.client.Cluster;
 import io.metroon.client.MetroonClient;
 import io.metroon.localcluster.QuorumRecovery.Survivor;
+import io.metroon.node.archive.Archive;
+import io.metroon.node.archive.History;
 import io.metroon.node.config.NodeConfigFile;
 import io.metroon.replica.snapshot.BackupFile;
 import java.io.OutputStream;
@@ -13,9 +15,12 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,6 +84,51 @@ class SeveralMachinesTest {
                         .until(() -> seen(client, 3).membership().role().equals("voter"));
             }
         }
+    }
+
+    @Test
+    @Tag("full")
+    void aRevisionOfAnArchive_restoredOnEachMachine_makesOneCluster() throws Exception {
+        String location = temporary.resolve("archive").toString();
+        long revision;
+        try (Machines origin = new Machines(temporary.resolve("origin"), 1)) {
+            Files.writeString(
+                    origin.config(1),
+                    "archive: {location: '" + location + "', flushSeconds: 1}\n",
+                    StandardOpenOption.APPEND);
+            origin.firstStart(1).init();
+            origin.start(1);
+            try (MetroonClient client = origin.client(1);
+                    Archive archive = Awaitility.await()
+                            .atMost(TIMEOUT)
+                            .ignoreExceptions()
+                            .until(() -> Archive.open(location), Objects::nonNull)) {
+                awaitArchived(archive, 1);
+                revision = client.blocking().putContent("/large", LARGE).version();
+                awaitArchived(
+                        archive, client.blocking().createDirectory("/later").version());
+            }
+        }
+        try (Machines machines = new Machines(temporary.resolve("restored"), 2);
+                Archive archive = Archive.open(location)) {
+            for (int node = 1; node <= 2; node++) {
+                try (ArchivedState state = ArchivedState.of(archive, new History(archive), revision)) {
+                    assertThat(machines.firstStart(node)
+                                    .restore(state.restore(false))
+                                    .revision())
+                            .isEqualTo(revision);
+                }
+                machines.start(node);
+            }
+            try (MetroonClient client = machines.client(2)) {
+                assertThat(client.blocking().exists("/later")).isFalse();
+                assertThat(client.blocking().getContent("/large")).isEqualTo(LARGE);
+            }
+        }
+    }
+
+    private static void awaitArchived(Archive archive, long revision) {
+        Awaitility.await().atMost(TIMEOUT).ignoreExceptions().until(() -> new History(archive).newest() >= revision);
     }
 
     @Test
