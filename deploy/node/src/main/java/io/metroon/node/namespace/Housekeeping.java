@@ -20,7 +20,6 @@ import java.util.concurrent.TimeUnit;
  * a large delete never crowds out requests. Any node whose disk is low has the trash emptied, since such a node stops leading.
  */
 public final class Housekeeping implements Runnable {
-
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final long RETRY_MILLIS = 15;
 

@@ -18,8 +18,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A memory-mapped file whose blocks are allocated before they are mapped. MapDB's own volume maps sparse files: on a
  * full disk a write to the mapping fails in the middle of an update, which kills the process or corrupts the map. This
- * volume extends the file with ordinary writes, which fail cleanly and can be retried. While the disk is full, the
- * writer waits.
+ * volume extends the file with ordinary writes, which fail cleanly and can be retried. While the disk is full, the writer waits.
  */
 final class ReservedVolume extends ByteBufferVol {
     private static final int SLICE_SHIFT = 20;
@@ -121,7 +120,6 @@ final class ReservedVolume extends ByteBufferVol {
         }
         growLock.lock();
         try {
-
             slices = new ByteBuffer[0];
             channel.close();
         } catch (IOException e) {

@@ -28,7 +28,6 @@ import org.mapdb.Serializer;
  * A run in a memory-mapped MapDB file that was written once. It is opened with the first read.
  */
 final class RunFile implements SortedRows {
-
     /** With {@link #CACHED_BYTES_MAX}, the cache of a run takes at most 1.3 MiB. */
     private static final int CACHED_ROWS = 4_096;
 

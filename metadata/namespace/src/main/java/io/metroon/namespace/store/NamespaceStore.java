@@ -241,7 +241,6 @@ public final class NamespaceStore implements View, AutoCloseable {
 
     private void stack() {
         files = runs.newestFirst();
-
         below = new Layers(files, EmptyRanges.NONE);
         leaving.descendingIterator().forEachRemaining(older -> below = below.under(older.rows(), EmptyRanges.NONE));
     }

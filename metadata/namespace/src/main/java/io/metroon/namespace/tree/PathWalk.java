@@ -32,7 +32,6 @@ final class PathWalk {
     private final FilePath path;
     private final int linksMax;
     private final boolean entersSnapshots;
-
     private final UnaryOperator<LookupResult> missing;
     private int linksFollowed;
     private int linkNesting;
@@ -49,7 +48,6 @@ final class PathWalk {
         this.linksMax = linksMax;
         this.entersSnapshots = entersSnapshots;
         this.missing = missing;
-
         last = new Found(tree, LookupResult.itself(path, TreeView.ROOT));
     }
 

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of entries as they will be when a {@link PendingRestore} is written: below its directory they come from the snapshot,
- * unless they have {@link RestoreMarks}. An
- * entry that has no row of its own yet gets a provisional inode number, since its old one may be in use elsewhere. For one query.
+ * unless they have {@link RestoreMarks}. An entry that has no row of its own yet gets a provisional inode number, since its old one
+ * may be in use elsewhere. For one query.
  */
 final class RestoredView implements View {
     /** Added to the number in the snapshot. The sum is still exact in JavaScript. */
@@ -43,7 +43,9 @@ final class RestoredView implements View {
         long inode = ByteWriter.int64At(key, 0);
         long source = restore.sourceOfOpen(now.view(), inode);
         byte[] name = Dentry.name(key);
-        if (source == 0 ? !isRestored(inode) : table != Table.DENTRY || marks.has(inode, name)) {
+        // Of an open directory, only the names without a mark come from the snapshot.
+        boolean fromSnapshot = source == 0 ? isRestored(inode) : table == Table.DENTRY && !marks.has(inode, name);
+        if (!fromSnapshot) {
             return now.view().get(table, key);
         }
         byte[] value = then.get(table, Dentry.key(source == 0 ? inode % PROVISIONAL : source, name));
