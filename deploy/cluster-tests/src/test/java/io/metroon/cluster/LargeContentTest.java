@@ -14,17 +14,16 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,23 +68,24 @@ class LargeContentTest {
         }
     }
 
-    private static String makeLarge(Path file) throws Exception {
-        MessageDigest digest = MessageDigest.getInstance("SHA-256");
+    /** Returns its checksum. With SHA-256, this process would be slower than the nodes. */
+    private static long makeLarge(Path file) throws Exception {
+        CRC32C checksum = new CRC32C();
         Random random = new Random(2);
         byte[] block = new byte[BLOCK_BYTES];
-        try (OutputStream out = new DigestOutputStream(Files.newOutputStream(file), digest)) {
+        try (OutputStream out = new CheckedOutputStream(Files.newOutputStream(file), checksum)) {
             for (long at = 0; at < LARGE_BYTES; at += BLOCK_BYTES) {
                 random.nextBytes(block);
                 out.write(block, 0, (int) Math.min(BLOCK_BYTES, LARGE_BYTES - at));
             }
         }
-        return HexFormat.of().formatHex(digest.digest());
+        return checksum.getValue();
     }
 
     /** The second time, its chunks exist already: they are sent and hashed, but not written again. */
     private void writeAndReadLarge(TestCluster cluster) throws Exception {
         Path source = temporary.resolve("large");
-        String hash = makeLarge(source);
+        long checksum = makeLarge(source);
         for (int facade = 0; facade < FACADES.size(); facade++) {
             String name = "/large-" + facade;
             String written = cluster.url(1 + facade) + FACADES.get(facade) + name;
@@ -93,7 +93,7 @@ class LargeContentTest {
             assertThat(put(written, BodyPublishers.ofFile(source))).isEqualTo(201);
             long stored = System.nanoTime();
             String read = FACADES.get(1 - facade);
-            assertThat(hashOf(cluster.url(3 - facade) + read + name)).isEqualTo(hash);
+            assertThat(checksumOf(cluster.url(3 - facade) + read + name)).isEqualTo(checksum);
             Report.line(
                     "content: %d MiB written by %s%s in %s, read by %s in %s",
                     LARGE_BYTES >> 20,
@@ -114,7 +114,10 @@ class LargeContentTest {
         forAllSmall(file -> assertThat(put(small(cluster, file, 0), BodyPublishers.ofByteArray(bytes(file))))
                 .isEqualTo(201));
         long stored = System.nanoTime();
-        forAllSmall(file -> assertThat(hashOf(small(cluster, file, 1))).isEqualTo(Contents.sha256(bytes(file))));
+        forAllSmall(file -> assertThat(
+                        send(small(cluster, file, 1), "GET", BodyPublishers.noBody(), BodyHandlers.ofByteArray())
+                                .body())
+                .isEqualTo(bytes(file)));
         Report.line(
                 "content: %d files of up to %d bytes written in %s, read in %s",
                 SMALL_FILES,
@@ -160,15 +163,15 @@ class LargeContentTest {
         return send(url, "PUT", body, BodyHandlers.discarding()).statusCode();
     }
 
-    private String hashOf(String url) throws Exception {
-        MessageDigest digest = MessageDigest.getInstance("SHA-256");
+    private long checksumOf(String url) throws Exception {
+        CRC32C checksum = new CRC32C();
         HttpResponse<InputStream> answer = send(url, "GET", BodyPublishers.noBody(), BodyHandlers.ofInputStream());
         try (InputStream in = answer.body();
-                OutputStream out = new DigestOutputStream(OutputStream.nullOutputStream(), digest)) {
+                OutputStream out = new CheckedOutputStream(OutputStream.nullOutputStream(), checksum)) {
             assertThat(answer.statusCode()).as(url).isEqualTo(200);
             in.transferTo(out);
         }
-        return HexFormat.of().formatHex(digest.digest());
+        return checksum.getValue();
     }
 
     private <T> HttpResponse<T> send(String url, String method, BodyPublisher body, HttpResponse.BodyHandler<T> handler)
