@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,6 +61,12 @@ class LauncherTest {
                 }
             }
         }
+    }
+
+    /** JUnit would print a warning for each link. */
+    @AfterEach
+    void deleteLinks() {
+        TestCluster.delete(bin);
     }
 
     @Test
