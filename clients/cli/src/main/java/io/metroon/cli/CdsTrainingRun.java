@@ -3,7 +3,6 @@ package io.metroon.cli;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.metroon.cli.console.Arguments;
-import io.metroon.cli.console.HomeDirectory;
 import io.metroon.cli.console.Terminal;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -57,18 +56,20 @@ public final class CdsTrainingRun {
 
     private CdsTrainingRun() {}
 
-    /** Takes an empty directory, which stands for the home directory. */
+    /** Takes an empty directory, which stands for that of a cluster. */
     public static void main(String[] args) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", CdsTrainingRun::answer);
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
         Terminal process = Terminal.ofProcess();
-        Path home = Path.of(args[0]);
-        Files.writeString(
-                Files.createDirectories(HomeDirectory.defaultCluster(home)).resolve("cluster.json"),
-                "{\"nodes\":[{\"http\":\"127.0.0.1:" + server.getAddress().getPort() + "\"}]}");
-        Terminal terminal = new Terminal(process.in(), nowhere, nowhere, false, false, Map.of(), home);
+        String address = "127.0.0.1:" + server.getAddress().getPort();
+        Path data = Files.createDirectories(Path.of(args[0]));
+        Files.writeString(data.resolve("cluster.json"), "{\"nodes\":[{\"http\":\"" + address + "\"}]}");
+        // Always name the server: the default is a real cluster, and these commands would change it.
+        Map<String, String> environment = Map.of("METROON_ENDPOINTS", "http://" + address);
+        Terminal terminal = new Terminal(process.in(), nowhere, nowhere, false, false, environment, data);
         server.start();
+        int unusedCode = Main.run(terminal, "ls", "/", "--data", data.toString());
         for (String command : COMMANDS) {
             int unused = Main.run(terminal, Arguments.exact(command.split(" ", -1)));
         }
