@@ -111,13 +111,18 @@ final class NodeHealth<R> {
             watch.look(environment.logLane());
             tellOthers();
             explainWaiting();
-            alarms = findAlarms();
             machines = reports.machines();
         }
         boolean leads = view.role() == CoreView.Role.LEADING;
         if (leads && reports.shouldNotLead() && ++ticksToHandOver % HAND_OVER_TICKS == 1) {
             fitter(view).ifPresent(loop::handOver);
         }
+    }
+
+    /** Ends the alarm about a missing leader at once: a node that answers requests must not show it. */
+    void leaderKnown() {
+        waitingReason.leaderKnown();
+        explainWaiting();
     }
 
     private void tellOthers() {
@@ -146,11 +151,13 @@ final class NodeHealth<R> {
         String now = waitingReason.sentence(loop.epoch(), loop.applied());
         if (!now.equals(waiting)) {
             waiting = now;
+            updateAlarms();
             observer.onWaiting(now);
         }
     }
 
-    private List<String> findAlarms() {
+    /** Follows every change of what it reads, so that the alarms never contradict the node's answers. */
+    private void updateAlarms() {
         List<String> found = new ArrayList<>();
         if (!waiting.isEmpty()) {
             found.add(waiting);
@@ -165,7 +172,7 @@ final class NodeHealth<R> {
                 .distinct()
                 .map(StateDifference::toString)
                 .forEach(found::add);
-        return List.copyOf(found);
+        alarms = List.copyOf(found);
     }
 
     // ---- space ----
@@ -175,6 +182,7 @@ final class NodeHealth<R> {
         reports.room(found.room());
         shortOfSpace = "the disk is " + (found.room() == DiskSpace.FULL ? "full" : "nearly full") + ": "
                 + (found.freeBytes() >> 20) + " MiB are free, " + (found.headroomBytes() >> 20) + " MiB should be";
+        updateAlarms();
         observer.onDiskRoom(found.room(), found.freeBytes(), found.headroomBytes());
         tellOthers();
     }
@@ -204,6 +212,7 @@ final class NodeHealth<R> {
 
     private void compare(int node, StateChecksum mark) {
         comparison.add(node, mark, members()).ifPresent(this::differs);
+        updateAlarms();
     }
 
     private void differs(StateDifference difference) {
@@ -228,6 +237,7 @@ final class NodeHealth<R> {
 
     private void enter(String why) {
         quarantined = why;
+        updateAlarms();
         reports.quarantined(true);
         observer.onQuarantine(why);
     }
@@ -238,6 +248,7 @@ final class NodeHealth<R> {
         quarantined = setBack;
         reports.quarantined(!setBack.isEmpty());
         comparison.forgetOwn();
+        updateAlarms();
         passed(marks);
         if (quarantined.isEmpty()) {
             observer.onRebuilt(slot);

@@ -285,7 +285,6 @@ final class ReplicaLoop<R> {
     }
 
     private void tick() {
-
         Clock clock = environment.clock();
         step(new Input.Tick(clock.wallClockMillis(), clock.monotonicNanos()));
         proposals.tick();
@@ -298,7 +297,6 @@ final class ReplicaLoop<R> {
 
     /** One step of the core, and its effects in order. */
     void step(Input input) {
-
         core.step(input, effects::add);
         List<Effect> mine = effects.isEmpty() ? List.of() : List.copyOf(effects);
         effects.clear();
@@ -346,6 +344,7 @@ final class ReplicaLoop<R> {
         // Before anybody hears of the leader: who then asks for the status must see it.
         view = core.view();
         if (leader != 0) {
+            health.leaderKnown();
             post(() -> {
                 proposals.leaderKnown();
                 reads.leaderKnown();

@@ -37,6 +37,10 @@ final class WaitingReason {
         ticks = view.leader() == 0 && view.membership() == CoreView.Membership.MEMBER ? ticks + 1 : 0;
     }
 
+    void leaderKnown() {
+        ticks = 0;
+    }
+
     /** The sentence; empty if there is a leader, or was one a moment ago. */
     String sentence(EpochConfig epoch, long applied) {
         if (ticks < USUAL_TICKS) {

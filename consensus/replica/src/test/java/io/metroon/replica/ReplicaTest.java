@@ -106,7 +106,10 @@ class ReplicaTest {
                             "waits for a majority: 1 of 3 voters answer, and 2 are needed; start node 2 (can't connect")
                     .contains("node 3 (");
             cluster.start(2);
-            await().atMost(TIMEOUT).until(() -> alone.replica.status().alarms().isEmpty());
+            propose(alone, "first");
+            assertThat(alone.replica.status().alarms())
+                    .as("alarms of a node that has answered")
+                    .isEmpty();
         }
     }
 
