@@ -22,6 +22,8 @@ public enum TraceEvent {
     VOTE_REPAIRED,
     /** Sent entries again. */
     RESENT,
+    /** A leader under load has held back its commit point until a tick. */
+    COMMITS_BATCHED,
     /** Chosen values were learned from a peer. */
     CAUGHT_UP_BY_LOG,
     /** Asked for a snapshot. */

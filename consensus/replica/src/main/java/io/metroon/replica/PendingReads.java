@@ -32,6 +32,7 @@ final class PendingReads {
     private long applied;
     private int count;
     private long ticks;
+    private long leaderAskedAt = Long.MIN_VALUE / 2;
 
     /** The nodes that are asked for a position. */
     enum Ask {
@@ -137,8 +138,15 @@ final class PendingReads {
             List<Waiting> reads = gathered.remove(whom);
             if (reads != null && !reads.isEmpty()) {
                 asked.put(++token, new Batch(whom, ticks, epoch.getAsLong(), List.copyOf(reads)));
+                leaderAskedAt = whom == Ask.LEADER ? ticks : leaderAskedAt;
                 ask.accept(whom.with(token));
             }
+        }
+        if (!forApply.isEmpty() && ticks - leaderAskedAt > settings.consensus().electionTimeoutTicks() / 2) {
+            // Nobody needs the answer. A leader tells a member that asks what is chosen at once, and the others only
+            // once a tick.
+            leaderAskedAt = ticks;
+            ask.accept(new Input.Read(++token));
         }
     }
 

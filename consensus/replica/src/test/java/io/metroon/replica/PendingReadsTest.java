@@ -51,6 +51,23 @@ class PendingReadsTest {
         return last instanceof Input.Read one ? one.token() : ((Input.QuorumRead) last).token();
     }
 
+    @Test
+    void aReadThatWaitsForARevision_makesItselfKnownToTheLeader_twiceAnElectionTimeout() {
+        positions.awaitApplied(152, TIMEOUT, new CompletableFuture<>());
+        positions.flush();
+        assertThat(asked).isEmpty();
+
+        positions.awaitApplied(153, TIMEOUT, read);
+        for (int tick = 0; tick < ReplicaSettings.DEFAULT.consensus().electionTimeoutTicks(); tick++) {
+            positions.flush();
+            positions.tick();
+        }
+
+        assertThat(asked).hasSize(2).allMatch(Input.Read.class::isInstance);
+        positions.ready(lastAsked(), 152);
+        assertThat(read).isNotDone();
+    }
+
     @ParameterizedTest
     @EnumSource
     void aRead_isCompleteOnceItsPositionIsApplied(PendingReads.Ask whom) {

@@ -12,8 +12,6 @@ final class FollowerProgress {
     final boolean votes;
     /** The last slot up to which its log is durable and equal to the leader's. */
     long acknowledged;
-    /** The end of the chosen prefix that it was last told. */
-    long committedTold;
     /** The tick at which it was last heard from. */
     long heardAt;
     /** Whether it has answered since its connection broke, or since this node began to lead. */

@@ -35,6 +35,7 @@ public final class LeaderState {
     private final Window window;
     private final ProposalQueue queue;
     private final Reads reads;
+    private final CommitNotices notices;
     private final LeadershipTransfer leadershipTransfer;
     private final CheckQuorum checkQuorum;
     private final FollowersChecker followersChecker;
@@ -68,6 +69,7 @@ public final class LeaderState {
         }
         queue = new ProposalQueue(context, learner);
         reads = new Reads(context);
+        notices = new CommitNotices(context, chosenUpTo);
         followersChecker = new FollowersChecker(context, ballot, this::readableFrom);
         leadershipTransfer = new LeadershipTransfer(context);
         context.peers().forEach(node -> peers.put(node, newPeer(node, acknowledged)));
@@ -109,6 +111,7 @@ public final class LeaderState {
 
     /** Proposes a command now, or when there is room. */
     void propose(Proposal proposal) {
+        notices.asked(proposal.from());
         queue.offer(proposal, lastSlot());
         drainQueue();
     }
@@ -224,6 +227,7 @@ public final class LeaderState {
     /** More entries are chosen. */
     public void chosen(long upTo) {
         window.chosen(upTo);
+        notices.chosen(upTo, sealSlot != 0);
         if (isSealed()) {
             // Before any other node learns of it, even if the state machine has no room for the seal yet.
             stopReading();
@@ -333,6 +337,7 @@ public final class LeaderState {
 
     void read(int requester, long token) {
         checkQuorum.busy();
+        notices.asked(requester);
         reads.add(requester, token, readableFrom());
         if (isSealed()) {
             reads.failAll();
@@ -367,7 +372,7 @@ public final class LeaderState {
         }
         peers.keySet().forEach(replication::sendEntries);
         for (FollowerProgress peer : peers.values()) {
-            if (peer.committedTold < chosenUpTo() && checkQuorum.isReachable(peer)) {
+            if (notices.isDue(peer.node) && checkQuorum.isReachable(peer)) {
                 replication.sendHeartbeat(peer.node);
             }
         }
@@ -381,8 +386,7 @@ public final class LeaderState {
 
     /** The commit point to tell a member. */
     public long commitToTell(int node) {
-        peer(node).committedTold = chosenUpTo();
-        return chosenUpTo();
+        return notices.tell(node);
     }
 
     // ---- time ----
@@ -392,13 +396,14 @@ public final class LeaderState {
         return checkQuorum.isHappy();
     }
 
-    /** Ticks until the next heartbeat; 0 or less if it is due. */
+    /** Ticks until the next heartbeat or commit point is due; 0 or less if it is. */
     long ticksToHeartbeat() {
-        return checkQuorum.ticksToHeartbeat();
+        return notices.isHeldBack() ? 0 : checkQuorum.ticksToHeartbeat();
     }
 
     /** Handles a tick: sends heartbeats and checks the quorum. Returns false if this leader must step down. */
     boolean tick() {
+        notices.tick();
         followersChecker.tick();
         if (lastSlot() > chosenUpTo() || leadershipTransfer.isUnderWay()) {
             checkQuorum.busy();

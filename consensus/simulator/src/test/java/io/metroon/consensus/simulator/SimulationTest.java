@@ -26,6 +26,7 @@ class SimulationTest {
     /** Rare events that a long batch must reach, to show that the simulator still goes where the bugs are. */
     private static final List<String> SOMETIMES = List.of(
             "core: RESENT",
+            "core: COMMITS_BATCHED",
             "core: CAUGHT_UP_BY_LOG",
             "core: DISK_STALLED",
             "core: QUORUM_LOST",

@@ -1,0 +1,80 @@
+package io.metroon.consensus.engine;
+
+import io.metroon.consensus.TraceEvent;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * When a leader tells its members what is chosen. Usually it does so at once. Under load only members that serve clients are told at
+ * once, and the others once a tick. These then apply many entries together, and a round takes one message each way instead of two.
+ *
+ * <p>Safety doesn't depend on this: any commit point up to the leader's own is true.
+ */
+final class CommitNotices {
+    /** The leader is under load after a tick in which its commit point moved this often. */
+    private static final int LOAD_MOVES = 3;
+
+    private final CoreContext context;
+    /** The tick at which each member last forwarded a command or asked for a read position. */
+    private final Map<Integer, Long> askedAt = new TreeMap<>();
+
+    private final Map<Integer, Long> told = new TreeMap<>();
+    private long chosen;
+    private long dueToAll;
+    private int moves;
+    private boolean underLoad;
+
+    CommitNotices(CoreContext context, long chosenUpTo) {
+        this.context = context;
+        chosen = chosenUpTo;
+        dueToAll = chosenUpTo;
+    }
+
+    /**
+     * The leader's own commit point has moved.
+     *
+     * @param urgent whether all members must be told at once in any case
+     */
+    void chosen(long upTo, boolean urgent) {
+        chosen = upTo;
+        moves++;
+        if (urgent || !underLoad) {
+            dueToAll = upTo;
+        }
+    }
+
+    /** A client waits at a member. For an election timeout, that member is told at once. */
+    void asked(int node) {
+        askedAt.put(node, context.now());
+    }
+
+    /** Makes everything that is chosen due to all members. */
+    void tick() {
+        if (isHeldBack()) {
+            context.trace(TraceEvent.COMMITS_BATCHED, chosen);
+        }
+        dueToAll = chosen;
+        underLoad = moves >= LOAD_MOVES;
+        moves = 0;
+    }
+
+    /** Whether something waits for the next tick. */
+    boolean isHeldBack() {
+        return dueToAll < chosen;
+    }
+
+    /** Whether a member should be sent a message only for the commit point. */
+    boolean isDue(int node) {
+        return told.getOrDefault(node, 0L) < dueTo(node);
+    }
+
+    /** The commit point for the next message to a member. Never decreases. */
+    long tell(int node) {
+        return told.merge(node, dueTo(node), Math::max);
+    }
+
+    private long dueTo(int node) {
+        Long asked = askedAt.get(node);
+        return asked != null && context.now() - asked < context.settings().electionTimeoutTicks() ? chosen : dueToAll;
+    }
+}

@@ -1,0 +1,90 @@
+package io.metroon.consensus.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.metroon.consensus.ConsensusSettings;
+import io.metroon.consensus.Effect;
+import io.metroon.consensus.Input;
+import io.metroon.consensus.epoch.EpochConfig;
+import io.metroon.consensus.paxos.ScriptedCluster;
+import io.metroon.consensus.paxos.ScriptedCluster.Node;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** When the followers of a leader under load learn what is chosen. */
+@ParameterizedClass
+@EnumSource(EpochConfig.Engine.class)
+class CommitNoticesTest {
+    private final ScriptedCluster cluster;
+    private final Node leader;
+    private final Node follower;
+    private final Node other;
+
+    CommitNoticesTest(EpochConfig.Engine engine) {
+        cluster = new ScriptedCluster(3, 0, engine, ConsensusSettings.DEFAULT);
+        leader = cluster.awaitLeader(1, 2, 3);
+        follower = cluster.node(leader.id % 3 + 1);
+        other = cluster.node(follower.id % 3 + 1);
+        load();
+    }
+
+    private void load() {
+        List.of("a", "b", "c").forEach(command -> commit(leader, command));
+        cluster.ticks(1);
+        cluster.nodes.values().forEach(node -> node.seen.clear());
+    }
+
+    private void commit(Node at, String command) {
+        at.propose(command);
+        cluster.settle();
+    }
+
+    @Test
+    void anEntry_takesOneMessageEachWay_andFollowersApplyItWithTheNextTick() {
+        commit(leader, "x");
+        commit(leader, "y");
+
+        assertThat(leader.commands()).endsWith("x", "y");
+        assertThat(leader.sent()).hasSize(4);
+        assertThat(follower.sent()).hasSize(2);
+        assertThat(follower.commands()).endsWith("c");
+        assertThat(leader.view().quietTicks()).isZero();
+
+        cluster.ticks(1);
+        assertThat(follower.commands()).endsWith("x", "y");
+        assertThat(follower.seen).filteredOn(Effect.Commit.class::isInstance).hasSize(1);
+    }
+
+    @Test
+    void aFollowerThatForwardsACommand_isToldAtOnce() {
+        commit(follower, "x");
+
+        assertThat(follower.commands()).endsWith("x");
+        assertThat(other.commands()).endsWith("c");
+    }
+
+    @Test
+    void aFollowerThatAsksForAReadPosition_isToldAtOnce_forAnElectionTimeout() {
+        commit(leader, "x");
+        follower.step(new Input.Read(1));
+        cluster.settle();
+        assertThat(follower.commands()).endsWith("x");
+        commit(leader, "y");
+        assertThat(follower.commands()).endsWith("y");
+
+        cluster.ticks(cluster.settings.electionTimeoutTicks());
+        load();
+        commit(leader, "z");
+        assertThat(follower.commands()).endsWith("c");
+    }
+
+    @Test
+    void afterTheLoad_allAreToldAtOnceAgain() {
+        cluster.ticks(1);
+        commit(leader, "x");
+
+        assertThat(other.commands()).endsWith("x");
+    }
+}
