@@ -19,13 +19,20 @@ final class UnpackedLibrary {
     private static final Path MAPPED = Path.of("/proc/self/maps");
     private static final String NAME = "/liblz4-java";
 
+    /** A process loads it once, and reading its mappings takes a millisecond. */
+    private static volatile boolean deleted;
+
     private UnpackedLibrary() {}
 
     /** Deletes the file, if this process has loaded it. */
     static void delete() {
+        if (deleted) {
+            return;
+        }
         try {
             for (Path file : files()) {
                 Files.deleteIfExists(file);
+                deleted = true;
             }
         } catch (IOException | UncheckedIOException e) {
             LOG.debug("can't delete the unpacked library of MapDB before the process exits", e);

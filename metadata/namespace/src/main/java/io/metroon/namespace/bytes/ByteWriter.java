@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * give equal bytes. Not thread-safe.
  */
 public final class ByteWriter {
+    private static final VarHandle INT32 = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle INT64 = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private byte[] buffer;
@@ -42,11 +43,17 @@ public final class ByteWriter {
     }
 
     public ByteWriter int16(int value) {
-        return int8(value >> 8).int8(value);
+        room(2);
+        buffer[length++] = (byte) (value >> 8);
+        buffer[length++] = (byte) value;
+        return this;
     }
 
     public ByteWriter int32(int value) {
-        return int16(value >> 16).int16(value);
+        room(4);
+        INT32.set(buffer, length, value);
+        length += 4;
+        return this;
     }
 
     public ByteWriter int64(long value) {

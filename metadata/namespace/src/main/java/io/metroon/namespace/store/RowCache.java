@@ -1,5 +1,6 @@
 package io.metroon.namespace.store;
 
+import io.metroon.namespace.bytes.ByteWriter;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -10,11 +11,19 @@ import org.jspecify.annotations.Nullable;
 final class RowCache {
     private static final int BITS = 10;
     private static final int ROW_BYTES_MAX = 512;
+    private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
     private final @Nullable Row[] rows = new Row[1 << BITS];
 
     private static int slot(byte[] key) {
-        return (Arrays.hashCode(key) * 0x9E3779B9) >>> (Integer.SIZE - BITS);
+        if (key.length < Long.BYTES) {
+            return Arrays.hashCode(key) & ((1 << BITS) - 1);
+        }
+        long hash = ByteWriter.int64At(key, key.length - Long.BYTES) * GOLDEN_RATIO;
+        for (int at = 0; at + Long.BYTES < key.length; at += Long.BYTES) {
+            hash = (Long.rotateLeft(hash, 29) ^ ByteWriter.int64At(key, at)) * GOLDEN_RATIO;
+        }
+        return (int) (hash >>> (Long.SIZE - BITS));
     }
 
     /** The value; empty if the row is known to be absent, null if nothing is known. */

@@ -8,11 +8,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * A sorted map of rows whose versions share their nodes: a path-copying B+tree. One thread changes it. Taking a
  * {@link Version} costs nothing; the changes after it copy the nodes on their way. Keys and values are not copied.
+ *
+ * <p>A node has an {@linkplain #abbreviate abbreviation} of each key, so a search reads few of the keys themselves, each of which is a
+ * cache miss.
  */
 final class RowTree {
     private static final int NODE_ROWS_MAX = 32;
-    /** Heap that a row takes besides its bytes: the headers of two arrays and two places in a node. */
-    private static final int ROW_OVERHEAD_BYTES = 56;
+    /** Heap that a row takes besides its bytes: the headers of two arrays and three places in a node. */
+    private static final int ROW_OVERHEAD_BYTES = 64;
 
     private Node root = new Node(new Object(), true, 4);
     private Object owner = new Object();
@@ -62,10 +65,10 @@ final class RowTree {
     /** Sets a value. Returns the previous one, or null. */
     byte @Nullable [] put(byte[] key, byte[] value) {
         root = root.ownedBy(owner);
-        byte[] before = root.put(key, value);
+        byte[] before = root.put(key, abbreviate(key), value);
         if (root.size > NODE_ROWS_MAX) {
             Node above = new Node(owner, false, 4);
-            above.insert(0, root.keys[0], root);
+            above.insert(0, root.keys[0], root.abbreviations[0], root);
             above.split(0, false);
             root = above;
         }
@@ -79,12 +82,35 @@ final class RowTree {
             return null;
         }
         root = root.ownedBy(owner);
-        byte[] before = root.remove(key);
+        byte[] before = root.remove(key, abbreviate(key));
         while (!root.leaf && root.size == 1) {
             root = (Node) root.slots[0];
         }
         bytes -= weight(key, before);
         return before;
+    }
+
+    /**
+     * A number that is ordered like the keys, as an unsigned one: a lower key never has a higher number. Most keys are a table's code, a
+     * small number of eight bytes, and a name. So it has the first byte, how many of the next eight are left without leading zeros, and
+     * 52 bits from there on. Missing bytes count as zeros.
+     */
+    private static long abbreviate(byte[] key) {
+        long number = word(key, 1);
+        int zeros = Long.numberOfLeadingZeros(number) / Byte.SIZE;
+        long first = key.length == 0 ? 0 : key[0];
+        return first << 56 | (long) (Long.BYTES - zeros) << 52 | word(key, 1 + zeros) >>> 12;
+    }
+
+    private static long word(byte[] key, int from) {
+        if (key.length - from >= Long.BYTES) {
+            return ByteWriter.int64At(key, from);
+        }
+        long word = 0;
+        for (int i = from; i < key.length; i++) {
+            word |= (key[i] & 0xFFL) << (56 - Byte.SIZE * (i - from));
+        }
+        return word;
     }
 
     /** Compares as {@link Arrays#compareUnsigned} does, and faster for short keys. */
@@ -117,12 +143,14 @@ final class RowTree {
         private final Object owner;
         private final boolean leaf;
         private int size;
+        private long[] abbreviations;
         private byte[][] keys;
         private Object[] slots;
 
         Node(Object owner, boolean leaf, int room) {
             this.owner = owner;
             this.leaf = leaf;
+            abbreviations = new long[room];
             keys = new byte[room][];
             slots = new Object[room];
         }
@@ -132,19 +160,27 @@ final class RowTree {
                 return this;
             }
             Node copy = new Node(changing, leaf, Math.min(NODE_ROWS_MAX + 1, size + 2));
-            System.arraycopy(keys, 0, copy.keys, 0, size);
-            System.arraycopy(slots, 0, copy.slots, 0, size);
+            copyTo(0, copy, 0, size);
             copy.size = size;
             return copy;
         }
 
+        private void copyTo(int from, Node target, int to, int count) {
+            System.arraycopy(abbreviations, from, target.abbreviations, to, count);
+            System.arraycopy(keys, from, target.keys, to, count);
+            System.arraycopy(slots, from, target.slots, to, count);
+        }
+
         /** The last place whose key is not above the given one; -1 if there is none. */
-        int floor(byte[] key) {
+        int floor(byte[] key, long abbreviation) {
             int low = leaf ? 0 : 1;
             int high = size - 1;
             while (low <= high) {
                 int middle = (low + high) >>> 1;
-                if (compare(keys[middle], key) <= 0) {
+                long other = abbreviations[middle];
+                if (other == abbreviation
+                        ? compare(keys[middle], key) <= 0
+                        : Long.compareUnsigned(other, abbreviation) < 0) {
                     low = middle + 1;
                 } else {
                     high = middle - 1;
@@ -153,48 +189,49 @@ final class RowTree {
             return high;
         }
 
-        private boolean holds(int place, byte[] key) {
-            return place >= 0 && Arrays.equals(keys[place], key);
+        private boolean holds(int place, byte[] key, long abbreviation) {
+            return place >= 0 && abbreviations[place] == abbreviation && Arrays.equals(keys[place], key);
         }
 
         byte @Nullable [] get(byte[] key) {
+            long abbreviation = abbreviate(key);
             Node node = this;
             while (!node.leaf) {
-                node = (Node) node.slots[node.floor(key)];
+                node = (Node) node.slots[node.floor(key, abbreviation)];
             }
-            int place = node.floor(key);
-            return node.holds(place, key) ? (byte[]) node.slots[place] : null;
+            int place = node.floor(key, abbreviation);
+            return node.holds(place, key, abbreviation) ? (byte[]) node.slots[place] : null;
         }
 
-        byte @Nullable [] put(byte[] key, byte[] value) {
-            int place = floor(key);
+        byte @Nullable [] put(byte[] key, long abbreviation, byte[] value) {
+            int place = floor(key, abbreviation);
             if (!leaf) {
                 Node child = ownChild(place);
-                byte[] before = child.put(key, value);
+                byte[] before = child.put(key, abbreviation, value);
                 if (child.size > NODE_ROWS_MAX) {
                     split(place, child.keys[child.size - 1] == key);
                 }
                 return before;
             }
-            if (holds(place, key)) {
+            if (holds(place, key, abbreviation)) {
                 byte[] before = (byte[]) slots[place];
                 slots[place] = value;
                 return before;
             }
-            insert(place + 1, key, value);
+            insert(place + 1, key, abbreviation, value);
             return null;
         }
 
         /** Removes a row that exists. */
-        byte[] remove(byte[] key) {
-            int place = floor(key);
+        byte[] remove(byte[] key, long abbreviation) {
+            int place = floor(key, abbreviation);
             if (leaf) {
                 byte[] before = (byte[]) slots[place];
                 delete(place);
                 return before;
             }
             Node child = ownChild(place);
-            byte[] before = child.remove(key);
+            byte[] before = child.remove(key, abbreviation);
             if (child.size == 0) {
                 delete(place);
             }
@@ -207,14 +244,15 @@ final class RowTree {
             return child;
         }
 
-        void insert(int place, byte[] key, Object slot) {
+        void insert(int place, byte[] key, long abbreviation, Object slot) {
             if (size == keys.length) {
                 int room = Math.min(NODE_ROWS_MAX + 1, size + (size >> 1) + 2);
+                abbreviations = Arrays.copyOf(abbreviations, room);
                 keys = Arrays.copyOf(keys, room);
                 slots = Arrays.copyOf(slots, room);
             }
-            System.arraycopy(keys, place, keys, place + 1, size - place);
-            System.arraycopy(slots, place, slots, place + 1, size - place);
+            copyTo(place, this, place + 1, size - place);
+            abbreviations[place] = abbreviation;
             keys[place] = key;
             slots[place] = slot;
             size++;
@@ -222,8 +260,7 @@ final class RowTree {
 
         private void delete(int place) {
             size--;
-            System.arraycopy(keys, place + 1, keys, place, size - place);
-            System.arraycopy(slots, place + 1, slots, place, size - place);
+            copyTo(place + 1, this, place, size - place);
             Arrays.fill(keys, size, size + 1, null);
             Arrays.fill(slots, size, size + 1, null);
         }
@@ -234,13 +271,12 @@ final class RowTree {
             int kept = appended ? left.size - 1 : left.size / 2;
             int moved = left.size - kept;
             Node right = new Node(owner, left.leaf, moved + 2);
-            System.arraycopy(left.keys, kept, right.keys, 0, moved);
-            System.arraycopy(left.slots, kept, right.slots, 0, moved);
+            left.copyTo(kept, right, 0, moved);
             right.size = moved;
             Arrays.fill(left.keys, kept, left.size, null);
             Arrays.fill(left.slots, kept, left.size, null);
             left.size = kept;
-            insert(place + 1, right.keys[0], right);
+            insert(place + 1, right.keys[0], right.abbreviations[0], right);
         }
     }
 
@@ -253,16 +289,17 @@ final class RowTree {
         private int depth;
 
         Scan(Node root, byte[] from) {
+            long abbreviation = abbreviate(from);
             Node node = root;
             while (!node.leaf) {
-                int place = node.floor(from);
+                int place = node.floor(from, abbreviation);
                 nodes[depth] = node;
                 places[depth++] = place + 1;
                 node = (Node) node.slots[place];
             }
-            int place = node.floor(from);
+            int place = node.floor(from, abbreviation);
             nodes[depth] = node;
-            places[depth] = node.holds(place, from) ? place : place + 1;
+            places[depth] = node.holds(place, from, abbreviation) ? place : place + 1;
         }
 
         @Override

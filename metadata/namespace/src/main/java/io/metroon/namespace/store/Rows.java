@@ -73,7 +73,6 @@ public final class Rows implements View {
      */
     public byte @Nullable [] put(Table table, byte[] key, byte[] value) {
         byte[] before = store.put(table, key, value);
-
         if (!Arrays.equals(before, value)) {
             forget(table, key, before);
             digest.add(table, key, value);

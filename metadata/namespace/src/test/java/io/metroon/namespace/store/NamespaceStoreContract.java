@@ -211,13 +211,22 @@ public abstract class NamespaceStoreContract {
         }
     }
 
+    /** Few different bytes and many zeros, so that keys share their beginnings as numbers of inodes do. */
+    private static byte[] similarKey(Random random) {
+        byte[] alphabet = {0, 0, 0, 0, 0, 1, 0x0F, 0x10, (byte) 0x80, -1};
+        byte[] key = new byte[1 + random.nextInt(20)];
+        for (int at = random.nextInt(key.length); at < key.length; at++) {
+            key[at] = alphabet[random.nextInt(alphabet.length)];
+        }
+        return key;
+    }
+
     @Test
     void randomChanges_haveTheEffectOfASortedMap() {
         Random random = new Random(42);
         TreeMap<byte[], byte[]> expected = new TreeMap<>(Arrays::compareUnsigned);
         for (int i = 0; i < 20_000; i++) {
-            byte[] key = new byte[1 + random.nextInt(3)];
-            random.nextBytes(key);
+            byte[] key = similarKey(random);
             byte[] value = new byte[1 + random.nextInt(40)];
             random.nextBytes(value);
             value[0] = 1;
