@@ -20,6 +20,7 @@ final class NodeProcess {
     private static final String MAIN = "io.metroon.node.Main";
     private static final Pattern S3 = Pattern.compile("store|s3://");
     private static final Path SETSID = Path.of("/usr/bin/setsid");
+    private static final Path HUGE_PAGES = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
 
     private NodeProcess() {}
 
@@ -47,9 +48,11 @@ final class NodeProcess {
         }
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         home("conf/node.options").ifPresent(file -> command.add("@" + file));
-        // The class data archive made by deploy/metroon halves the start time. Another JVM ignores it. At the address
-        // that it was made
-        // for, none of its pointers have to be changed.
+        if (hasHugePages()) {
+            command.add("-XX:+UseTransparentHugePages");
+        }
+        // The class data archive made by deploy/metroon halves the start time. Another JVM ignores it.
+        // At the address that it was made for, none of its pointers have to be changed.
         home("node.jsa")
                 .ifPresent(file -> command.addAll(List.of(
                         "-XX:SharedArchiveFile=" + file,
@@ -66,6 +69,11 @@ final class NodeProcess {
         command.addAll(List.of("-cp", classPath(directory), MAIN));
         command.add(directory.config().toString());
         return command;
+    }
+
+    /** Huge pages save an eighth of a node's processor time in a virtual machine. Only JVMs for Linux know the option. */
+    private static boolean hasHugePages() throws IOException {
+        return Files.isReadable(HUGE_PAGES) && !Files.readString(HUGE_PAGES).contains("[never]");
     }
 
     /** The libraries of this process, and those for S3 if the configuration may name another store than the nodes' own. */
