@@ -13,6 +13,8 @@ info:
     `Metroon-Node`. Clients should ignore members that they do not know; the server refuses them. Where a response is also
     available as `application/x-protobuf`, `Accept` chooses. It then has no `ETag`, `Last-Modified` and `Location`.
 
+    `Priority: u=7` (RFC 9218) marks any request as background work, which gives way to all other requests at that node.
+
     Once the cluster has users, every request needs credentials, except to `/health`, `/openapi.yaml` and
     `/metroon.proto`. Without valid ones the answer is 401 `EAUTH`.
 servers:

@@ -164,9 +164,10 @@ public final class MetroonClient extends AsyncFiles implements AutoCloseable {
         private ReadMode readMode = ReadMode.LINEARIZABLE;
         private Routing routing = Routing.LEADER;
         private boolean discovery = true;
-        private int batchedRequestsMax = 4;
+        private int batchedRequestsMax = 2;
         private int connectionsMax = 64;
         private boolean quickStart;
+        private boolean background;
         private Tls tls = Tls.USUAL;
         private Map<String, String> login = Map.of();
 
@@ -231,7 +232,7 @@ public final class MetroonClient extends AsyncFiles implements AutoCloseable {
 
         /**
          * Limits the requests in flight, separately for changes and for reads of attributes. Further calls
-         * wait and then share a request. 4 by default; 0 turns batching off, so that each call is sent at once in its
+         * wait and then share a request. 2 by default; 0 turns batching off, so that each call is sent at once in its
          * own request.
          */
         public Builder batchedRequestsMax(int requests) {
@@ -254,6 +255,15 @@ public final class MetroonClient extends AsyncFiles implements AutoCloseable {
          */
         public Builder quickStart(boolean enabled) {
             quickStart = enabled;
+            return this;
+        }
+
+        /**
+         * Marks all calls as background work, such as an import. While a node has other requests, it gives these a twentieth of
+         * its time. Off by default.
+         */
+        public Builder background(boolean enabled) {
+            background = enabled;
             return this;
         }
 
@@ -285,7 +295,7 @@ public final class MetroonClient extends AsyncFiles implements AutoCloseable {
         public MetroonClient build() {
             Transport transport = Transport.open(quickStart, connectionsMax, tls);
             Endpoints targets = new Endpoints(endpoints, routing);
-            Map<String, String> headers = Requests.headers(login, timeout, forOneAttempt());
+            Map<String, String> headers = Requests.headers(login, background, timeout, forOneAttempt());
             Discovery learning = new Discovery(transport, targets, System::nanoTime, discovery, headers);
             RetryingSender sender = new RetryingSender(transport, targets, learning, forOneAttempt(), System::nanoTime);
             Requests calls = new Requests(sender, new IdempotencyKeys(System::nanoTime), headers);

@@ -204,8 +204,12 @@ final class Requests {
     }
 
     /** The headers of every request. The server's time limit is shorter than the client's, so that its reply arrives in time. */
-    static Map<String, String> headers(Map<String, String> login, Duration timeout, Duration attemptTimeout) {
+    static Map<String, String> headers(
+            Map<String, String> login, boolean background, Duration timeout, Duration attemptTimeout) {
         Map<String, String> headers = new HashMap<>(login);
+        if (background) {
+            headers.put("Priority", "u=7");
+        }
         long attempt = Math.min(timeout.toSeconds(), attemptTimeout.toSeconds());
         headers.put("Prefer", "wait=" + Math.max(1, attempt - 1));
         return headers;

@@ -167,10 +167,11 @@ public final class Dispatcher {
 
     /** Health checks and other nodes must not wait for a client at their address, and a client not for other users there. */
     private static Future<Void> take(Turns.Turn turn, Resource resource, Exchange call) {
-        boolean aside = resource.isUrgent() || resource.access() == Access.PEER;
-        return aside
-                ? turn.takeAside(resource.path() + ' ' + call.client())
-                : turn.take(call.user().isEmpty() ? call.client() : call.user());
+        if (resource.isUrgent() || resource.access() == Access.PEER) {
+            return turn.takeAside(resource.path() + ' ' + call.client());
+        }
+        String name = call.user().isEmpty() ? call.client() : call.user();
+        return RequestHeaders.isBackground(call.headers()) ? turn.takeInBackground(name) : turn.take(name);
     }
 
     private Future<Response> perform(Resource resource, Exchange call) {

@@ -20,6 +20,8 @@ public final class HeaderNames {
     public static final CharSequence IDEMPOTENCY_REPLAYED = HttpHeaders.createOptimized("idempotency-replayed");
     /** RFC 7240. */
     public static final CharSequence PREFER = HttpHeaders.createOptimized("prefer");
+    /** RFC 9218. */
+    public static final CharSequence PRIORITY = HttpHeaders.createOptimized("priority");
     /** Tokens of locks that the client holds. */
     public static final CharSequence LOCK_TOKEN = HttpHeaders.createOptimized("metroon-lock-token");
     /** The last event that the client of an event stream has seen. */

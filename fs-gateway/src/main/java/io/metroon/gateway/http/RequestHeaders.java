@@ -30,6 +30,7 @@ public final class RequestHeaders {
     private static final Pattern AT_LEAST = Pattern.compile("at-least=(\\d{1,18})");
     // Nine digits are eleven days. Use "stale" for older states.
     private static final Pattern BOUNDED = Pattern.compile("bounded=(\\d{1,9})");
+    private static final Pattern BACKGROUND = Pattern.compile("(?:^|[, ])u=7(?:$|[,; ])");
     private static final Pattern WAIT = Pattern.compile("(?i)(?:^|[,;])\\s*wait\\s*=\\s*\"?([^\",;\\s]*)\"?");
     private static final Pattern BARE_KEY = Pattern.compile("[\\x21\\x23-\\x7e]{1,255}");
     // A structured-field string (RFC 9651), with quotes and backslashes escaped.
@@ -84,6 +85,12 @@ public final class RequestHeaders {
         }
         Matcher wait = WAIT.matcher(String.join(",", headers.getAll(HeaderNames.PREFER)));
         return wait.find() ? seconds(wait.group(1)) : byDefault;
+    }
+
+    /** Whether a request has {@code Priority: u=7}, the urgency that RFC 9218 reserves for background work. Others are ignored. */
+    static boolean isBackground(MultiMap headers) {
+        String priority = headers.get(HeaderNames.PRIORITY);
+        return priority != null && BACKGROUND.matcher(priority).find();
     }
 
     private static Duration seconds(String text) {

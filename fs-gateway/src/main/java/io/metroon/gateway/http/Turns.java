@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * client could keep the loop busy with requests that it answers at once.
  *
  * <p>A few requests at a time still keep a node busy without a break, and everybody else queues behind them. So a client with a long
- * queue, a <em>flood</em>, gives way to clients without one: it has one request served at a time, with a pause after each.
+ * queue, a <em>flood</em>, gives way to clients without one: it has one request served at a time, with a pause after each. So does
+ * work that its client marks as <em>background</em>, such as an import, and also to the other requests of the same client.
  */
 public final class Turns {
     /** How long a client counts after a request. */
@@ -39,8 +40,16 @@ public final class Turns {
     private static final int FLOOD_MIN = 64;
     /** How long floods give way after the request of another client. */
     private static final long GIVE_WAY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** The same for background work. It is short, so that a status poll slows an import only a little. */
+    private static final long BACKGROUND_GIVE_WAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** Begins the name under which a client's background work waits. No user and no address has a slash. */
+    private static final String BACKGROUND = "background/";
     /** The pause after a request of a flood, as a multiple of the time that it took. */
     private static final int PAUSE_FACTOR = 3;
+    /** The same for background work: with a twentieth of the time, it leaves the 99th percentile of others within twice the usual. */
+    private static final int BACKGROUND_PAUSE_FACTOR = 19;
+    /** A request that took longer probably waited for a disk or the network, and was in nobody's way. */
+    private static final long BACKGROUND_PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
 
     /** The same after a large request, if another client came meanwhile and probably waited for it. So about 1 % of their requests do. */
     private static final int PENALTY_FACTOR = 100;
@@ -76,6 +85,10 @@ public final class Turns {
 
         Client(String name) {
             this.name = name;
+        }
+
+        boolean isBackground() {
+            return name.startsWith(BACKGROUND);
         }
     }
 
@@ -151,6 +164,13 @@ public final class Turns {
             }
         }
 
+        /** The same for background work, which nobody gives way to. */
+        Future<Void> takeInBackground(String name) {
+            synchronized (Turns.this) {
+                return enter(BACKGROUND + name, true);
+            }
+        }
+
         /**
          * The same for a request without a user, such as a refused one. These always have the limit. Fails if too many wait.
          *
@@ -165,8 +185,9 @@ public final class Turns {
         private Future<Void> enter(String name, boolean limited) {
             Client mine = clients.computeIfAbsent(name, Client::new);
             client = mine;
-            if (mine.waiting.isEmpty() && (!limited || mine.counted < servedMax)) {
-                begin(mine, clockNanos.getAsLong());
+            long now = clockNanos.getAsLong();
+            if (mine.waiting.isEmpty() && (!limited || mine.counted < places(mine, now))) {
+                begin(mine, now);
                 return Future.succeededFuture();
             }
             if (name.startsWith("/") && mine.waiting.size() >= ASIDE_MAX) {
@@ -187,7 +208,10 @@ public final class Turns {
             mine.served.add(this);
         }
 
-        private long pauseNanos(long tookNanos) {
+        private long pauseNanos(Client mine, long tookNanos) {
+            if (mine.isBackground()) {
+                return Math.min(BACKGROUND_PAUSE_FACTOR * tookNanos, BACKGROUND_PAUSE_NANOS_MAX);
+            }
             boolean wasInTheWay = large && modestNanos - beganNanos > 0;
             long penalty = wasInTheWay ? Math.min(PENALTY_FACTOR * tookNanos, PENALTY_NANOS_MAX) : 0;
             return Math.max(PAUSE_FACTOR * tookNanos, penalty);
@@ -200,7 +224,7 @@ public final class Turns {
                 if (mine != null && state == State.COUNTED) {
                     mine.ended++;
                     mine.endedNanos = clockNanos.getAsLong();
-                    mine.pauseNanos = pauseNanos(mine.endedNanos - beganNanos);
+                    mine.pauseNanos = pauseNanos(mine, mine.endedNanos - beganNanos);
                     tickFor(mine, context);
                 } else if (mine != null && state == State.WAITING) {
                     mine.waiting.remove(this);
@@ -270,11 +294,20 @@ public final class Turns {
 
     /** How many requests of a client may be served now. */
     private int places(Client client, long nowNanos) {
-        boolean othersAsk = !modest.isEmpty() && !modest.equals(client.name) && nowNanos - modestNanos < GIVE_WAY_NANOS;
-        if (!othersAsk || !floods(client)) {
+        if (!givesWay(client, nowNanos)) {
             return servedMax;
         }
         return client.pauseNanos > 0 && nowNanos - client.endedNanos < client.pauseNanos ? 0 : 1;
+    }
+
+    private boolean givesWay(Client client, long nowNanos) {
+        if (modest.isEmpty() || modest.equals(client.name)) {
+            return false;
+        }
+        long silentNanos = nowNanos - modestNanos;
+        return floods(client)
+                ? silentNanos < GIVE_WAY_NANOS
+                : client.isBackground() && silentNanos < BACKGROUND_GIVE_WAY_NANOS;
     }
 
     private boolean floods(Client client) {

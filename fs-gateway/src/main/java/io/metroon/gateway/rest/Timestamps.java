@@ -1,6 +1,7 @@
 package io.metroon.gateway.rest;
 
 import io.metroon.gateway.http.HttpErrors;
+import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -10,6 +11,7 @@ import java.time.OffsetDateTime;
 final class Timestamps {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
     private static final long SECONDS_PER_DAY = 86_400L;
+    private static final byte[] PATTERN = "0000-00-00T00:00:00.000000000Z".getBytes(StandardCharsets.ISO_8859_1);
 
     private Timestamps() {}
 
@@ -19,21 +21,22 @@ final class Timestamps {
         long nanos = Math.floorMod(nanosSinceEpoch, NANOS_PER_SECOND);
         LocalDate date = LocalDate.ofEpochDay(Math.floorDiv(seconds, SECONDS_PER_DAY));
         int second = Math.floorMod(seconds, (int) SECONDS_PER_DAY);
-        StringBuilder text = new StringBuilder(30);
-        digits(text, date.getYear(), 1_000).append('-');
-        digits(text, date.getMonthValue(), 10).append('-');
-        digits(text, date.getDayOfMonth(), 10).append('T');
-        digits(text, second / 3_600, 10).append(':');
-        digits(text, second / 60 % 60, 10).append(':');
-        digits(text, second % 60, 10).append('.');
-        return digits(text, (int) nanos, 100_000_000).append('Z').toString();
+        byte[] text = PATTERN.clone();
+        digits(text, 3, date.getYear());
+        digits(text, 6, date.getMonthValue());
+        digits(text, 9, date.getDayOfMonth());
+        digits(text, 12, second / 3_600);
+        digits(text, 15, second / 60 % 60);
+        digits(text, 18, second % 60);
+        digits(text, 28, (int) nanos);
+        return new String(text, StandardCharsets.ISO_8859_1);
     }
 
-    private static StringBuilder digits(StringBuilder text, int value, int highest) {
-        for (int place = highest; place > 0; place /= 10) {
-            text.append((char) ('0' + value / place % 10));
+    /** Writes a number whose last digit is at {@code last}. */
+    private static void digits(byte[] text, int last, int value) {
+        for (int at = last, rest = value; rest > 0; at--, rest /= 10) {
+            text[at] = (byte) ('0' + rest % 10);
         }
-        return text;
     }
 
     /** Parses an RFC 3339 time from 1677 to 2262, the range of nanoseconds in 64 bits. */

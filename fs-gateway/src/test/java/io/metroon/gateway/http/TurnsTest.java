@@ -9,6 +9,7 @@ import io.metroon.gateway.http.GatewayConfig.Shares;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.junit5.VertxExtension;
 import java.util.ArrayList;
@@ -22,6 +23,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Who is served when one client asks for much. */
 @ExtendWith(VertxExtension.class)
@@ -129,6 +132,36 @@ final class TurnsTest {
         endFirstRequestsAfterTenMillis(64, 0);
 
         assertThat(waitingAfter(0)).isEqualTo(60);
+    }
+
+    @Test
+    void backgroundWork_givesWayToItsOwnClientToo_untilThatIsSilent() {
+        turns = new Turns(SERVED_MAX, clockNanos::get);
+        atOnce(() -> {
+            take("ada");
+            Turns.Turn first = turns.next(true);
+            assertThat(first.takeInBackground("ada").succeeded()).isTrue();
+            IntStream.range(0, 3).forEach(each -> turns.next(true).takeInBackground("ada"));
+            clockNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(2));
+            assertThat(take("ada", 5)).doesNotContain(false);
+            first.end();
+            return first;
+        });
+
+        assertThat(waitingAfter(37)).isEqualTo(3);
+        assertThat(waitingAfter(1)).isEqualTo(2);
+        assertThat(waitingAfter(61)).isEqualTo(2);
+        assertThat(waitingAfter(1)).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"u=7 | true", "i, u=7 | true", "u=7, i | true", "u=3, i | false", "u=70 | false", "menu=7 | false"
+            })
+    void theLowestUrgency_marksBackgroundWork(String priority, boolean background) {
+        assertThat(RequestHeaders.isBackground(HttpHeaders.headers().add("Priority", priority)))
+                .isEqualTo(background);
     }
 
     private void endFirstRequestsAfterTenMillis(int requests, int otherAfterMillis) {

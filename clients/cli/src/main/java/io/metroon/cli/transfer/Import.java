@@ -49,6 +49,11 @@ public final class Import implements Callable<Integer>, Resumable {
             description = "Import only the size of larger files, such as 100M. Default: ${DEFAULT-VALUE}.")
     private long contentBytesMax;
 
+    @Option(
+            names = "--foreground",
+            description = "Keep full speed while others use the cluster. They then wait longer.")
+    private boolean foreground;
+
     @Parameters(index = "0", paramLabel = "DIR", description = "A local directory.")
     private Path source;
 
@@ -58,7 +63,7 @@ public final class Import implements Callable<Integer>, Resumable {
     @Override
     public Integer call() throws IOException {
         TransferStats tally = new TransferStats();
-        try (MetroonClient client = cluster.bulk().build();
+        try (MetroonClient client = cluster.bulk().background(!foreground).build();
                 Progress progress = print.progress("import", Progress.Unit.ENTRIES)) {
             ImportPipeline pipeline = new ImportPipeline(client, tally, progress, Math.max(1, batches));
             new ImportRun(client, tally, pipeline, contentBytesMax).run(source, target);

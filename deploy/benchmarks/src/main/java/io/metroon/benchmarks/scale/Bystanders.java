@@ -163,7 +163,7 @@ final class Bystanders {
     /** An import. Arguments: the node's URL and a directory. Ends when it is killed. */
     public static void main(String[] arguments) throws InterruptedException {
         try (MetroonClient client =
-                MetroonClient.builder().endpoints(arguments[0]).build()) {
+                MetroonClient.builder().endpoints(arguments[0]).background(true).build()) {
             ManyFiles files = new ManyFiles(client, arguments[1]);
             files.grow(30_000);
             System.out.println("at work");
