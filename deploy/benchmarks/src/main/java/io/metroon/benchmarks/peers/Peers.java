@@ -79,7 +79,8 @@ final class Peers implements Callable<Integer> {
     @Option(
             names = "--warm-up",
             paramLabel = "N",
-            description = "Seconds of mixed load on each system before the first round. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Seconds of mixed load on each system, followed by a round that doesn't count. Default: ${DEFAULT-VALUE}.")
     private int warmUpSeconds = 20;
 
     @Option(names = "--in-flight", paramLabel = "N", description = "Operations in flight. Default: ${DEFAULT-VALUE}.")

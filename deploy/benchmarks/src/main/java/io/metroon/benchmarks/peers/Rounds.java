@@ -66,14 +66,12 @@ final class Rounds {
                 subjects.add(prepare(ensemble, tree.getKey(), tree.getValue()));
             }
         }
+        if (!settings.warmUp.isZero()) {
+            // The mixed load leaves code uncompiled that only some measures use, also in the load generator.
+            round("a round that doesn't count", new Figures(Set.of()));
+        }
         for (int round = 1; round <= settings.rounds; round++) {
-            for (Measure measure : Measure.values()) {
-                if (measure.kind != null && settings.measures.contains(measure)) {
-                    progress.at("round " + round + " of " + settings.rounds + ": " + measure.title);
-                    loads(measure, measure.kind);
-                }
-            }
-            Collections.reverse(subjects);
+            round("round " + round + " of " + settings.rounds, figures);
         }
         for (int round = 1; round <= settings.rounds; round++) {
             if (settings.measures.contains(Measure.IDLE)) {
@@ -89,6 +87,16 @@ final class Rounds {
         }
     }
 
+    private void round(String name, Figures results) throws InterruptedException {
+        for (Measure measure : Measure.values()) {
+            if (measure.kind != null && settings.measures.contains(measure)) {
+                progress.at(name + ": " + measure.title);
+                loads(measure, measure.kind, results);
+            }
+        }
+        Collections.reverse(subjects);
+    }
+
     private Subject prepare(Ensemble ensemble, String name, FileTree tree) throws InterruptedException {
         progress.at("first files and warm-up: " + name);
         Workload workload = new Workload(tree, "/load" + subjects.size(), LISTED);
@@ -98,7 +106,7 @@ final class Rounds {
         return new Subject(name, ensemble, tree, workload, generator);
     }
 
-    private void loads(Measure measure, Kind kind) throws InterruptedException {
+    private void loads(Measure measure, Kind kind, Figures results) throws InterruptedException {
         Load load = switch (measure.value) {
             case MEDIAN_ALONE -> new Load.InFlight(1);
             case P99_PACED -> new Load.Rate(settings.perSecond);
@@ -115,7 +123,7 @@ final class Rounds {
             Result result = subject.generator.run(kind, load, Duration.ZERO, settings.each);
             Map<String, Double> processor = ProcessorTimes.now(subject.ensemble)
                     .since(before, (double) result.micros().getTotalCount());
-            figures.add(
+            results.add(
                     measure,
                     subject.name,
                     new Trial(value(measure.value, result), result.micros(), processor, result.failures()));
