@@ -251,6 +251,29 @@
         <groupId>org.gaul</groupId>
         <artifactId>s3proxy</artifactId>
         <version>${s3proxy.version}</version>
+        <exclusions>
+          <!-- Back ends for other clouds, which the tests don't use. -->
+          <exclusion>
+            <groupId>com.amazonaws</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.azure</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.google.cloud</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>sts</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>commons-logging</groupId>
+            <artifactId>commons-logging</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.awaitility</groupId>

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.metroon.content.s3.LoopbackS3;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -79,6 +80,43 @@ class AnyMomentTest {
                             .status())
                     .isEqualTo(204);
             HistoryCheck.requireSame(HistoryCheck.replay(history), restored, 1);
+        }
+    }
+
+    @Test
+    void anArchiveInS3_continuesAfterTheStoreWasDown_andPassesADrill() throws Exception {
+        LoopbackS3 s3 = LoopbackS3.start(temporary);
+        String archive = s3.location(LoopbackS3.BUCKET);
+        byte[] large = Contents.bytes(2, Contents.CHUNK_BYTES + 1);
+        Contents contents = new Contents();
+        try (TestCluster cluster = TestCluster.in(TestCluster.temporaryDirectory(), 1)) {
+            cluster.up("--archive", archive);
+            awaitArchived(cluster);
+            String files = cluster.url(1) + "/v1/content";
+
+            int port = s3.port();
+            s3.stop();
+            String written = contents.send("PUT", files + "/large", large)
+                    .headers()
+                    .firstValue("Metroon-Revision")
+                    .orElseThrow();
+            assertThat(contents.send("PUT", files + "/large", new byte[1]).statusCode())
+                    .isEqualTo(200);
+            await().atMost(TIMEOUT)
+                    .until(() -> status(cluster).findValue("alarms").toString().contains("can't be written"));
+            s3.restart(port);
+            awaitArchived(cluster);
+
+            restore(archive, "--at", written, "--path", "/large", "--to", "/back", "--endpoints", cluster.url(1));
+            assertThat(contents.send("GET", files + "/back", new byte[0]).body())
+                    .isEqualTo(large);
+            Launcher.Result drill = Launcher.run("drill", archive);
+            assertThat(drill.out())
+                    .as(drill.err())
+                    .startsWith("Restored and checked")
+                    .doesNotContain("gap");
+        } finally {
+            s3.close();
         }
     }
 

@@ -86,9 +86,9 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** Starts the nodes that don't run, and waits until all are ready. */
-    Launcher.Result up() {
-        Launcher.Result result = Launcher.run(
+    /** Starts the nodes that don't run, and waits until all are ready. Arguments are further options of {@code up}. */
+    Launcher.Result up(String... options) {
+        Stream<String> usual = Stream.of(
                 "up",
                 "--data",
                 directory.toString(),
@@ -98,6 +98,8 @@ final class TestCluster implements AutoCloseable {
                 "" + port,
                 "--engine",
                 engine);
+        Launcher.Result result =
+                Launcher.run(Stream.concat(usual, Stream.of(options)).toArray(String[]::new));
         notePids();
         assertThat(result.exit())
                 .as("metroon up: %s%s", result.out(), result.err())

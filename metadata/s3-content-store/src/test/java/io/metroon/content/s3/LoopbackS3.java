@@ -16,8 +16,8 @@ import org.jclouds.blobstore.TransientApiMetadata;
 import org.jclouds.blobstore.domain.Blob;
 
 /** An S3Proxy on loopback with one access key. Its buckets are in memory and survive a restart. */
-final class LoopbackS3 {
-    static final String BUCKET = "metroon";
+public final class LoopbackS3 {
+    public static final String BUCKET = "metroon";
     static final String SECRET = "loopback-secret-key";
     private static final String KEY = "LOOPBACKKEY";
 
@@ -31,7 +31,7 @@ final class LoopbackS3 {
         this.server = server;
     }
 
-    static LoopbackS3 start(Path directory) throws Exception {
+    public static LoopbackS3 start(Path directory) throws Exception {
         BlobStoreContext context =
                 ContextBuilder.newBuilder(new TransientApiMetadata()).build(BlobStoreContext.class);
         context.getBlobStore().createContainerInLocation(null, BUCKET);
@@ -66,6 +66,12 @@ final class LoopbackS3 {
         return settings;
     }
 
+    /** The location of an archive in a bucket. */
+    public String location(String bucket) {
+        return "s3://" + bucket + "/some/archive?endpoint=http://127.0.0.1:" + port() + "&credentialsFile="
+                + credentials;
+    }
+
     private BlobStore buckets() {
         return context.getBlobStore();
     }
@@ -97,22 +103,22 @@ final class LoopbackS3 {
         return buckets().countBlobs(BUCKET);
     }
 
-    void stop() throws Exception {
+    public void stop() throws Exception {
         server.stop();
     }
 
     /** Starts the server again at a port. */
-    void restart(int port) throws Exception {
+    public void restart(int port) throws Exception {
         server = server(buckets(), port);
         server.start();
     }
 
-    int port() {
+    public int port() {
         return server.getPort();
     }
 
     /** Stops the server and deletes its buckets. */
-    void close() throws Exception {
+    public void close() throws Exception {
         server.stop();
         context.close();
     }

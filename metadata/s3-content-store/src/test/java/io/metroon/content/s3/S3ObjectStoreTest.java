@@ -28,19 +28,14 @@ class S3ObjectStoreTest extends ObjectStoreContract {
 
     @Override
     protected String location() {
-        return location(LoopbackS3.BUCKET);
-    }
-
-    private String location(String bucket) {
-        return "s3://" + bucket + "/some/archive?endpoint=" + server.settings().get("endpoint") + "&credentialsFile="
-                + server.settings().get("credentialsFile");
+        return server.location(LoopbackS3.BUCKET);
     }
 
     @Test
     void aWrongLocation_isNamed_andNotTakenForAnEmptyStore() throws IOException {
         assertThatThrownBy(() -> ObjectStore.open("s3://bucket"))
                 .hasMessageContaining("the location's region is missing");
-        try (ObjectStore store = ObjectStore.open(location("no-such-bucket"))) {
+        try (ObjectStore store = ObjectStore.open(server.location("no-such-bucket"))) {
             assertThatThrownBy(() -> store.get("any", 1)).hasMessageContaining("correct the location's bucket");
         }
     }
