@@ -258,10 +258,12 @@ public final class Turns {
         long now = clockNanos.getAsLong();
         due.removeIf(client -> {
             giveOn(client, now);
-            if (client.counted == 0 && client.waiting.isEmpty()) {
+            // A pause also counts for a request that is still to come.
+            boolean isSettled = client.waiting.isEmpty() && places(client, now) > 0;
+            if (isSettled && client.counted == 0) {
                 clients.remove(client.name);
             }
-            return client.waiting.isEmpty();
+            return isSettled;
         });
         ticking = !due.isEmpty();
         if (ticking) {

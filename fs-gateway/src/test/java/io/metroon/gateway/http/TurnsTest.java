@@ -154,6 +154,24 @@ final class TurnsTest {
         assertThat(waitingAfter(1)).isEqualTo(1);
     }
 
+    @Test
+    void backgroundWork_pausesAlsoIfItSendsOneRequestAtATime() {
+        turns = new Turns(SERVED_MAX, clockNanos::get);
+        atOnce(() -> {
+            take("ada");
+            Turns.Turn first = turns.next(true);
+            first.takeInBackground("eve");
+            clockNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(2));
+            first.end();
+            return first;
+        });
+        assertThat(waitingAfter(1)).isZero();
+        atOnce(() -> turns.next(true).takeInBackground("eve"));
+
+        assertThat(waitingAfter(36)).isOne();
+        assertThat(waitingAfter(1)).isZero();
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
