@@ -72,6 +72,7 @@ final class Rounds {
         }
         for (int round = 1; round <= settings.rounds; round++) {
             round("round " + round + " of " + settings.rounds, figures);
+            Collections.reverse(subjects);
         }
         for (int round = 1; round <= settings.rounds; round++) {
             if (settings.measures.contains(Measure.IDLE)) {
@@ -94,7 +95,6 @@ final class Rounds {
                 loads(measure, measure.kind, results);
             }
         }
-        Collections.reverse(subjects);
     }
 
     private Subject prepare(Ensemble ensemble, String name, FileTree tree) throws InterruptedException {
