@@ -179,8 +179,8 @@ public final class Snapshots {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (MetroonException e) {
-            // The restore has taken effect, and the cluster ends it by itself. An exception would say that it has
-            // failed.
+            // The restore has taken effect, and the cluster ends it by itself. An
+            // exception would say that it has failed.
         }
     }
 

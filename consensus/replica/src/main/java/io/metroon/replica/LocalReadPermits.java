@@ -38,8 +38,8 @@ final class LocalReadPermits {
     }
 
     ClockReading now() {
-        // The monotonic clock first: if this thread is suspended in between, the clocks disagree, and no permit is
-        // valid.
+        // The monotonic clock first: if this thread is suspended in between, the clocks
+        // disagree, and no permit is valid.
         long monotonicNanos = clock.monotonicNanos();
         return ClockReading.of(monotonicNanos, clock.wallClockMillis());
     }

@@ -188,8 +188,7 @@ public final class LossOfQuorumRecovery {
             Entry seal = Entry.of(alone.startsAfter(), ballot, EntryKind.SEAL, 0, EpochConfigCodec.encode(alone));
             List<LogRecord> records = new ArrayList<>();
             // The seal belongs to the old epoch, like any seal. After a crash between the two records the directory is
-            // readable,
-            // and a second attempt seals the same slot.
+            // readable, and a second attempt seals the same slot.
             records.add(new LogRecord.Chosen(opened.config().epoch(), seal));
             records.add(new LogRecord.EpochStarted(alone, alone.startsAfter()));
             opened.log().append(records, opened.lastLsn() + records.size(), alone.startsAfter());

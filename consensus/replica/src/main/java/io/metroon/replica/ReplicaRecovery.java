@@ -71,8 +71,7 @@ record ReplicaRecovery<R>(
         }
         Optional<EpochConfig> epochThere = applier.slot() == 0 ? Optional.empty() : Optional.of(applier.epoch());
         // Peers get a snapshot instead of entries up to the slot of the newest one. If the state was saved before the
-        // log
-        // marked its entries as chosen, the log may have other values below it: then they must get this state.
+        // log marked its entries as chosen, the log may have other values below it: then they must get this state.
         boolean saved = newest < log.chosenAbove() && log.chosenAbove() <= applier.slot();
         if (saved && applier.hasState()) {
             Optional<CompletableFuture<Void>> unused = applier.keep();

@@ -81,8 +81,8 @@ final class Snapshots<R> {
 
                     @Override
                     public void broken(IOException e) {
-                        // If this node took a newer snapshot meanwhile, the fetched chunks were deleted: that is no
-                        // failure.
+                        // If this node took a newer snapshot meanwhile, the fetched chunks were
+                        // deleted: that is no failure.
                         if (!(e instanceof NoSuchFileException)) {
                             notWritten(e);
                         }

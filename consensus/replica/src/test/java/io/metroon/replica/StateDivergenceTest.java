@@ -56,8 +56,7 @@ class StateDivergenceTest {
             int spoiled = 2;
             cluster.node(spoiled).machine.spoil();
             // Up to after the checksum at slot 192, but before the snapshot at 200: that one cuts the log, and a
-            // difference
-            // found later could only be repaired at a start.
+            // difference found later could only be repaired at a start.
             propose(cluster.node(1), 150, 194);
 
             await().atMost(SETTLE)

@@ -74,8 +74,8 @@ class ThreeHostsTest {
         load.awaitWritesAt(2);
 
         Servers.lose(third);
-        // Soon after the cluster was founded, the empty directory can get its old identity back. The other nodes
-        // notice.
+        // Soon after the cluster was founded, the empty directory can get its old
+        // identity back. The other nodes notice.
         third.run("runuser -u metroon -- metroon node init; systemctl start metroon");
         await().untilAsserted(() -> assertThat(Servers.journal(third)).contains("has forgotten votes"));
         Servers.lose(third);

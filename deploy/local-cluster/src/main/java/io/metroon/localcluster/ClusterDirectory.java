@@ -102,8 +102,8 @@ public record ClusterDirectory(Path path) {
     /** Deletes the directory and everything in it. Links are removed, never followed. */
     public void delete() throws IOException {
         if (Files.isDirectory(path)) {
-            // The file that marks the directory as a cluster goes last, so that an interrupted deletion can be
-            // repeated.
+            // The file that marks the directory as a cluster goes last, so that an
+            // interrupted deletion can be repeated.
             try (DirectoryStream<Path> nodes = Files.newDirectoryStream(path, "node-*")) {
                 for (Path node : nodes) {
                     LocalTrees.delete(node);

@@ -291,8 +291,8 @@ public final class LocalMembers {
             return;
         }
         if (Files.exists(aside(number))) {
-            // The directory set aside was the member's; this one is from an attempt to replace it, and was never
-            // admitted.
+            // The directory set aside was the member's; this one is from an attempt to
+            // replace it, and was never admitted.
             new ClusterDirectory(home).delete();
         } else {
             Files.move(home, aside(number));

@@ -104,8 +104,8 @@ final class NodeVerticle extends VerticleBase {
             return Future.succeededFuture();
         }
         LOG.info("node {} finishes the requests in flight", config.node());
-        // Vert.x may have undeployed the gateway's servers before this verticle, which does the same; then they are
-        // unknown.
+        // Vert.x may have undeployed the gateway's servers before this verticle, which
+        // does the same; then they are unknown.
         return opened.gateway()
                 .stop()
                 .otherwiseEmpty()

@@ -55,8 +55,8 @@ class ArchitectureTest {
     void theList_isAPathThroughTheCode() throws IOException {
         List<Step> steps = steps();
         for (int i = 1; i < steps.size(); i++) {
-            // The core returns an effect, which the replica's loop carries out: from there the path continues at the
-            // bridge.
+            // The core returns an effect, which the replica's loop carries out: from there
+            // the path continues at the bridge.
             JavaClass from = steps.get(i).name().equals("Namespace")
                     ? steps.get(1).type()
                     : steps.get(i - 1).type();

@@ -40,8 +40,8 @@ public final class BodyOutput {
         return timed(response.end(bytes), bytes.length());
     }
 
-    // The socket takes bytes in bursts, so the rate is not measured over a span: each write has a timeout by its
-    // length.
+    // The socket takes bytes in bursts, so the rate is not measured over a span: each
+    // write has a timeout by its length.
     private Future<Void> timed(Future<Void> written, int bytes) {
         int bytesPerSecondMin = bounds.shares().bodyBytesPerSecondMin();
         return bytesPerSecondMin == 0

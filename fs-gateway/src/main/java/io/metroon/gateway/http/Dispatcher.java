@@ -158,8 +158,8 @@ public final class Dispatcher {
     private Future<Response> later(HttpServerRequest request, Resource resource, Future<Exchange> begun) {
         request.pause();
         return begun.compose(call -> {
-            // Before the action, which pauses the body again if it reads it later. No byte arrives until this task has
-            // ended.
+            // Before the action, which pauses the body again if it reads it later. No byte
+            // arrives until this task has ended.
             request.resume();
             return perform(resource, call);
         });

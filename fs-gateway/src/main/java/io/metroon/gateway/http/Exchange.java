@@ -335,8 +335,8 @@ public final class Exchange {
                     Condition condition = current == null && !MAKING.contains(method())
                             ? Condition.NONE
                             : conditions.settled(current);
-                    // With an idempotency key the command still goes to the log, which may know it and repeat its first
-                    // answer.
+                    // With an idempotency key the command still goes to the log, which may know
+                    // it and repeat its first answer.
                     if (condition.equals(Preconditions.NEVER) && !headers().contains(HeaderNames.IDEMPOTENCY_KEY)) {
                         throw HttpErrors.preconditionFailed(
                                 path + " has changed, or is not in the state that the request expects");

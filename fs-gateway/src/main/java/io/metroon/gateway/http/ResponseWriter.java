@@ -17,8 +17,8 @@ import io.vertx.core.http.HttpVersion;
 
 /** Sends a {@link Response}, with the headers that all responses have. Thread-safe. */
 public final class ResponseWriter {
-    // A client that is still sending when it is refused needs time to read the response before the connection is
-    // closed.
+    // A client that is still sending when it is refused needs time to read the
+    // response before the connection is closed.
     private static final long DRAIN_MILLIS = 1_000;
 
     private final Vertx vertx;

@@ -94,8 +94,8 @@ final class RemoteExceptions {
     private static JavaClass classOf(Problem problem) {
         boolean malformed =
                 problem.code().equals(HttpErrors.PROTOCOL) && problem.status() == Status.BAD_REQUEST.number();
-        // A precondition in a header is reported as in HTTP. Only an entry that changed during an operation has a path
-        // here.
+        // A precondition in a header is reported as in HTTP. Only an entry that changed
+        // during an operation has a path here.
         boolean stated = problem.code().equals(ErrorCode.ECONDITION.name()) && problem.path() == null;
         return malformed ? ILLEGAL : stated ? IO : BY_CODE.getOrDefault(problem.code(), IO);
     }

@@ -82,7 +82,7 @@ final class Suggestion {
     }
 
     /**
-     * How many letters are missing, superfluous, wrong, or swapped with their neighbour: the optimal string alignment
+     * How many letters are missing, extra, wrong, or swapped with their neighbour: the optimal string alignment
      * distance. More than {@code interesting} if the lengths differ by more.
      */
     private static int mistakes(String typed, String command, int interesting) {

@@ -224,8 +224,8 @@ public final class Learner {
 
     /** A peer is in a newer epoch. Asks it how this one ended, unless a request is in progress. */
     void catchUpWith(int peer) {
-        // Every node in a newer epoch has, or had, this epoch's seal. The nodes asked so far may have failed
-        // permanently.
+        // Every node in a newer epoch has, or had, this epoch's seal. The nodes asked so
+        // far may have failed permanently.
         sources.merge(peer, chosenUpTo + 1, Math::max);
         if (isUnanswered() && !fetchingSnapshot && hasRoom()) {
             askedAt = context.now();

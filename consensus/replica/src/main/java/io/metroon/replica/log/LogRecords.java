@@ -73,8 +73,8 @@ final class LogRecords {
         }
     }
 
-    // The entry waited in queues since it was created. If its bytes no longer match the hash, the node must not vote
-    // for it.
+    // The entry waited in queues since it was created. If its bytes no longer match the
+    // hash, the node must not vote for it.
     private static void requireUnchanged(Entry entry) {
         if (!Hash128.of(entry.kind(), entry.stamp(), entry.payload()).equals(entry.hash())) {
             throw new IllegalStateException(

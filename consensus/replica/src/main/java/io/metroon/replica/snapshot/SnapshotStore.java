@@ -302,8 +302,7 @@ public final class SnapshotStore {
             byte[] bytes = partial.chunk(number);
             if (!written.contains(name)) {
                 // A chunk of an earlier process may be in the page cache and not on the disk, for example after a
-                // failed sync.
-                // Writing it again makes sure.
+                // failed sync. Writing it again makes sure.
                 put(partial.manifest(), number, bytes);
             }
             return true;

@@ -132,8 +132,8 @@ final class Greeting {
             return "node " + sender.node() + " wants node " + hello.to() + ", but this is node " + self.node()
                     + ": correct the peer addresses";
         }
-        // A non-member may connect, to learn the current epoch. A peer in a newer epoch knows better which store is
-        // listed.
+        // A non-member may connect, to learn the current epoch. A peer in a newer epoch
+        // knows better which store is listed.
         Optional<Member> member = config.member(sender.node());
         boolean replaced = member.isPresent() && !member.get().store().equals(sender.store());
         if (replaced && hello.epoch() <= config.epoch()) {

@@ -179,8 +179,8 @@ final class RegisterMachine implements StateMachine<RegisterMachine.Result> {
 
         @Override
         public byte[] nextCommand() {
-            // Zeros after the fields, up to several blocks. They must not be mistaken for blocks that were never
-            // written.
+            // Zeros after the fields, up to several blocks. They must not be mistaken for
+            // blocks that were never written.
             int bytes = 24 + random.nextInt(padding);
             int register = random.nextInt(random.nextBoolean() ? 2 : REGISTERS);
             return command(client, ++number, register, random.nextLong(), bytes);

@@ -187,8 +187,8 @@ final class ClusterChangeRoutes {
         String detail = verdict + ": " + outcome.detail();
         return switch (outcome.verdict()) {
             case DONE, NOTHING_CHANGES -> done(outcome);
-            // No idempotency key tells what happened: the list of members does, and ?epoch= makes a second attempt
-            // safe.
+            // No idempotency key tells what happened: the list of members does, and
+            // ?epoch= makes a second attempt safe.
             case OUTCOME_UNKNOWN -> throw HttpErrors.outcomeUnknown(detail);
             case NO_LEADER, CHANGE_PENDING, NOT_TRANSFERRED -> throw HttpErrors.notReady(detail);
             case EPOCH_CHANGED ->

@@ -80,8 +80,8 @@ public final class ThreadedEnvironment implements AutoCloseable {
             return everyTick(task, () -> 0);
         }
 
-        // Ticks missed in a pause are skipped, so that a node that was suspended does not take its own absence for its
-        // leader's.
+        // Ticks missed in a pause are skipped, so that a node that was suspended does not
+        // take its own absence for its leader's.
         @Override
         public AutoCloseable everyTick(Runnable task, IntSupplier lateMax) {
             return loop.every(Duration.ofMillis(TICK_MILLIS), task, lateMax);

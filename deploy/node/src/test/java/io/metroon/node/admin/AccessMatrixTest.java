@@ -224,8 +224,8 @@ final class AccessMatrixTest {
             return "401";
         }
         String text = answer.text();
-        // A batch has a status for each operation, and HDFS answers 403 to much that has nothing to do with
-        // permissions.
+        // A batch has a status for each operation, and HDFS answers 403 to much that
+        // has nothing to do with permissions.
         boolean inBatch = text.contains("\"problem\":{") && text.contains("\"code\":\"EACCES\"");
         boolean denied = answer.status() == 403
                 && (!text.contains("RemoteException") || text.contains("AccessControlException"));

@@ -389,8 +389,8 @@ public final class ModelTree implements Command.Handler<String> {
     }
 
     private static void check(Condition condition, @Nullable Node node) {
-        // Supports only the two conditions with {@code *}: other tags contain inode numbers, which the model doesn't
-        // have.
+        // Supports only the two conditions with {@code *}: other tags contain inode
+        // numbers, which the model doesn't have.
         if (condition.ifMatch() != null && node == null) {
             throw new Refused(ErrorCode.ECONDITION);
         }

@@ -197,8 +197,8 @@ public final class Checker {
                 history,
                 () -> "replaces its vote " + before + " by " + entry);
         if (epoch <= history.durableEpoch) {
-            // Until then no other node knows of it, and after a crash the node may enter the epoch for the first time
-            // again.
+            // Until then no other node knows of it, and after a crash the node may enter
+            // the epoch for the first time again.
             ledger.saw(epoch, entry);
         }
     }
