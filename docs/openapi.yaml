@@ -1469,8 +1469,8 @@ components:
     Restoring:
       type: integer
       description: |
-        Present while a large restore of the directory is being written: the entries written so far. Reads show its result already.
-        Moving or deleting a restored directory is refused with `EBUSY`. `GET /v1/snapshots/PATH` tells when it is over.
+        Present while a large restore of the directory is being written: the entries written so far. Nothing has to wait for it,
+        but restored entries have provisional inode numbers. `GET /v1/snapshots/PATH` tells when it is over.
     Undelete:
       type: object
       additionalProperties: false

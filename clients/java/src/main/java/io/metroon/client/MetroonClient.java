@@ -259,8 +259,8 @@ public final class MetroonClient extends AsyncFiles implements AutoCloseable {
         }
 
         /**
-         * Marks all calls as background work, such as an import. While a node has other requests, it gives these a twentieth of
-         * its time. Off by default.
+         * Marks all calls as background work, such as an import. While a node has other requests, it pauses between these: 19
+         * times as long as the last one took, and at most 0.2 s. Off by default.
          */
         public Builder background(boolean enabled) {
             background = enabled;

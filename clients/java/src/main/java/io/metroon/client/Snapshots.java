@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 
 /**
  * The snapshots of directories. What one shows is at {@code .snapshot/NAME} in its directory, for all methods that read. The methods
@@ -21,10 +21,7 @@ import java.util.function.LongConsumer;
 public final class Snapshots {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private static final long POLL_MILLIS = 100;
-
     private final ClientOperations operations;
-    private final LongConsumer progress;
 
     /**
      * A snapshot.
@@ -76,17 +73,7 @@ public final class Snapshots {
     public record Cost(long entries, long bytes, boolean complete) {}
 
     Snapshots(ClientOperations operations) {
-        this(operations, entries -> {});
-    }
-
-    private Snapshots(ClientOperations operations, LongConsumer progress) {
         this.operations = operations;
-        this.progress = progress;
-    }
-
-    /** The same snapshots, where large restores report how many entries are written, on the calling thread. */
-    public Snapshots withProgress(LongConsumer entries) {
-        return new Snapshots(operations, entries);
     }
 
     /** The snapshots of a directory by name. */
@@ -156,32 +143,14 @@ public final class Snapshots {
     }
 
     /**
-     * Sets a directory back to one of its snapshots, in one step. Only superusers may do it. If over 1,000 entries have changed, the
-     * cluster writes them in the background, while the directory can be used. This method waits for that, unless it is interrupted
-     * or can't ask.
+     * Sets a directory back to one of its snapshots, in one step whatever its size. Only superusers may do it.
      *
      * @return a new snapshot of what was there before
      */
     public Snapshot rollBack(MetroonPath directory, Octets name) {
         ObjectNode body = JSON.createObjectNode();
         body.put("pathBytes", directory.encoded()).put("snapshotBytes", name.encoded());
-        JsonNode answer = operations.json("POST", "/v1/rollback", bytes(body));
-        awaitWritten(directory, answer);
-        return read(answer);
-    }
-
-    private void awaitWritten(MetroonPath directory, JsonNode answer) {
-        try {
-            for (JsonNode state = answer; state.has("restoring"); state = operations.document(target(directory))) {
-                progress.accept(state.get("restoring").asLong());
-                Thread.sleep(POLL_MILLIS);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (MetroonException e) {
-            // The restore has taken effect, and the cluster ends it by itself. An
-            // exception would say that it has failed.
-        }
+        return read(operations.json("POST", "/v1/rollback", bytes(body)));
     }
 
     /**
@@ -194,7 +163,6 @@ public final class Snapshots {
     public Optional<Snapshot> restore(MetroonPath from) {
         ObjectNode body = JSON.createObjectNode().put("fromBytes", from.encoded());
         JsonNode answer = operations.json("POST", "/v1/restore", bytes(body));
-        awaitWritten(StatJson.path(answer, "path"), answer);
         return Optional.ofNullable(answer.get("kept")).map(Snapshots::read);
     }
 
@@ -202,7 +170,16 @@ public final class Snapshots {
     public void restore(MetroonPath from, MetroonPath to) {
         ObjectNode body =
                 JSON.createObjectNode().put("fromBytes", from.encoded()).put("toBytes", to.encoded());
-        awaitWritten(to, operations.json("POST", "/v1/restore", bytes(body)));
+        JsonNode unused = operations.json("POST", "/v1/restore", bytes(body));
+    }
+
+    /**
+     * How many entries of a large restore of this directory the cluster has stored; empty once it has all. Nothing has to wait for
+     * that, but the inode numbers of restored entries are final only then.
+     */
+    public OptionalLong restoring(MetroonPath directory) {
+        JsonNode entries = operations.document(target(directory)).get("restoring");
+        return entries == null ? OptionalLong.empty() : OptionalLong.of(entries.asLong());
     }
 
     /** Counts what only one snapshot holds. Only the owner of the directory and superusers may do it. */

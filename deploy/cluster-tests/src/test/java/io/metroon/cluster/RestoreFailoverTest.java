@@ -3,6 +3,7 @@ package io.metroon.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -17,7 +18,7 @@ class RestoreFailoverTest {
     private static final int BATCH = 1_000;
 
     @Test
-    void aLargeRollback_isWholeAndWritable_andEndsUnderAnotherLeader() throws Exception {
+    void aLargeRollback_canBeChangedSnapshottedAndRestoredFrom_andEndsUnderAnotherLeader() throws Exception {
         try (TestCluster cluster = TestCluster.start(3)) {
             cluster.run("mkdir", "/d");
             for (int first = 0; first < FILES; first += BATCH) {
@@ -40,21 +41,26 @@ class RestoreFailoverTest {
                             "{\"path\":\"/\",\"snapshot\":\"s\"}",
                             Map.of());
             Http.Answer added = cluster.http().send("PUT", cluster.url(leader) + "/v1/fs/d/more");
+            Http.Answer taken = cluster.http().send("POST", cluster.url(leader) + "/v1/snapshots/?name=t");
+            Http.Answer copied = cluster.http()
+                    .send(
+                            "POST",
+                            cluster.url(leader) + "/v1/restore",
+                            "{\"from\":\"/.snapshot/t/d\",\"to\":\"/copy\"}",
+                            Map.of());
             cluster.kill(leader);
 
-            assertThat(added.status()).isEqualTo(201);
-
+            assertThat(List.of(added.status(), taken.status(), copied.status())).allMatch(status -> status / 100 == 2);
             assertThat(began.text()).contains("restoring");
             assertThat(cluster.run("ls", "/d", "--timeout", "60").out()).hasLineCount(FILES + 1);
+            cluster.run("snapshot", "delete", "/", "t", "--timeout", "60");
             cluster.revive(leader);
             cluster.awaitReady();
             Awaitility.await()
                     .atMost(Duration.ofMinutes(2))
                     .until(
-                            () -> cluster.http().send("GET", cluster.url(1) + "/v1/snapshots/"),
+                            () -> cluster.http().send("GET", cluster.url(1) + "/v1/snapshots/copy"),
                             answer -> answer.status() == 200 && !answer.text().contains("restoring"));
-            cluster.run("snapshot", "restore", "/.snapshot/s/d", "/copy");
-            cluster.run("touch", "/copy/more");
             assertThat(cluster.run("ls", "/copy").out())
                     .hasLineCount(FILES + 1)
                     .isEqualTo(cluster.run("ls", "/d").out());

@@ -2,14 +2,13 @@ package io.metroon.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.awaitility.Awaitility.await;
 
 import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.client.Snapshots;
 import io.metroon.namespace.Chunk;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
@@ -45,14 +44,13 @@ class InMemoryNodeTest {
     }
 
     @Test
-    void aLargeRestore_reportsProgress_andIsWritableWhenTheCallReturns(BlockingMetroonClient fs) {
+    void aLargeRestore_canBeDeletedAndRestoredAgainAtOnce_andEndsByItself(BlockingMetroonClient fs) {
         fs.createDirectory("/d");
         for (int i = 0; i < 70; i++) {
             fs.putContent("/d/" + i, new byte[64 << 10]);
         }
         Octets name = fs.snapshots().create(MetroonPath.of("/")).name();
-        List<Long> progress = new ArrayList<>();
-        Snapshots snapshots = fs.snapshots().withProgress(progress::add);
+        Snapshots snapshots = fs.snapshots();
 
         fs.delete(MetroonPath.of("/d"), true);
         snapshots.rollBack(MetroonPath.of("/"), name);
@@ -60,7 +58,8 @@ class InMemoryNodeTest {
         snapshots.restore(MetroonPath.of("/.snapshot/" + name + "/d"));
         fs.putContent("/d/more", new byte[1]);
 
-        assertThat(progress).hasSizeGreaterThan(1);
+        assertThat(fs.entries("/d")).hasSize(71);
+        await().until(() -> snapshots.restoring(MetroonPath.of("/d")).isEmpty());
         assertThat(fs.entries("/d")).hasSize(71);
     }
 }

@@ -40,8 +40,11 @@ public final class FeatureLevel {
     /** A directory can be changed while a large restore of it is written. */
     public static final int NINTH = 9;
 
+    /** Nothing waits for a large restore: its rows are written with the revision of its command, and there can be several. */
+    public static final int TENTH = 10;
+
     /** The highest level that this release supports. */
-    public static final int NEWEST = NINTH;
+    public static final int NEWEST = TENTH;
 
     private FeatureLevel() {}
 

@@ -4,7 +4,6 @@ import io.metroon.cli.console.ByteSize;
 import io.metroon.cli.console.ClusterOptions;
 import io.metroon.cli.console.Durations;
 import io.metroon.cli.console.Output;
-import io.metroon.cli.console.Progress;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
@@ -44,7 +43,6 @@ import picocli.CommandLine.Spec;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class SnapshotVerb implements Runnable {
-    private static final String WRITING = "Restored and usable; writing";
 
     @Spec
     private CommandSpec spec;
@@ -290,9 +288,8 @@ public final class SnapshotVerb implements Runnable {
         @Override
         public void run() {
             Optional<Octets> kept = Optional.empty();
-            try (MetroonClient client = cluster.connect();
-                    Progress progress = print.progress(WRITING, Progress.Unit.ENTRIES)) {
-                Snapshots snapshots = client.blocking().snapshots().withProgress(entries -> progress.at(entries, -1));
+            try (MetroonClient client = cluster.connect()) {
+                Snapshots snapshots = client.blocking().snapshots();
                 if (to == null) {
                     kept = snapshots.restore(from).map(Snapshot::name);
                 } else {
@@ -316,13 +313,7 @@ public final class SnapshotVerb implements Runnable {
     static final class Rollback extends OfSnapshot {
         @Override
         public void run() {
-            Snapshot kept;
-            try (Progress progress = print.progress(WRITING, Progress.Unit.ENTRIES)) {
-                kept = ask(snapshots -> snapshots
-                        .withProgress(entries -> progress.at(entries, -1))
-                        .rollBack(directory, name));
-            }
-            show("Done. What was there is in snapshot ", kept);
+            show("Done. What was there is in snapshot ", ask(snapshots -> snapshots.rollBack(directory, name)));
         }
     }
 

@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -108,19 +107,19 @@ final class Bystanders {
 
     /** Restores all files to another path, and doesn't wait for the end. Returns the entries written in a second. */
     private double measureRestore(int rounds, LoadGenerator generator, Duration each) throws InterruptedException {
-        AtomicLong written = new AtomicLong();
-        Snapshots snapshots = client.snapshots().withProgress(written::set);
-        MetroonPath from = MetroonPath.of(
-                "/.snapshot/" + snapshots.create(MetroonPath.ROOT).name());
-        Thread restore = new Thread(() -> snapshots.restore(from, MetroonPath.of("/restored")), "restore");
+        Snapshots snapshots = client.snapshots();
+        MetroonPath to = MetroonPath.of("/restored");
+        snapshots.restore(
+                MetroonPath.of(
+                        "/.snapshot/" + snapshots.create(MetroonPath.ROOT).name()),
+                to);
         long began = System.nanoTime();
-        restore.start();
-        for (int round = 0; round < rounds && restore.isAlive(); round++) {
+        double perSecond = 0;
+        for (int round = 0; round < rounds && snapshots.restoring(to).isPresent(); round++) {
             measure(Neighbour.RESTORE, generator, each);
+            perSecond = Math.max(perSecond, snapshots.restoring(to).orElse(0) * 1e9 / (System.nanoTime() - began));
         }
-        restore.interrupt();
-        restore.join();
-        return written.get() * 1e9 / (System.nanoTime() - began);
+        return perSecond;
     }
 
     private void measure(Neighbour neighbour, LoadGenerator generator, Duration each) throws InterruptedException {

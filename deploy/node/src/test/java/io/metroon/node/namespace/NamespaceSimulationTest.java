@@ -37,7 +37,7 @@ class NamespaceSimulationTest {
     private static final int SEEDS = 100;
     private static final int MAPDB_SEEDS = 3;
     private static final int NESTED_SEEDS = 1;
-    private static final int MUTANT_SEEDS = 5;
+    private static final int MUTANT_SEEDS = 30;
     private static final int LINES_OF_FAILURE = 200;
 
     @TempDir
@@ -51,6 +51,7 @@ class NamespaceSimulationTest {
     private long statesRestored;
     private long served;
     private long turnedAway;
+    private long whileRestoring;
 
     @Test
     @Tag("full")
@@ -74,8 +75,8 @@ class NamespaceSimulationTest {
         int wanted = Integer.getInteger("simulation.nested", NESTED_SEEDS);
         long base = Long.getLong("simulation.seed", FreshSeeds.base());
         int complete = 0;
-        // With some seeds, faults leave no time for all snapshots.
-        for (long seed = base; complete < wanted && seed < base + 20L * wanted; seed++) {
+        // With most seeds, faults leave no time for all snapshots.
+        for (long seed = base; complete < wanted && seed < base + 100L * wanted; seed++) {
             try (SimulatedRun run = new SimulatedRun(MemoryRunFiles::new, UnaryOperator.identity())) {
                 assertThat(run.failure(run.runNested(seed))).as("seed %d", seed).isNull();
                 print("nested: seed=" + seed + " starts=" + run.starts() + " " + run.nested());
@@ -123,7 +124,7 @@ class NamespaceSimulationTest {
                 .isTrue();
     }
 
-    /** Whether one of a few seeds fails in this way. */
+    /** Whether one of the first seeds fails in this way. */
     private static boolean isDetected(String failure, SimulationOptions options, UnaryOperator<Command> reading) {
         for (long seed = 1; seed <= MUTANT_SEEDS; seed++) {
             try (SimulatedRun run = new SimulatedRun(MemoryRunFiles::new, reading)) {
@@ -185,7 +186,7 @@ class NamespaceSimulationTest {
         print(String.format(
                 Locale.ROOT,
                 "machine=namespace store=%s seeds=%d from=%d steps=%d slots=%d answers=%d starts=%d snapshots loaded=%d"
-                        + " states restored=%d commands of users=%d turned away=%d"
+                        + " states restored=%d commands of users=%d turned away=%d reads during restores=%d"
                         + " violations=%d",
                 store,
                 one != null ? 1 : seeds,
@@ -198,6 +199,7 @@ class NamespaceSimulationTest {
                 statesRestored,
                 served,
                 turnedAway,
+                whileRestoring,
                 failures.size()));
         assertThat(failures).isEmpty();
     }
@@ -214,6 +216,7 @@ class NamespaceSimulationTest {
             statesRestored += report.coverage().count("kept state restored");
             served += run.users().served();
             turnedAway += run.users().turnedAway();
+            whileRestoring += run.whileRestoring();
             if (verbose) {
                 List<String> lines = report.timeline();
                 lines.subList(Math.max(0, lines.size() - LINES_OF_FAILURE), lines.size())

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * same replies, until the machine loads a snapshot.
  */
 final class SimulatedNamespace implements StateMachine<Heard> {
-    /** Keys that expire within a run. */
-    static final Limits LIMITS = new Limits(1_000, 120, 32, 5, 100_000, 1_000_000, 3_000);
+    /** Keys expire within a run, and a restore of more than three entries is large. */
+    static final Limits LIMITS = new Limits(1_000, 120, 32, 5, 3, 1_000_000, 3_000);
 
     private final Namespace namespace;
     private final ReplicatedNamespace machine;
@@ -78,6 +78,7 @@ final class SimulatedNamespace implements StateMachine<Heard> {
         if (model != null) {
             model.at(slot, stamp, namespace.logClockMillis());
             boolean expired = answer.reply() instanceof Refusal refusal && refusal.code() == ErrorCode.EKEYEXPIRED;
+            model.tree().expect(answer.reply());
             require(model.run(request, expired), ModelNamespace.outcome(answer), "slot " + slot);
             model.tree().adoptVersions(namespace);
             if (!(answer.reply() instanceof Refusal)) {

@@ -28,6 +28,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -53,6 +54,7 @@ final class SimulatedRun implements StateMachineFactory<Heard, SimulatedNamespac
     private final NestedSnapshots nested = new NestedSnapshots();
     private final Map<StoreId, SimulatedNamespace> running = new HashMap<>();
     private boolean nests;
+    private final AtomicLong whileRestoring = new AtomicLong();
 
     /**
      * A run.
@@ -93,6 +95,11 @@ final class SimulatedRun implements StateMachineFactory<Heard, SimulatedNamespac
 
     SimulatedUsers users() {
         return users;
+    }
+
+    /** How many queries nodes answered while a large restore was being written. */
+    long whileRestoring() {
+        return whileRestoring.get();
     }
 
     /** How often nodes started. */
@@ -191,7 +198,7 @@ final class SimulatedRun implements StateMachineFactory<Heard, SimulatedNamespac
      * key.
      */
     private final class Client implements Workload<SimulatedNamespace> {
-        private static final int ITEMS_MAX = 5;
+        private static final int ITEMS_MAX = SimulatedNamespace.LIMITS.batchItemsMax();
         private static final int RECLAIMED_MAX = 8;
         private static final int SESSION_COMMANDS = 30;
 
@@ -270,7 +277,10 @@ final class SimulatedRun implements StateMachineFactory<Heard, SimulatedNamespac
             }
             Question question = question();
             Caller caller = users.asker(random);
-            return machine -> machine.ask(question, caller);
+            return machine -> {
+                whileRestoring.addAndGet(machine.namespace().isRestoring() ? 1 : 0);
+                return machine.ask(question, caller);
+            };
         }
 
         private Question question() {

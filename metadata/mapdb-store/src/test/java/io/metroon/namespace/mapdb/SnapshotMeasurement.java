@@ -70,7 +70,7 @@ class SnapshotMeasurement {
             Collections.sort(all);
             System.out.printf(
                     Locale.ROOT,
-                    "MEASURED %,d a directory, %s: median %.2f ms, worst %.2f ms%n",
+                    "MEASURED %,d a directory, %s: median %.3f ms, worst %.2f ms%n",
                     perDirectory,
                     what,
                     all.get(all.size() / 2) / 1e6,
@@ -99,23 +99,41 @@ class SnapshotMeasurement {
         time("diff of one new name", diff);
         drop(tester, name);
         if (name.equals(Name.of("s" + (ROUNDS - 1)))) {
-            restoreAll(tester, name);
+            restoreAll(tester, file, name);
         }
         time("delete of all", () -> tester.run(Tester.deleteAll("/top/d")));
         time("one step of counting", () -> tester.run(new Command.Reclaim(1_000)));
         time("undelete", () -> tester.run(Tester.undelete("/top/d", "/top/d")));
     }
 
-    private void restoreAll(Tester tester, Name name) {
+    private void restoreAll(Tester tester, IntFunction<String> file, Name name) {
         tester.must(Tester.take("/top", name.toString()), Tester.deleteAll("/top/d"), Tester.emptyTrash());
         tester.reclaim();
         time(
                 "rollback of all",
                 () -> tester.run(new Command.Snapshot(new SnapshotChange.Rollback(TOP, name, Name.of("kept")))));
+        read(tester, file, "through the snapshot");
         while (tester.namespace.isRestoring()) {
             time("one step of writing it", () -> tester.run(new Command.Reclaim(250)));
         }
+        read(tester, file, "from its own rows");
         assertThat(tester.namespace.usage().files()).isEqualTo(FILES + ROUNDS);
+    }
+
+    private void read(Tester tester, IntFunction<String> file, String how) {
+        for (int i = 0; i < FILES; i += 500) {
+            FilePath path = FilePath.parse(file.apply(i));
+            time(
+                    "stat " + how,
+                    () -> tester.namespace
+                            .query(new Query.GetStat(path, true, false))
+                            .reply());
+            time(
+                    "list of 1,000 " + how,
+                    () -> tester.namespace
+                            .query(new Query.GetPage(path.parent(), 1_000, null, null))
+                            .reply());
+        }
     }
 
     private static void drop(Tester tester, Name name) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>the digest is the sum over exactly the rows in the store;
- *   <li>every value begins with the revision that wrote it, in {@link Table#PAST} with that of the row it was;
+ *   <li>every value begins with the revision at which it took effect, in {@link Table#PAST} with that of the row it was;
  *   <li>after {@link #rollback} rows, digest and counters are those of the last {@link #savepoint}.
  * </ul>
  *
@@ -39,6 +39,17 @@ public final class Rows implements View {
     public void begin(long entryRevision) {
         revision = entryRevision;
         savepoint();
+    }
+
+    /** Writes rows that carry an earlier revision. */
+    public void backdated(long earlier, Runnable writing) {
+        long entryRevision = revision;
+        revision = earlier;
+        try {
+            writing.run();
+        } finally {
+            revision = entryRevision;
+        }
     }
 
     public long revision() {

@@ -53,7 +53,8 @@ public enum Table {
      * <ul>
      *   <li>directory (8) → when its snapshots changed last;
      *   <li>-1 (8), directory (8), name → a schedule: interval, how many are kept, when the next one is due;
-     *   <li>0 (8), revision (8) → nothing: a deleted snapshot, some of whose rows in {@link #PAST} are not freed yet.
+     *   <li>0 (8), revision (8) → nothing: a deleted snapshot, some of whose rows in {@link #PAST} are not freed yet;
+     *   <li>the same → its directory: a deleted snapshot that a restore still reads.
      * </ul>
      */
     SNAPSHOT(46, 16),
@@ -72,9 +73,9 @@ public enum Table {
     PAST_SUM(51, 21),
     /** Directory (8), revision (8) of a row in {@link #DENTRY}, name → nothing: the name is newer than a snapshot. */
     NEW_NAME(52, 22),
-    /** A restore that is being written: see {@code PendingRestore}. */
+    /** Restores that are being written: see {@code Restores}. */
     RESTORE(53, 23),
-    /** What commands have used below it: see {@code RestoreMarks}. */
+    /** What commands have used below them: see {@code RestoreMarks}. */
     RESTORE_MARK(54, 24);
 
     /** Every snapshot has the tables up to this code. Later tables are left out while they are empty. */

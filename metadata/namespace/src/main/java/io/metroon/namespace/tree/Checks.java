@@ -103,33 +103,33 @@ final class Checks {
 
     // Preconditions
 
-    static void requireCondition(Condition condition, FilePath path, @Nullable Inode inode) {
+    static void requireCondition(Tree tree, Condition condition, FilePath path, @Nullable Inode inode) {
         List<Condition.Tag> wanted = condition.ifMatch();
-        if (wanted != null && (inode == null || !matchesAny(wanted, inode))) {
+        if (wanted != null && (inode == null || !matchesAny(tree, wanted, inode))) {
             throw refused(ErrorCode.ECONDITION, path, "the entry is not in the state that If-Match names");
         }
         List<Condition.Tag> unwanted = condition.ifNoneMatch();
         if (unwanted != null && inode != null) {
-            requireNoMatch(unwanted, path, inode);
+            requireNoMatch(tree, unwanted, path, inode);
         }
     }
 
-    private static void requireNoMatch(List<Condition.Tag> unwanted, FilePath path, Inode inode) {
+    private static void requireNoMatch(Tree tree, List<Condition.Tag> unwanted, FilePath path, Inode inode) {
         if (unwanted.contains(Condition.Tag.ANY)) {
             throw new RefusedException(new Refusal(ErrorCode.EEXIST, path + ": exists already", path, true));
         }
-        if (matchesAny(unwanted, inode)) {
+        if (matchesAny(tree, unwanted, inode)) {
             throw refused(ErrorCode.ECONDITION, path, "the entry is in a state that If-None-Match names");
         }
     }
 
-    private static boolean matchesAny(List<Condition.Tag> tags, Inode inode) {
-        return tags.stream().anyMatch(tag -> tag.equals(Condition.Tag.ANY) || matches(tag, inode));
+    private static boolean matchesAny(Tree tree, List<Condition.Tag> tags, Inode inode) {
+        return tags.stream().anyMatch(tag -> tag.equals(Condition.Tag.ANY) || matches(tree, tag, inode));
     }
 
-    static boolean matches(Condition.Tag tag, Inode inode) {
+    static boolean matches(Tree tree, Condition.Tag tag, Inode inode) {
         long version = tag.content() ? inode.contentVersion() : inode.version();
-        return tag.inode() == inode.number() && tag.version() == version;
+        return tag.version() == version && tree.unwritten().numberNow(tag.inode()) == inode.number();
     }
 
     static void requireVersion(@Nullable Long version, FilePath path, @Nullable Inode inode) {

@@ -76,7 +76,7 @@ final class ContentHandler {
         if (place.dentry() != null) {
             Checks.requireFile(place);
             Inode file = tree.inode(Checks.requireDentry(place));
-            Checks.requireCondition(condition, path, file);
+            Checks.requireCondition(tree, condition, path, file);
             Attributes given = ownerRules.ofWrite(path, file, attributes);
             lockRules.requireUnlocked(place);
             Inode written = write(path, given, content, tree.change(place, file));
@@ -84,7 +84,7 @@ final class ContentHandler {
             tree.changes().updated(place, written);
             return new Reply.Stated(tree.stat(path, written), false);
         }
-        Checks.requireCondition(condition, path, null);
+        Checks.requireCondition(tree, condition, path, null);
         Attributes given = ownerRules.ofNew(place, EntryType.FILE, attributes);
         lockRules.requireNamesUnlocked(path, place.directory());
         Inode made = write(path, given, content, tree.create(EntryType.FILE));

@@ -27,7 +27,7 @@ final class CopyHandler {
     }
 
     Reply handle(Command.Copy copy) {
-        PathWalk.Found from = PathWalk.find(tree, copy.from(), copy.follow(), limits.linksFollowedMax());
+        PathWalk.Found from = PathWalk.findWritten(tree, copy.from(), copy.follow(), limits.linksFollowedMax());
         Inode source = from.inode();
         from.tree().permissions().require(copy.from(), source, source.target() == null ? Permissions.READ : 0);
         if (source.content() == ContentState.ABSENT) {

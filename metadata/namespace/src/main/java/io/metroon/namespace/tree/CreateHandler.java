@@ -34,14 +34,14 @@ final class CreateHandler {
         if (existing != null) {
             return keep(create, tree.inode(existing));
         }
-        Checks.requireCondition(create.condition(), create.path(), null);
+        Checks.requireCondition(tree, create.condition(), create.path(), null);
         Inode made = make(place, create.type(), create.target(), create.attributes());
         tree.extendPaths(place, made);
         return new Reply.Stated(tree.stat(create.path(), made), true);
     }
 
     private Reply keep(Command.Create create, Inode existing) {
-        Checks.requireCondition(create.condition(), create.path(), existing);
+        Checks.requireCondition(tree, create.condition(), create.path(), existing);
         if (create.ifExists() == Command.IfExists.REFUSE || existing.type() != create.type()) {
             throw Checks.refused(ErrorCode.EEXIST, create.path(), "exists already");
         }

@@ -26,7 +26,7 @@ final class DeleteHandler {
         if (delete.mustBeDirectory()) {
             Checks.requireDirectory(place);
         }
-        Checks.requireCondition(delete.condition(), delete.path(), inode);
+        Checks.requireCondition(tree, delete.condition(), delete.path(), inode);
         tree.requireWritten(place);
         tree.past().requireNoneIn(delete.path(), inode);
         if (inode.isDirectory() && delete.recursive()) {

@@ -42,6 +42,10 @@ final class Differences {
     private final Side to;
     private final Side older;
     private final Side newer;
+    /** Changes after this revision are looked at: that of the older state, unless an unwritten rollback goes further back. */
+    private final long since;
+
+    private final boolean rolledBack;
     private final int limit;
     private final List<Found> found = new ArrayList<>();
 
@@ -71,6 +75,9 @@ final class Differences {
         boolean forward = from.revision() <= to.revision();
         older = forward ? from : to;
         newer = forward ? to : from;
+        long restored = Restores.unwritten(now).upTo(newer.revision()).rolledBackTo(older.revision());
+        rolledBack = restored != Restores.NOW;
+        since = Math.min(older.revision(), restored);
     }
 
     /** A page, from a name in a directory on. */
@@ -95,7 +102,7 @@ final class Differences {
     /** The next directories in which something has changed, by number. */
     private NavigableSet<Long> changedFrom(long first) {
         NavigableSet<Long> changed = new TreeSet<>();
-        Iterator<Row> rows = now.scan(Table.PAST_DIRECTORY, ByteWriter.key(older.revision()));
+        Iterator<Row> rows = now.scan(Table.PAST_DIRECTORY, ByteWriter.key(since));
         while (rows.hasNext()) {
             Row row = rows.next();
             if (ByteWriter.int64At(row.key(), 0) >= newer.revision()) {
@@ -103,7 +110,7 @@ final class Differences {
             }
             long directory = ByteWriter.int64At(row.key(), 8);
             Holders holders = Past.KeptDirectory.decode(row.value()).holders();
-            if (directory >= first && holders.revisions().containsKey(top)) {
+            if (directory >= first && (rolledBack || holders.revisions().containsKey(top))) {
                 addBounded(changed, directory);
             }
         }
@@ -164,7 +171,7 @@ final class Differences {
                 break;
             }
             long snapshot = Past.snapshotOf(row.key());
-            boolean differs = snapshot < newer.revision() ? snapshot >= older.revision() : isNew(row);
+            boolean differs = snapshot < newer.revision() ? snapshot >= since : isNew(row);
             byte[] name = Dentry.name(Past.keyOf(row.key()));
             if (differs && Arrays.compareUnsigned(name, first) >= 0) {
                 names.add(Name.of(name));
@@ -174,18 +181,27 @@ final class Differences {
     }
 
     private boolean isNew(Row row) {
-        return RowFormat.revision(row.value()) > older.revision();
+        return RowFormat.revision(row.value()) > since;
     }
 
     private List<byte[]> newNames(long directory, byte[] first) {
-        List<byte[]> indexed = NewNames.since(now, older.revision(), directory);
+        List<byte[]> indexed = NewNames.since(now, since, directory);
         if (indexed != null) {
             return indexed.stream()
                     .filter(name -> Arrays.compareUnsigned(name, first) >= 0)
                     .toList();
         }
+        List<byte[]> names = newNames(newer, directory, first);
+        if (rolledBack) {
+            // No row is kept yet for the names that it removes.
+            names.addAll(newNames(older, directory, first));
+        }
+        return names;
+    }
+
+    private List<byte[]> newNames(Side side, long directory, byte[] first) {
         List<byte[]> names = new ArrayList<>();
-        Iterator<Row> children = newer.tree().children(directory, first);
+        Iterator<Row> children = side.tree().children(directory, first);
         while (children.hasNext() && names.size() < HELD_MAX) {
             Row child = children.next();
             if (isNew(child)) {

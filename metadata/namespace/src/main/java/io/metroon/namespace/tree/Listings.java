@@ -133,10 +133,12 @@ final class Listings {
             tree.serve(admission);
             PathWalk.Found found = PathWalk.directory(tree, query.path(), limits.linksFollowedMax());
             long directory = Checks.requireDentry(found.place()).inode();
-            if (query.to() == null && !found.isPast() && PendingRestore.overlaps(found.tree(), directory)) {
-                throw PendingRestore.busy(query.path());
+            if (query.to() == null
+                    && !found.isPast()
+                    && Restores.of(state.view()).exclude(tree, directory)) {
+                throw Restores.busy(query.path());
             }
-            Differences.Side current = new Differences.Side(tree, Long.MAX_VALUE);
+            Differences.Side current = new Differences.Side(tree.forReading(), Restores.NOW);
             Differences differences = new Differences(
                     state.view(),
                     query.path(),

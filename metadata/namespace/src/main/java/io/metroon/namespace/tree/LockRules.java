@@ -117,6 +117,6 @@ final class LockRules {
             return covering.stream().anyMatch(held -> held.token().equals(term.token()));
         }
         Dentry dentry = place.dentry();
-        return term.tag() != null && dentry != null && Checks.matches(term.tag(), tree.inode(dentry));
+        return term.tag() != null && dentry != null && Checks.matches(tree, term.tag(), tree.inode(dentry));
     }
 }

@@ -283,10 +283,11 @@ public final class Namespace implements AutoCloseable {
      */
     public boolean hasReclaimable(long nowMillis, long retentionMillis) {
         View view = state.view();
-        return view.scan(Table.DETACHED, new byte[0]).hasNext()
+        Restores unwritten = Restores.unwritten(view);
+        return ReclaimHandler.firstDetached(unwritten).isPresent()
                 || IdempotencyTable.hasExpired(view, nowMillis)
                 || LockView.hasExpired(view, nowMillis)
-                || new TrashView(view).hasWork(nowMillis)
+                || new TrashView(view).hasWork(nowMillis, !unwritten.areBackdated())
                 || Snapshots.firstDeleted(view) != null
                 || new Schedules(view).firstDue(nowMillis) != null
                 || Extents.hasReclaimable(view, nowMillis, retentionMillis);
@@ -294,7 +295,7 @@ public final class Namespace implements AutoCloseable {
 
     /** Whether a restore waits for {@link Command.Reclaim#restores} to write its rows. */
     public boolean isRestoring() {
-        return PendingRestore.of(state.view()) != null;
+        return !Restores.of(state.view()).isEmpty();
     }
 
     /** Whether a file, retained content or an upload uses a chunk in the current state. */

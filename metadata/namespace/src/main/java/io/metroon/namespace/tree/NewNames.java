@@ -46,6 +46,11 @@ final class NewNames {
         used = rows.scan(Table.NEW_NAME, new byte[0]).hasNext();
     }
 
+    /** To be called after backdated rows: the next ones have the same revision, but perhaps other snapshots. */
+    void forgetShown() {
+        last = Shown.NONE;
+    }
+
     private static byte[] key(long directory, long revision, byte[] name) {
         return new ByteWriter(2 * Long.BYTES + name.length)
                 .int64(directory)

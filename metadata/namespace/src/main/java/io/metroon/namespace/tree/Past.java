@@ -1,6 +1,5 @@
 package io.metroon.namespace.tree;
 
-import io.metroon.namespace.DirectorySnapshot;
 import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.bytes.ByteReader;
@@ -13,12 +12,12 @@ import io.metroon.namespace.store.Table;
 import io.metroon.namespace.store.View;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -117,31 +116,43 @@ final class Past {
         snapshots.clear();
         count.set(0);
         newest = 0;
-        Iterator<Row> found = rows.scan(Table.SNAPSHOT, ByteWriter.key(TreeView.ROOT));
-        found.forEachRemaining(row -> {
+        rows.scan(Table.SNAPSHOT, new byte[0]).forEachRemaining(row -> {
             if (Snapshots.isSnapshot(row)) {
-                add(Snapshots.directory(row), Snapshots.decode(row));
+                add(Snapshots.directory(row), Snapshots.decode(row).revision());
+            } else if (Snapshots.isStillRead(row)) {
+                add(RowFormat.payload(row.value()).int64(), ByteWriter.int64At(row.key(), NUMBER_BYTES));
             }
         });
     }
 
     /** From now on keeps what a new snapshot needs. */
-    void add(long directory, DirectorySnapshot snapshot) {
-        snapshots.computeIfAbsent(directory, of -> new TreeSet<>()).add(snapshot.revision());
+    void add(long directory, long snapshot) {
+        snapshots.computeIfAbsent(directory, of -> new TreeSet<>()).add(snapshot);
         count.incrementAndGet();
-        newest = Math.max(newest, snapshot.revision());
+        newest = Math.max(newest, snapshot);
     }
 
-    /** Keeps nothing more for a snapshot. {@link PastReclaimer} frees what was kept. */
-    void remove(long directory, DirectorySnapshot snapshot) {
-        forget(directory, snapshot);
-        rows.put(Table.SNAPSHOT, Snapshots.deletedKey(snapshot.revision()), RowFormat.empty(rows.revision()));
+    /** Keeps nothing more for a deleted snapshot, once no restore reads it. {@link PastReclaimer} frees what was kept. */
+    void remove(long directory, long snapshot) {
+        boolean read = Restores.of(rows).need(snapshot);
+        if (!read) {
+            forget(directory, snapshot);
+        }
+        byte[] payload = read ? ByteWriter.key(directory) : new byte[0];
+        rows.put(Table.SNAPSHOT, Snapshots.deletedKey(snapshot), RowFormat.of(rows.revision(), payload));
+    }
+
+    /** To be called when a restore has ended, since its snapshot may have been deleted meanwhile. */
+    void release(long directory, long snapshot) {
+        if (rows.get(Table.SNAPSHOT, Snapshots.deletedKey(snapshot)) != null) {
+            remove(directory, snapshot);
+        }
     }
 
     /** Keeps nothing more for a snapshot, and frees nothing. */
-    void forget(long directory, DirectorySnapshot snapshot) {
+    void forget(long directory, long snapshot) {
         NavigableSet<Long> left = Objects.requireNonNull(snapshots.get(directory));
-        left.remove(snapshot.revision());
+        left.remove(snapshot);
         count.decrementAndGet();
         if (left.isEmpty()) {
             snapshots.remove(directory);
@@ -170,9 +181,14 @@ final class Past {
         }
     }
 
-    /** The directories that have snapshots. */
-    Set<Long> directories() {
-        return Collections.unmodifiableSet(snapshots.keySet());
+    /** The directories that have snapshots, apart from deleted ones. */
+    Collection<Long> directories() {
+        Snapshots named = new Snapshots(rows);
+        return Restores.of(rows).isEmpty()
+                ? Collections.unmodifiableSet(snapshots.keySet())
+                : snapshots.keySet().stream()
+                        .filter(directory -> named.changed(directory) != null)
+                        .toList();
     }
 
     /** Whether a snapshot may show a directory. */
@@ -180,15 +196,16 @@ final class Past {
         return !holders(directory).isEmpty();
     }
 
-    /** Refuses to delete a directory that has snapshots or is being restored, or one above such a directory: EBUSY. */
+    /** Refuses to delete a directory that has snapshots or an exclusive restore, or one above such a directory: EBUSY. */
     void requireNoneIn(FilePath path, Inode inode) {
-        if (!inode.isDirectory()) {
+        if (!inode.isDirectory() || newest == 0) {
             return;
         }
-        if (newest != 0 && PendingRestore.isWithin(tree, inode.number())) {
-            throw PendingRestore.busy(path);
+        Restores restores = Restores.of(rows);
+        if (restores.isExclusive() && tree.isWithin(restores.first().target(), inode.number())) {
+            throw Restores.busy(path);
         }
-        for (long directory : snapshots.keySet()) {
+        for (long directory : directories()) {
             if (tree.isWithin(directory, inode.number())) {
                 throw Checks.refused(
                         ErrorCode.EBUSY,
@@ -207,17 +224,18 @@ final class Past {
         return found == null ? 0 : found;
     }
 
-    /** Whose snapshots need the rows of a directory, and those below it. */
+    /** Whose snapshots need the rows of a directory, and those below it. Snapshots after a backdated change don't. */
     Holders holders(long directory) {
         if (newest == 0) {
             return Holders.NONE;
         }
         Holders.Collector found = new Holders.Collector();
+        long before = rows.revision() - 1;
         long at = directory;
         while (true) {
             Inode inode = tree.directory(at);
-            found.add(at, floor(at, Long.MAX_VALUE));
-            inode.holders().map(this::floor).revisions().forEach(found::add);
+            found.add(at, floor(at, before));
+            inode.holders().revisions().forEach((of, revision) -> found.add(of, floor(of, Math.min(revision, before))));
             // The parent of a deleted directory may not exist any more.
             if (at == TreeView.ROOT || tree.isDetached(at)) {
                 return found.done();

@@ -31,9 +31,15 @@ final class PastReads {
     }
 
     /** The rows of a snapshot of the root. It has only the tree: no locks, and no snapshots of its own. */
-    private record TreeOnly(PastView past) implements View {
+    record TreeOnly(PastView past) implements View {
         private static final Set<Table> TABLES =
                 Set.of(Table.DENTRY, Table.INODE, Table.CONTENT, Table.XATTR, Table.LAYOUT);
+
+        /** Its entries with the results of restores, for one query. */
+        View entries() {
+            Restores restores = Restores.unwritten(past.now()).upTo(past.revision());
+            return restores.isEmpty() ? this : restores.entries(past.revision());
+        }
 
         @Override
         public byte @Nullable [] get(Table table, byte[] key) {

@@ -37,12 +37,14 @@ final class PathWalk {
     private int linkNesting;
     private int depth;
     private TreeView tree;
+    private TreeView writer;
     private Permissions permissions;
     private Found last;
 
     private PathWalk(
             TreeView tree, FilePath path, int linksMax, boolean entersSnapshots, UnaryOperator<LookupResult> missing) {
         this.tree = tree;
+        writer = tree;
         this.permissions = tree.permissions();
         this.path = path;
         this.linksMax = linksMax;
@@ -93,6 +95,15 @@ final class PathWalk {
         return new PathWalk(tree.forReading(), path, linksMax, true, UnaryOperator.identity()).walkInScope(follow);
     }
 
+    /** The same for the source of a change. It writes the entries on its way, so that they have their final inode numbers. */
+    static Found findWritten(Tree tree, FilePath path, boolean follow, int linksMax) {
+        PathWalk walk = new PathWalk(tree.forReading(), path, linksMax, true, UnaryOperator.identity());
+        if (tree.level() >= FeatureLevel.TENTH) {
+            walk.writer = tree;
+        }
+        return walk.walkInScope(follow);
+    }
+
     /** A directory to list; symlinks are followed. */
     static Found directory(TreeView tree, FilePath path, int linksMax) {
         Found found = find(tree, path, true, linksMax);
@@ -135,7 +146,7 @@ final class PathWalk {
     }
 
     private LookupResult step(long directory, byte[] name, boolean follow, @Nullable LookupResult above) {
-        tree.prepare(path, depth, directory, name);
+        writer.prepare(path, depth, directory, name);
         LookupResult place = new LookupResult(path, directory, name, tree.lookup(directory, name), above);
         if (place.dentry() == null) {
             return Arrays.equals(name, SnapshotDirectory.NAME) ? enterSnapshots(place) : place;

@@ -1,115 +1,144 @@
 package io.metroon.namespace.tree;
 
-import io.metroon.namespace.ErrorCode;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.RefusedException;
 import io.metroon.namespace.bytes.ByteReader;
 import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.store.RowFormat;
-import io.metroon.namespace.store.Rows;
-import io.metroon.namespace.store.Table;
 import io.metroon.namespace.store.View;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A restore that has taken effect, and whose rows are still being written. There is at most one. Readers see its result through
- * {@link RestoredView}, and commands write ahead what they use ({@link RestoreMarks}). {@link Table#RESTORE} has two kinds of rows:
+ * A restore that has taken effect, and whose rows are still being written: one of the {@link Restores}. Readers see its result through
+ * {@link RestoredView}, and commands write ahead what they use ({@link RestoreMarks}).
  *
- * <ul>
- *   <li>0 (8) → this record;
- *   <li>directory (8) → the directory of the snapshot whose entries it gets, and the next name.
- * </ul>
- *
+ * @param slot tells its rows and its provisional inode numbers from those of other restores
  * @param target the directory that is restored
  * @param source its inode in the snapshot; the same for a rollback
  * @param top the directory that has the snapshot
  * @param revision of the snapshot
- * @param entries how many were changed so far
- * @param search the key in {@link Table#PAST_DIRECTORY} at which the search for changed directories goes on; empty once it is over
+ * @param began the revision of its command, with which all its rows are written; 0 before the tenth feature level
+ * @param beganNanos the time of its command
+ * @param progress how far it is
  */
-record PendingRestore(long target, long source, long top, long revision, long entries, byte[] search) {
-    static final byte[] KEY = ByteWriter.key(0);
+record PendingRestore(
+        int slot, long target, long source, long top, long revision, long began, long beganNanos, Progress progress) {
+    /** The highest bit of an integer that is exact in JavaScript. */
+    private static final long PROVISIONAL = 1L << 52;
 
-    static @Nullable PendingRestore of(View view) {
-        byte[] value = view.get(Table.RESTORE, KEY);
-        return value == null ? null : decode(value);
+    private static final int SLOT_SHIFT = 56;
+
+    /**
+     * What changes while a restore is pending.
+     *
+     * @param entries how many were changed so far
+     * @param search the key in {@code PAST_DIRECTORY} at which the search for changed directories goes on; empty once it is over
+     * @param scattered whether one of its directories was moved, perhaps out of the target
+     */
+    record Progress(long entries, byte[] search, boolean scattered) {}
+
+    static PendingRestore read(ByteReader in) {
+        return new PendingRestore(
+                in.int8(),
+                in.int64(),
+                in.int64(),
+                in.int64(),
+                in.int64(),
+                in.int64(),
+                in.int64(),
+                new Progress(in.int64(), in.bytes(), in.bool()));
     }
 
-    /** The same, but only while some of its entries have no rows. */
-    static @Nullable PendingRestore unwritten(View view) {
-        PendingRestore pending = of(view);
-        return pending == null || new RestoreMarks(view).areObsolete() ? null : pending;
-    }
-
-    static PendingRestore decode(byte[] value) {
-        ByteReader in = RowFormat.payload(value);
-        return new PendingRestore(in.int64(), in.int64(), in.int64(), in.int64(), in.int64(), in.rest());
-    }
-
-    void save(Rows rows) {
-        ByteWriter bytes =
-                RowFormat.begin(rows.revision(), 56).int64(target).int64(source).int64(top);
-        rows.put(
-                Table.RESTORE,
-                KEY,
-                bytes.int64(revision).int64(entries).raw(search).toBytes());
+    void write(ByteWriter bytes) {
+        bytes.int8(slot).int64(target).int64(source).int64(top).int64(revision);
+        bytes.int64(began).int64(beganNanos);
+        bytes.int64(progress.entries).bytes(progress.search).bool(progress.scattered);
     }
 
     PendingRestore after(int changes, byte[] nextSearch) {
-        return new PendingRestore(target, source, top, revision, entries + changes, nextSearch);
+        return with(new Progress(progress.entries + changes, nextSearch, progress.scattered));
+    }
+
+    PendingRestore scattered() {
+        return with(new Progress(progress.entries, progress.search, true));
+    }
+
+    private PendingRestore with(Progress next) {
+        return new PendingRestore(slot, target, source, top, revision, began, beganNanos, next);
+    }
+
+    /** Whether it began before the tenth feature level. Its rows get the revisions that write them, so other commands wait for it. */
+    boolean isExclusive() {
+        return began == 0;
+    }
+
+    boolean isRollback() {
+        return source == target;
     }
 
     boolean isSearching() {
-        return search.length > 0;
+        return progress.search.length > 0;
     }
 
-    /** The inode in the snapshot of the target or of an open directory; 0 for any other. */
-    long sourceOfOpen(View view, long directory) {
-        return directory == target ? source : new RestoreMarks(view).sourceOf(directory);
+    /** The bit that is added to an inode number of the snapshot, for an entry that has no number of its own yet. */
+    long provisional() {
+        return PROVISIONAL >>> slot;
     }
 
-    SnapshotTree snapshot(TreeView now) {
-        return new SnapshotTree(now, top, revision);
+    /** What stands for an inode in the keys of its rows. */
+    long key(long inode) {
+        return (long) slot << SLOT_SHIFT | inode;
     }
 
-    /** Whether a directory is the target, or has the same path below it as in the snapshot. It keeps its inode. */
-    boolean keeps(TreeView now, long directory) {
-        if (source != target || !now.isAttached(directory, target)) {
+    /** The inode in such a key. */
+    static long inode(byte[] key) {
+        return ByteWriter.int64At(key, 0) & ((1L << SLOT_SHIFT) - 1);
+    }
+
+    RestoreMarks marks(View view) {
+        return new RestoreMarks(view, this);
+    }
+
+    /** Whether an entry that keeps its inode differs from the snapshot, and has yet to be written. */
+    boolean replaces(byte[] row, Inode now, Inode before) {
+        return now.version() != before.version() && (isExclusive() || RowFormat.revision(row) < began);
+    }
+
+    /**
+     * An inode of the snapshot with the versions and the time that {@link RestoreWriter} gives it.
+     *
+     * @param replaced its state before the restore; absent if it is copied
+     */
+    Inode restored(Inode before, @Nullable Inode replaced) {
+        Inode.Draft draft = before.change(began, beganNanos);
+        draft.version = replaced == null ? began : Math.max(began, replaced.version() + 1);
+        if (replaced == null || replaced.contentVersion() != before.contentVersion()) {
+            draft.contentVersion = draft.version;
+        }
+        return draft.done();
+    }
+
+    /**
+     * Whether a rollback leaves a directory its inode: it is open as itself, or has the same path below such a directory as in the
+     * snapshot.
+     *
+     * @param now the tree without this restore
+     */
+    boolean keeps(TreeView now, TreeView then, RestoreMarks marks, long directory) {
+        if (!isRollback()) {
             return directory == target;
         }
-        SnapshotTree then = snapshot(now);
-        for (Inode at = now.directory(directory); at.number() != target; at = now.directory(at.parent())) {
-            Dentry before = then.lookup(at.parent(), Objects.requireNonNull(now.nameOf(at)));
-            if (before == null || before.inode() != at.number()) {
+        long at = directory;
+        while (marks.sourceOf(at) == 0) {
+            Inode inode = at == TreeView.ROOT ? null : now.find(at);
+            byte[] name = inode == null || !inode.isDirectory() ? null : now.nameOf(inode);
+            if (inode == null || name == null || marks.has(inode.parent(), name)) {
                 return false;
             }
+            Dentry before = then.lookup(inode.parent(), name);
+            if (before == null || before.inode() != at) {
+                return false;
+            }
+            at = inode.parent();
         }
-        return true;
-    }
-
-    /** Whether a restore is under way at, above or below a directory, so that its rows are not what readers see. */
-    static boolean overlaps(TreeView tree, long directory) {
-        PendingRestore pending = of(tree.view());
-        return pending != null
-                && (tree.isWithin(pending.target, directory) || tree.isWithin(directory, pending.target));
-    }
-
-    /** Whether a restore is under way at or below a directory. */
-    static boolean isWithin(TreeView tree, long directory) {
-        PendingRestore pending = of(tree.view());
-        return pending != null && tree.isWithin(pending.target, directory);
-    }
-
-    /** Whether a restore reads from the snapshot with this revision. */
-    static boolean needs(View view, long snapshot) {
-        PendingRestore pending = of(view);
-        return pending != null && pending.revision == snapshot;
-    }
-
-    /** The refusal of what has to wait for the end. */
-    static RefusedException busy(FilePath path) {
-        return Checks.refused(
-                ErrorCode.EBUSY, path, "a large restore is still being written: try again when it is done");
+        return marks.sourceOf(at) == at;
     }
 }

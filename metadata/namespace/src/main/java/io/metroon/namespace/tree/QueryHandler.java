@@ -135,13 +135,15 @@ final class QueryHandler implements Query.Handler<Reply> {
     public Reply handle(Query.GetSnapshots getSnapshots) {
         PathWalk.Found found = PathWalk.directory(tree, getSnapshots.path(), limits.linksFollowedMax());
         long directory = Checks.requireDentry(found.place()).inode();
-        PendingRestore pending = PendingRestore.of(tree.view());
+        Long restoring = Restores.of(tree.view()).all().stream()
+                .filter(restore -> restore.target() == directory)
+                .map(restore -> restore.progress().entries())
+                .reduce(Long::sum)
+                .orElse(null);
         return found.isPast()
                 ? new Reply.Snapshots(List.of())
                 : new Reply.Snapshots(
-                        new Snapshots(tree.view()).of(directory),
-                        new Schedules(tree.view()).of(directory),
-                        pending != null && pending.target() == directory ? pending.entries() : null);
+                        new Snapshots(tree.view()).of(directory), new Schedules(tree.view()).of(directory), restoring);
     }
 
     @Override

@@ -2,8 +2,11 @@ package io.metroon.namespace.tree;
 
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Reply;
+import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.Rows;
+import io.metroon.namespace.store.Table;
+import java.util.Iterator;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -53,14 +56,28 @@ final class ReclaimHandler {
     /** Returns how many more entries may be freed. */
     private int free(Command.Reclaim reclaim) {
         int left = reclaim.entriesMax();
-        OptionalLong detached = tree.firstDetached();
+        Restores unwritten = tree.unwritten();
+        OptionalLong detached = firstDetached(unwritten);
         while (left > 0 && detached.isPresent()) {
             left -= free(detached.getAsLong(), left);
-            detached = tree.firstDetached();
+            detached = firstDetached(unwritten);
         }
         left = past.reclaim(left);
         left = tree.extents().reclaim(left, reclaim.retentionMillis());
-        return trash.count(left);
+        // The trash may have entries without rows, which would not be counted.
+        return unwritten.areBackdated() ? left : trash.count(left);
+    }
+
+    /** The next detached directory to free, if any. Those into which a restore writes must wait. */
+    static OptionalLong firstDetached(Restores unwritten) {
+        Iterator<Row> detached = unwritten.view().scan(Table.DETACHED, new byte[0]);
+        while (detached.hasNext()) {
+            long directory = ByteWriter.int64At(detached.next().key(), 0);
+            if (!unwritten.hasOpen(directory)) {
+                return OptionalLong.of(directory);
+            }
+        }
+        return OptionalLong.empty();
     }
 
     /**

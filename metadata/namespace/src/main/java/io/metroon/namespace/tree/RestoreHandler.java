@@ -49,16 +49,16 @@ final class RestoreHandler {
 
     /** Writes some rows of a pending restore. Returns whether it did. */
     boolean write(Command.Reclaim reclaim) {
-        PendingRestore pending = PendingRestore.of(rows);
+        Restores pending = Restores.of(rows);
         // Freeing a snapshot moves the rows that are being searched, so the search ends first, even if the disk is low.
-        if (pending == null || !(reclaim.restores() || pending.isSearching())) {
+        if (pending.isEmpty() || !(reclaim.restores() || pending.first().isSearching())) {
             return false;
         }
-        new RestoreWriter(rows, tree, attributeRules, pending).run(reclaim.entriesMax());
+        new RestoreWriter(rows, tree, attributeRules, pending.first()).run(reclaim.entriesMax());
         return true;
     }
 
-    /** Directories don't know their size, so only an attempt tells whether a restore is small. */
+    /** Directories don't know their size, so only an attempt tells whether a restore is small. What it wrote ahead is undone too. */
     private Reply nowOrLater(Function<Writing, Reply.Snapshots> restore) {
         try {
             return restore.apply(Writing.NOW);
@@ -77,18 +77,24 @@ final class RestoreHandler {
     }
 
     Reply handle(SnapshotChange.Rollback rollback) {
+        return nowOrLater(writing -> rollBack(rollback, writing));
+    }
+
+    private Reply.Snapshots rollBack(SnapshotChange.Rollback rollback, Writing writing) {
         FilePath path = rollback.path();
         LookupResult place = PathWalk.resolve(tree, path, true, limits.linksFollowedMax());
         long directory = Checks.requireDirectory(place).inode();
         tree.permissions().require(path, tree.permissions().isSuperuser());
         long revision = snapshots.requireThere(rollback, directory).revision();
-        return nowOrLater(
-                writing -> rollBack(new SnapshotTree(tree, directory, revision), place, rollback.kept(), writing));
+        return rollBack(new SnapshotTree(tree, directory, revision), place, rollback.kept(), writing);
     }
 
     private Reply.Snapshots rollBack(SnapshotTree then, LookupResult place, Name kept, Writing writing) {
         Restorer restorer = restorer(place.path(), then, true);
         long top = Checks.requireDentry(place).inode();
+        if (writing == Writing.NOW && tree.unwritten().rollsBack(tree, top, then.revision())) {
+            throw Checks.refused(ErrorCode.E2BIG, place.path(), "has to undo a large restore");
+        }
         return replace(place, then.top(), kept, () -> {
             if (writing == Writing.NOW) {
                 new Rollback(rows, tree, restorer, place.path(), then, top).run();
@@ -105,7 +111,7 @@ final class RestoreHandler {
     }
 
     private Reply.Snapshots restore(SnapshotChange.Restore restore, Writing writing) {
-        PathWalk.Found from = PathWalk.find(tree, restore.source(), false, limits.linksFollowedMax());
+        PathWalk.Found from = PathWalk.findWritten(tree, restore.source(), false, limits.linksFollowedMax());
         Inode before = from.inode();
         if (!(from.tree() instanceof SnapshotTree then)) {
             throw Checks.refused(ErrorCode.EINVAL, restore.source(), "a symlink leads out of the snapshot");
@@ -180,7 +186,7 @@ final class RestoreHandler {
         } finally {
             if (!done) {
                 // The caller takes back the rows.
-                tree.past().forget(directory, kept);
+                tree.past().forget(directory, kept.revision());
             }
         }
         return new Reply.Snapshots(List.of(kept));

@@ -1,39 +1,55 @@
 package io.metroon.namespace.tree;
 
 import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.store.Lookahead;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.Rows;
 import io.metroon.namespace.store.Table;
 import io.metroon.namespace.store.View;
 import java.util.Iterator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The paths that commands have used below a {@link PendingRestore}. These were written ahead and may have changed since, so their own
- * rows count instead of the snapshot. {@link Table#RESTORE_MARK} has four kinds of rows:
+ * rows count instead of the snapshot. {@link Table#RESTORE_MARK} has four kinds of rows, with the slot in the first byte of each number:
  *
  * <ul>
  *   <li>directory (8), name → nothing: a marked name, which need not exist;
  *   <li>directory (8) → its inode in the snapshot: it is <em>open</em>, so its attributes are written and it may have marked names;
- *   <li>minus that inode (8) → the open directory;
+ *   <li>minus an inode of the snapshot (8) → the entry that was written from it;
  *   <li>0 (8) → nothing: all entries are written, and the marks are being removed.
  * </ul>
+ *
+ * @param view the current rows, also for readers of a snapshot: writing an entry ahead changes nothing that they see
  */
-record RestoreMarks(View view) {
-    private static final byte[] OBSOLETE = ByteWriter.key(0);
-
+record RestoreMarks(View view, PendingRestore restore) {
     boolean has(long directory, byte[] name) {
-        return view.get(Table.RESTORE_MARK, Dentry.key(directory, name)) != null;
+        return view.get(Table.RESTORE_MARK, Dentry.key(restore.key(directory), name)) != null;
     }
 
-    /** The inode that an open directory has in the snapshot; 0 if it isn't open. */
+    /** The marked names of a directory from one on, as rows whose keys end with them. */
+    Lookahead<Row> names(long directory, byte[] from) {
+        long start = restore.key(directory);
+        // Without a name, the directory's own row is passed.
+        Iterator<Row> rows = view.scan(Table.RESTORE_MARK, Dentry.key(start, from.length == 0 ? new byte[1] : from));
+        return new Lookahead<>() {
+            @Override
+            protected @Nullable Row advance() {
+                Row row = rows.hasNext() ? rows.next() : null;
+                return row != null && ByteWriter.int64At(row.key(), 0) == start ? row : null;
+            }
+        };
+    }
+
+    /** The inode that the target or an open directory has in the snapshot; 0 for any other. */
     long sourceOf(long directory) {
-        return number(directory);
+        return directory == restore.target() ? restore.source() : number(restore.key(directory));
     }
 
-    /** The open directory for one of the snapshot; 0 if there is none. */
-    long openedFrom(long source) {
-        return number(-source);
+    /** The entry that was written ahead from an inode of the snapshot; 0 if there is none. */
+    long writtenFrom(long source) {
+        return source == restore.source() ? restore.target() : number(-restore.key(source));
     }
 
     private long number(long key) {
@@ -42,29 +58,48 @@ record RestoreMarks(View view) {
     }
 
     boolean areObsolete() {
-        return view.get(Table.RESTORE_MARK, OBSOLETE) != null;
+        return view.get(Table.RESTORE_MARK, obsolete()) != null;
     }
 
-    static void mark(Rows rows, long directory, byte[] name) {
-        rows.put(Table.RESTORE_MARK, Dentry.key(directory, name), RowFormat.empty(rows.revision()));
+    private byte[] obsolete() {
+        return ByteWriter.key(restore.key(0));
     }
 
-    static void open(Rows rows, long directory, long source) {
-        rows.put(Table.RESTORE_MARK, ByteWriter.key(directory), RowFormat.of(rows.revision(), ByteWriter.key(source)));
-        rows.put(Table.RESTORE_MARK, ByteWriter.key(-source), RowFormat.of(rows.revision(), ByteWriter.key(directory)));
+    void mark(Rows rows, long directory, byte[] name) {
+        rows.put(Table.RESTORE_MARK, Dentry.key(restore.key(directory), name), RowFormat.empty(rows.revision()));
+    }
+
+    /** Notes that an entry was written ahead, and opens it if it is a directory. */
+    void written(Rows rows, Dentry entry, long source) {
+        if (entry.isDirectory()) {
+            put(rows, restore.key(entry.inode()), source);
+        }
+        if (entry.isDirectory() || !restore.isExclusive()) {
+            put(rows, -restore.key(source), entry.inode());
+        }
+    }
+
+    private static void put(Rows rows, long key, long number) {
+        rows.put(Table.RESTORE_MARK, ByteWriter.key(key), RowFormat.of(rows.revision(), ByteWriter.key(number)));
     }
 
     /** Removes some marks, once all entries are written. Returns whether none is left. */
-    static boolean remove(Rows rows, long marksMax) {
-        Iterator<Row> marks = rows.scan(Table.RESTORE_MARK, ByteWriter.key(TreeView.ROOT));
-        for (long left = marksMax; left > 0 && marks.hasNext(); left--) {
-            rows.remove(Table.RESTORE_MARK, marks.next().key());
+    boolean remove(Rows rows, long marksMax) {
+        long left = marksMax;
+        for (byte[] start : new byte[][] {ByteWriter.key(restore.key(TreeView.ROOT)), {(byte) ~restore.slot()}}) {
+            for (Iterator<Row> marks = rows.scan(Table.RESTORE_MARK, start); marks.hasNext(); left--) {
+                byte[] key = marks.next().key();
+                if (key[0] != start[0]) {
+                    break;
+                }
+                if (left == 0) {
+                    rows.put(Table.RESTORE_MARK, obsolete(), RowFormat.empty(rows.revision()));
+                    return false;
+                }
+                rows.remove(Table.RESTORE_MARK, key);
+            }
         }
-        if (marks.hasNext()) {
-            rows.put(Table.RESTORE_MARK, OBSOLETE, RowFormat.empty(rows.revision()));
-            return false;
-        }
-        rows.remove(Table.RESTORE_MARK, OBSOLETE);
+        rows.remove(Table.RESTORE_MARK, obsolete());
         return true;
     }
 }

@@ -1,6 +1,7 @@
 package io.metroon.namespace.tree;
 
 import io.metroon.namespace.ErrorCode;
+import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.bytes.ByteReader;
 import io.metroon.namespace.bytes.ByteWriter;
@@ -40,60 +41,83 @@ final class RestoreWriter {
         this.rows = rows;
         this.tree = tree;
         this.pending = pending;
-        then = pending.snapshot(tree);
+        then = SnapshotTree.asWritten(tree, pending.top(), pending.revision());
         restorer = new Restorer(tree, attributeRules, FilePath.ROOT, then, true, Restorer.Bounds.NONE);
-        marks = new RestoreMarks(rows);
+        marks = pending.marks(rows);
     }
 
     /** Lets a restore take effect. Its target has the right attributes already. */
     static void begin(Rows rows, Tree tree, FilePath path, SnapshotTree then, long source, long target) {
-        if (PendingRestore.of(rows) != null) {
-            throw PendingRestore.busy(path);
-        }
+        Restores earlier = Restores.of(rows);
+        boolean exclusive = tree.level() < FeatureLevel.TENTH;
         byte[] search = source == target ? ByteWriter.key(then.revision()) : NONE;
-        PendingRestore pending = new PendingRestore(target, source, then.top(), then.revision(), 0, search);
+        PendingRestore pending = new PendingRestore(
+                earlier.requireFreeSlot(path),
+                target,
+                source,
+                then.top(),
+                then.revision(),
+                exclusive ? 0 : rows.revision(),
+                tree.nowNanos(),
+                new PendingRestore.Progress(0, search, false));
         for (long directory : tree.past().directories()) {
-            if (tree.isWithin(directory, target) && !pending.keeps(tree, directory)) {
+            if (tree.isWithin(directory, target) && !pending.keeps(tree, then, pending.marks(rows), directory)) {
                 throw Checks.refused(
                         ErrorCode.EBUSY, path, "a new or moved directory below has snapshots: delete these first");
             }
         }
-        pending.save(rows);
+        Restores.save(rows, pending);
         if (source != target) {
-            enqueue(rows, target, source, NONE);
+            enqueue(rows, pending, target, source, NONE);
         }
     }
 
-    private static void enqueue(Rows rows, long directory, long source, byte[] from) {
-        rows.put(Table.RESTORE, ByteWriter.key(directory), RowFormat.of(rows.revision(), Dentry.key(source, from)));
+    private static void enqueue(Rows rows, PendingRestore pending, long directory, long source, byte[] from) {
+        byte[] key = ByteWriter.key(pending.key(directory));
+        rows.put(Table.RESTORE, key, RowFormat.of(rows.revision(), Dentry.key(source, from)));
     }
 
     private boolean mayGoOn() {
         return rowsLeft > restorer.bytes() / BYTES_PER_ROW;
     }
 
-    /** Writes one entry of an open directory for a command that is about to use it, and opens it if it is a directory. */
-    void writeAhead(long directory, long source, byte[] name) {
-        if (marks.has(directory, name)) {
-            return;
-        }
-        Dentry before = then.lookup(source, name);
-        if (!isWritten(directory, name)) {
-            restoreEntry(new LookupResult(FilePath.ROOT, directory, name, tree.lookup(directory, name)), before);
-        }
-        RestoreMarks.mark(rows, directory, name);
-        if (before != null && before.isDirectory()) {
-            Inode now = tree.inode(Objects.requireNonNull(tree.lookup(directory, name)));
-            if (now.number() == before.inode()
-                    && now.version() != then.inode(before).version()) {
-                restorer.restoreDirectory(now.number());
-            }
-            RestoreMarks.open(rows, now.number(), before.inode());
+    /** Dates rows back to the restore. So snapshots that were taken since show them, and only earlier ones keep what they replace. */
+    private void backdated(Runnable writing) {
+        if (pending.isExclusive()) {
+            writing.run();
+        } else {
+            tree.backdated(pending.began(), pending.beganNanos(), writing);
         }
     }
 
+    /**
+     * Writes and marks one name of an open directory, and opens its entry if that is a directory. Earlier restores must have written
+     * this name, here and in the snapshot.
+     */
+    void writeAhead(long directory, long source, byte[] name) {
+        backdated(() -> {
+            Dentry before = then.lookup(source, name);
+            if (!isWritten(directory, name)) {
+                restoreEntry(new LookupResult(FilePath.ROOT, directory, name, tree.lookup(directory, name)), before);
+            }
+            marks.mark(rows, directory, name);
+            if (before != null) {
+                Dentry now = Objects.requireNonNull(tree.lookup(directory, name));
+                if (now.isDirectory() && now.inode() == before.inode() && differs(now.inode())) {
+                    restorer.restoreDirectory(now.inode());
+                }
+                marks.written(rows, now, before.inode());
+            }
+        });
+    }
+
+    private boolean differs(long directory) {
+        byte[] row = Objects.requireNonNull(rows.get(Table.INODE, ByteWriter.key(directory)));
+        return pending.replaces(row, Inode.decode(directory, row), then.directory(directory));
+    }
+
     private boolean isWritten(long directory, byte[] name) {
-        byte[] queued = rows.get(Table.RESTORE, ByteWriter.key(directory));
+        byte[] queued = rows.get(Table.RESTORE, ByteWriter.key(pending.key(directory)));
         return queued == null
                 ? !pending.isSearching()
                 : Arrays.compareUnsigned(
@@ -101,36 +125,37 @@ final class RestoreWriter {
                         < 0;
     }
 
-    /** Changes about so many entries. */
+    /** Changes about so many entries. Only for the oldest restore. */
     void run(int entriesMax) {
         rowsLeft = (long) entriesMax * ROWS_PER_CHANGE;
         if (pending.isSearching()) {
-            pending.after(0, search()).save(rows);
+            Restores.save(rows, pending.after(0, search()));
             return;
         }
         while (mayGoOn()) {
-            Iterator<Row> queue = rows.scan(Table.RESTORE, ByteWriter.key(TreeView.ROOT));
-            if (!queue.hasNext()) {
-                if (RestoreMarks.remove(rows, entriesMax)) {
+            Iterator<Row> queue = rows.scan(Table.RESTORE, ByteWriter.key(pending.key(TreeView.ROOT)));
+            Row next = queue.hasNext() ? queue.next() : null;
+            if (next == null || next.key()[0] != pending.slot()) {
+                if (marks.remove(rows, entriesMax)) {
                     finish();
                     return;
                 }
                 break;
             }
-            Row next = queue.next();
             ByteReader in = RowFormat.payload(next.value());
-            restoreEntries(ByteWriter.int64At(next.key(), 0), in.int64(), in.rest());
+            backdated(() -> restoreEntries(PendingRestore.inode(next.key()), in.int64(), in.rest()));
         }
-        pending.after(changes, NONE).save(rows);
+        Restores.save(rows, pending.after(changes, NONE));
     }
 
     /** Returns where to go on. */
     private byte[] search() {
-        Iterator<Row> changed = rows.scan(Table.PAST_DIRECTORY, pending.search());
+        Iterator<Row> changed =
+                rows.scan(Table.PAST_DIRECTORY, pending.progress().search());
         while (changed.hasNext() && mayGoOn()) {
             long directory = ByteWriter.int64At(changed.next().key(), Long.BYTES);
-            if (pending.keeps(tree, directory)) {
-                enqueue(rows, directory, directory, NONE);
+            if (pending.keeps(tree, then, marks, directory)) {
+                enqueue(rows, pending, directory, directory, NONE);
             }
             rowsLeft -= ROWS_PER_CHANGE;
         }
@@ -138,13 +163,13 @@ final class RestoreWriter {
     }
 
     private void restoreEntries(long directory, long source, byte[] from) {
-        boolean open = pending.sourceOfOpen(rows, directory) != 0;
+        boolean open = marks.sourceOf(directory) != 0;
         Lookahead<Row> current = tree.children(directory, from);
         Lookahead<Row> wanted = then.children(source, from);
         while (current.hasNext() || wanted.hasNext()) {
             byte[] name = firstName(current, wanted);
             if (!mayGoOn()) {
-                enqueue(rows, directory, source, name);
+                enqueue(rows, pending, directory, source, name);
                 return;
             }
             LookupResult place = new LookupResult(FilePath.ROOT, directory, name, take(current, name));
@@ -153,10 +178,10 @@ final class RestoreWriter {
             changes += changed ? 1 : 0;
             rowsLeft -= changed ? ROWS_PER_CHANGE : 1;
         }
-        if (directory == source && !open) {
+        if (directory == source && !open && (pending.isExclusive() || differs(directory))) {
             restorer.restoreDirectory(directory);
         }
-        rows.remove(Table.RESTORE, ByteWriter.key(directory));
+        rows.remove(Table.RESTORE, ByteWriter.key(pending.key(directory)));
         rowsLeft -= ROWS_PER_CHANGE;
     }
 
@@ -196,15 +221,23 @@ final class RestoreWriter {
             Inode made = restorer.copyAlone(then.inode(before), place);
             if (made.isDirectory()) {
                 tree.nameDirectory(place, made);
-                enqueue(rows, made.number(), before.inode(), NONE);
+                enqueue(rows, pending, made.number(), before.inode(), NONE);
             }
         }
         return true;
     }
 
-    /** Watchers are told once more, since inode numbers and versions are final only now. */
     private void finish() {
-        rows.remove(Table.RESTORE, PendingRestore.KEY);
+        Restores.removeFirst(rows);
+        if (pending.isExclusive()) {
+            tellWatchers();
+        } else {
+            tree.past().release(pending.top(), pending.revision());
+        }
+    }
+
+    /** The versions of an exclusive restore are final only at its end. */
+    private void tellWatchers() {
         LookupResult place = LookupResult.itself(FilePath.ROOT, pending.target(), placeOf(pending.target()));
         Inode done = tree.change(place, tree.directory(pending.target())).done();
         tree.save(place, done);

@@ -3,59 +3,73 @@ package io.metroon.namespace.tree;
 import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.store.Lookahead;
 import io.metroon.namespace.store.Row;
-import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.Table;
 import io.metroon.namespace.store.View;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of entries as they will be when a {@link PendingRestore} is written: below its directory they come from the snapshot,
- * unless they have {@link RestoreMarks}. An entry that has no row of its own yet gets a provisional inode number, since its old one
- * may be in use elsewhere. For one query.
+ * unless they have {@link RestoreMarks}. Only inode numbers differ. An entry that will be copied gets a provisional one, since its old
+ * one may be in use elsewhere. For one query.
  */
 final class RestoredView implements View {
-    /** Added to the number in the snapshot. The sum is still exact in JavaScript. */
-    private static final long PROVISIONAL = 1L << 52;
-
     private final PendingRestore restore;
-    private final TreeView now;
-    private final PastView then;
     private final RestoreMarks marks;
+    private final TreeView now;
+    private final TreeView then;
+
+    /** Whether the rows of an inode that keeps its number come from the snapshot. */
     private final Map<Long, Boolean> kept = new HashMap<>();
 
-    RestoredView(View current, PendingRestore restore) {
+    /**
+     * A view.
+     *
+     * @param below the rows without this restore
+     * @param snapshot those that it restores
+     */
+    RestoredView(PendingRestore restore, RestoreMarks marks, View below, View snapshot) {
         this.restore = restore;
-        now = new TreeView(current);
-        marks = new RestoreMarks(current);
-        then = new PastView(current, restore.revision());
+        this.marks = marks;
+        now = new TreeView(below);
+        then = new TreeView(snapshot);
+    }
+
+    private boolean isProvisional(long inode) {
+        return (inode & restore.provisional()) != 0;
+    }
+
+    private long inSnapshot(long inode) {
+        return inode & ~restore.provisional();
     }
 
     private boolean isRestored(long inode) {
-        return inode >= PROVISIONAL || kept.computeIfAbsent(inode, directory -> restore.keeps(now, directory));
+        return isProvisional(inode)
+                || kept.computeIfAbsent(inode, directory -> restore.keeps(now, then, marks, directory));
     }
 
     @Override
     public byte @Nullable [] get(Table table, byte[] key) {
         long inode = ByteWriter.int64At(key, 0);
-        long source = restore.sourceOfOpen(now.view(), inode);
+        long source = marks.sourceOf(inode);
         byte[] name = Dentry.name(key);
         // Of an open directory, only the names without a mark come from the snapshot.
         boolean fromSnapshot = source == 0 ? isRestored(inode) : table == Table.DENTRY && !marks.has(inode, name);
         if (!fromSnapshot) {
             return now.view().get(table, key);
         }
-        byte[] value = then.get(table, Dentry.key(source == 0 ? inode % PROVISIONAL : source, name));
+        byte[] value = then.view().get(table, Dentry.key(source == 0 ? inSnapshot(inode) : source, name));
         // A reader of an earlier restore may ask for any provisional number. The way up from there must end.
-        if (value == null || inode == PROVISIONAL + TreeView.ROOT) {
+        if (value == null || inode == restore.provisional() + TreeView.ROOT) {
             return null;
         }
         return switch (table) {
-            case DENTRY -> renumbered(key, value);
-            case INODE -> withParentNow(inode, value);
+            case DENTRY -> entry(key, value);
+            case INODE -> attributes(key, Inode.decode(inode, value));
             default -> value;
         };
     }
@@ -65,33 +79,38 @@ final class RestoredView implements View {
     public Iterator<Row> scan(Table table, byte[] from) {
         long directory = ByteWriter.int64At(from, 0);
         byte[] name = Dentry.name(from);
-        long source = restore.sourceOfOpen(now.view(), directory);
+        long source = marks.sourceOf(directory);
         if (source != 0) {
-            return withMarked(directory, restored(directory, source, name), now.children(directory, name));
+            return withMarked(directory, entries(directory, source, name), marks.names(directory, name));
         }
         return isRestored(directory)
-                ? restored(directory, directory % PROVISIONAL, name)
+                ? entries(directory, inSnapshot(directory), name)
                 : now.view().scan(table, from);
     }
 
-    private Iterator<Row> withMarked(long directory, Lookahead<Row> restored, Lookahead<Row> current) {
+    private Iterator<Row> withMarked(long directory, Lookahead<Row> restored, Lookahead<Row> marked) {
         return new Lookahead<>() {
             @Override
             protected @Nullable Row advance() {
-                Row shown = null;
-                while (shown == null && (restored.hasNext() || current.hasNext())) {
-                    byte[] name = RestoreWriter.firstName(restored, current);
+                while (restored.hasNext() || marked.hasNext()) {
+                    byte[] name = RestoreWriter.firstName(restored, marked);
                     Row old = RestoreWriter.takeRow(restored, name);
-                    Row own = RestoreWriter.takeRow(current, name);
-                    shown = marks.has(directory, name) ? own : old;
+                    if (RestoreWriter.takeRow(marked, name) == null) {
+                        return old;
+                    }
+                    byte[] key = Dentry.key(directory, name);
+                    byte[] own = now.view().get(Table.DENTRY, key);
+                    if (own != null) {
+                        return new Row(key, own);
+                    }
                 }
-                return shown;
+                return null;
             }
         };
     }
 
-    private Lookahead<Row> restored(long directory, long source, byte[] from) {
-        Iterator<Row> rows = then.scan(Table.DENTRY, Dentry.key(source, from));
+    private Lookahead<Row> entries(long directory, long source, byte[] from) {
+        Iterator<Row> rows = then.children(source, from);
         return new Lookahead<>() {
             @Override
             protected @Nullable Row advance() {
@@ -100,29 +119,58 @@ final class RestoredView implements View {
                 }
                 Row row = rows.next();
                 byte[] key = Dentry.key(directory, Dentry.name(row.key()));
-                return new Row(key, renumbered(key, row.value()));
+                return new Row(key, entry(key, row.value()));
             }
         };
     }
 
-    private byte[] renumbered(byte[] key, byte[] value) {
+    /** The row of a name, from that in the snapshot. */
+    private byte[] entry(byte[] key, byte[] value) {
         Dentry before = Dentry.decode(value);
-        byte[] current = now.view().get(Table.DENTRY, key);
-        boolean stays = before.isDirectory()
-                ? current != null && Dentry.decode(current).inode() == before.inode()
-                : before.embedded() != null && Arrays.equals(current, value);
-        return stays
-                ? value
-                : new Dentry(PROVISIONAL + before.inode(), before.type(), before.embedded())
-                        .encode(RowFormat.revision(value));
+        byte[] current =
+                isProvisional(ByteWriter.int64At(key, 0)) ? null : now.view().get(Table.DENTRY, key);
+        boolean stays = current != null && Dentry.decode(current).inode() == before.inode();
+        long copy = restore.provisional() + before.inode();
+        if (before.isDirectory()) {
+            return stays ? value : new Dentry(copy, before.type()).encode(restore.began());
+        }
+        if (restore.isExclusive()) {
+            boolean same = before.embedded() != null && Arrays.equals(current, value);
+            return same ? value : new Dentry(copy, before.type(), before.embedded()).encode(restore.began());
+        }
+        Inode file = then.inode(before);
+        if (current == null || !stays) {
+            return new Dentry(copy, before.type(), restore.restored(file, null)).encode(restore.began());
+        }
+        Inode replaced = now.inode(Dentry.decode(current));
+        boolean differs = restore.replaces(current, replaced, file);
+        kept.put(before.inode(), differs);
+        return differs
+                ? new Dentry(before.inode(), before.type(), restore.restored(file, replaced)).encode(restore.began())
+                : current;
     }
 
-    private byte[] withParentNow(long number, byte[] value) {
-        Inode inode = Inode.decode(number, value);
-        if (!inode.isDirectory() || isRestored(inode.parent())) {
-            return value;
+    /** The row of an inode, from that in the snapshot. */
+    private byte[] attributes(byte[] key, Inode before) {
+        Inode placed = before.isDirectory() ? before.below(parentNow(before)) : before;
+        if (restore.isExclusive()) {
+            return placed.encode(restore.began());
         }
-        long open = inode.parent() == restore.source() ? restore.target() : marks.openedFrom(inode.parent());
-        return inode.below(open == 0 ? PROVISIONAL + inode.parent() : open).encode(RowFormat.revision(value));
+        if (isProvisional(before.number())) {
+            return restore.restored(placed, null).encode(restore.began());
+        }
+        byte[] current = Objects.requireNonNull(now.view().get(Table.INODE, key));
+        Inode replaced = Inode.decode(before.number(), current);
+        return restore.replaces(current, replaced, before)
+                ? restore.restored(placed, replaced).encode(restore.began())
+                : current;
+    }
+
+    private long parentNow(Inode directory) {
+        long open = marks.writtenFrom(directory.parent());
+        if (open != 0) {
+            return open;
+        }
+        return isRestored(directory.parent()) ? directory.parent() : restore.provisional() + directory.parent();
     }
 }

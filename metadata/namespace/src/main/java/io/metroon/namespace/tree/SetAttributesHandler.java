@@ -27,7 +27,7 @@ final class SetAttributesHandler {
         Dentry dentry = set.mustBeDirectory() ? Checks.requireDirectory(place) : Checks.requireDentry(place);
         Inode inode = tree.inode(dentry);
         Checks.requireLegal(set.attributes(), inode.type(), limits);
-        Checks.requireCondition(set.condition(), set.path(), inode);
+        Checks.requireCondition(tree, set.condition(), set.path(), inode);
         lockRules.requireUnlocked(place);
         Inode changed = set.attributes().equals(Attributes.NONE) ? inode : change(set, place, inode);
         return new Reply.Stated(tree.stat(set.path(), changed), false);

@@ -23,7 +23,7 @@ final class SnapshotHandler implements SnapshotChange.Handler<Reply> {
     private static final long EVERY_MILLIS_MAX = Duration.ofDays(366).toMillis();
     private static final int KEEP_MAX = 1_000;
 
-    /** How long a schedule waits for a restore before it looks again. */
+    /** How long a schedule waits for an exclusive restore before it looks again. */
     private static final long POSTPONED_MILLIS = 60_000;
     /** Housekeeping looks at all of them each time. */
     private static final int SCHEDULES_MAX = 1_000;
@@ -55,13 +55,13 @@ final class SnapshotHandler implements SnapshotChange.Handler<Reply> {
     DirectorySnapshot take(FilePath path, long directory, Name name, boolean held) {
         requireFree(path, directory, name);
         tree.past().requireRoom();
-        if (PendingRestore.overlaps(tree, directory)) {
-            throw PendingRestore.busy(path);
+        if (Restores.of(rows).exclude(tree, directory)) {
+            throw Restores.busy(path);
         }
         DirectorySnapshot taken = new DirectorySnapshot(
                 name, rows.revision() - 1, tree.nowNanos(), tree.permissions().user(), held);
         put(directory, taken);
-        tree.past().add(directory, taken);
+        tree.past().add(directory, taken.revision());
         PastSum.begin(rows, taken.revision());
         return taken;
     }
@@ -104,11 +104,16 @@ final class SnapshotHandler implements SnapshotChange.Handler<Reply> {
             throw Checks.refused(
                     ErrorCode.EBUSY, delete.path(), "snapshot " + delete.name() + " is held: release it first");
         }
-        if (PendingRestore.needs(rows, deleted.revision())) {
-            throw PendingRestore.busy(delete.path());
+        if (mustStay(deleted)) {
+            throw Restores.busy(delete.path());
         }
         remove(directory, deleted);
         return new Reply.Done();
+    }
+
+    private boolean mustStay(DirectorySnapshot snapshot) {
+        Restores pending = Restores.of(rows);
+        return pending.isExclusive() && pending.need(snapshot.revision());
     }
 
     private void remove(long directory, DirectorySnapshot deleted) {
@@ -118,7 +123,7 @@ final class SnapshotHandler implements SnapshotChange.Handler<Reply> {
         } else {
             rows.remove(Table.SNAPSHOT, ByteWriter.key(directory));
         }
-        tree.past().remove(directory, deleted);
+        tree.past().remove(directory, deleted.revision());
     }
 
     @Override
@@ -182,12 +187,16 @@ final class SnapshotHandler implements SnapshotChange.Handler<Reply> {
             return false;
         }
         long directory = Schedules.directory(due);
-        if (!tree.isAttached(directory, TreeView.ROOT)) {
+        Restores pending = Restores.of(rows);
+        boolean exists = pending.areBackdated()
+                ? tree.forReading().hasPath(directory)
+                : tree.isAttached(directory, TreeView.ROOT);
+        if (!exists) {
             rows.remove(Table.SNAPSHOT, due.key());
             return true;
         }
         SnapshotSchedule schedule = Schedules.decode(due);
-        if (PendingRestore.overlaps(tree, directory)) {
+        if (pending.exclude(tree, directory)) {
             SnapshotSchedule later = new SnapshotSchedule(
                     schedule.name(), schedule.everyMillis(), schedule.keep(), now + POSTPONED_MILLIS);
             rows.put(Table.SNAPSHOT, due.key(), Schedules.encode(later, rows.revision()));
@@ -196,7 +205,7 @@ final class SnapshotHandler implements SnapshotChange.Handler<Reply> {
         rows.put(Table.SNAPSHOT, due.key(), Schedules.encode(schedule.after(now), rows.revision()));
         List<DirectorySnapshot> earlier = snapshots.of(directory).stream()
                 .filter(snapshot -> !snapshot.held() && schedule.owns(snapshot.name()))
-                .filter(snapshot -> !PendingRestore.needs(rows, snapshot.revision()))
+                .filter(snapshot -> !mustStay(snapshot))
                 .toList();
         int tooMany = Math.max(0, earlier.size() + 1 - schedule.keep());
         earlier.subList(0, tooMany).forEach(snapshot -> remove(directory, snapshot));

@@ -1,8 +1,10 @@
 package io.metroon.namespace.tree;
 
+import io.metroon.namespace.store.View;
+
 /**
  * Everything below a directory as one of its snapshots shows it. Nothing else is there: a link that leads out ends in the current tree.
- * As thread-safe as the current tree.
+ * For one query or command.
  */
 final class SnapshotTree extends TreeView {
     private final TreeView today;
@@ -15,11 +17,20 @@ final class SnapshotTree extends TreeView {
      * @param top the directory
      */
     SnapshotTree(TreeView today, long top, long revision) {
-        super(new PastView(today.view(), revision));
+        this(today, top, revision, Restores.unwritten(today.view()).entries(revision));
+    }
+
+    private SnapshotTree(TreeView today, long top, long revision, View entries) {
+        super(new PastView(today.view(), revision), entries);
         this.today = today;
         this.top = top;
         this.revision = revision;
         serve(today.admission());
+    }
+
+    /** A snapshot without what restores have yet to write. */
+    static SnapshotTree asWritten(TreeView today, long top, long revision) {
+        return new SnapshotTree(today, top, revision, new PastView(today.view(), revision));
     }
 
     /** The directory of the snapshot. */

@@ -100,11 +100,21 @@ record Snapshots(View view) {
         return snapshots;
     }
 
-    /** The key of the first deleted snapshot whose rows are not freed; null if there is none. */
+    /** Whether a row is a deleted snapshot that a restore still reads. */
+    static boolean isStillRead(Row row) {
+        return directory(row) == DELETED && !RowFormat.payload(row.value()).atEnd();
+    }
+
+    /** The key of the first deleted snapshot whose rows can be freed; null if there is none. */
     static byte @Nullable [] firstDeleted(View view) {
         Iterator<Row> rows = view.scan(Table.SNAPSHOT, deletedKey(0));
-        Row first = rows.hasNext() ? rows.next() : null;
-        return first != null && directory(first) == DELETED ? first.key() : null;
+        while (rows.hasNext()) {
+            Row row = rows.next();
+            if (!isStillRead(row)) {
+                return directory(row) == DELETED ? row.key() : null;
+            }
+        }
+        return null;
     }
 
     /** A snapshot of a directory: ENOENT. */

@@ -39,6 +39,7 @@ final class StateCheck implements SnapshotReader.RowCheck {
     private final Set<String> users = new HashSet<>();
     private final Set<Long> snapshots = new HashSet<>();
     private final Set<Long> pastDirectories = new HashSet<>();
+    private final Set<Integer> restores = new HashSet<>();
 
     /** Each sum is zero at the end if the references in one table match the rows of another. */
     private long names;
@@ -51,7 +52,6 @@ final class StateCheck implements SnapshotReader.RowCheck {
     private long shares;
     private long lockRows;
     private long trashRows;
-    private boolean restoring;
 
     private Usage usage = new Usage(0, 0, 0, 0);
     private long keys;
@@ -142,20 +142,26 @@ final class StateCheck implements SnapshotReader.RowCheck {
             case PAST_SUM -> PastSum.decode(row.value());
             case NEW_NAME -> requireDirectory(ByteWriter.int64At(row.key(), 0));
             case RESTORE -> addRestore(row);
-            case RESTORE_MARK -> require(restoring, "a restore that has ended has left marks");
+            case RESTORE_MARK -> requireRestore(row);
             case UPLOAD, DOOMED, META -> {}
         }
     }
 
     private void addRestore(Row row) {
-        if (Arrays.equals(row.key(), PendingRestore.KEY)) {
-            PendingRestore pending = PendingRestore.decode(row.value());
-            restoring = true;
-            requireDirectory(pending.target());
-            require(snapshots.contains(pending.revision()), "a restore reads a snapshot that doesn't exist");
-        } else {
-            requireDirectory(ByteWriter.int64At(row.key(), 0));
+        if (!Arrays.equals(row.key(), Restores.KEY)) {
+            requireRestore(row);
+            requireDirectory(PendingRestore.inode(row.key()));
+            return;
         }
+        for (PendingRestore pending : Restores.decode(row.value())) {
+            require(restores.add(pending.slot()), "two restores have the same slot");
+            require(snapshots.contains(pending.revision()), "a restore reads a snapshot that doesn't exist");
+        }
+    }
+
+    private void requireRestore(Row row) {
+        int slot = Math.max(row.key()[0], ~row.key()[0]);
+        require(restores.contains(slot), "a restore that has ended has left rows");
     }
 
     private void addTrash(Row row) {

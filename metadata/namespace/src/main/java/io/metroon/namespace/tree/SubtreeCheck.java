@@ -27,8 +27,8 @@ final class SubtreeCheck {
     }
 
     /** Refuses with the path that may not be deleted, or with E2BIG if there are too many entries to check. */
-    static void requireDeletable(TreeView tree, FilePath path, Inode directory) {
-        SubtreeCheck check = new SubtreeCheck(tree, path);
+    static void requireDeletable(Tree tree, FilePath path, Inode directory) {
+        SubtreeCheck check = new SubtreeCheck(tree.forChecking(), path);
         if (!check.permissions.isSuperuser()) {
             check.requireClearable(path, directory);
         }

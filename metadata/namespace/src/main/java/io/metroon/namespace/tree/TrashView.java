@@ -189,8 +189,9 @@ record TrashView(View view) {
     }
 
     /** Whether housekeeping has something to count or to delete. */
-    boolean hasWork(long clockMillis) {
-        return first(key(UNCOUNTED)).isPresent() || firstDue(clockMillis).isPresent();
+    boolean hasWork(long clockMillis, boolean counting) {
+        return (counting && first(key(UNCOUNTED)).isPresent())
+                || firstDue(clockMillis).isPresent();
     }
 
     /** A page of what a caller may see. */

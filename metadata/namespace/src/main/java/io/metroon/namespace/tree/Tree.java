@@ -10,9 +10,9 @@ import io.metroon.namespace.store.Counters;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.Rows;
 import io.metroon.namespace.store.Table;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The current tree, and the steps by which commands change it. Invariants between commands:
@@ -35,6 +35,7 @@ final class Tree extends TreeView {
     private final Extents extents;
     private final Past past;
     private final NewNames newNames;
+    private final Restores none;
     private final ChangeRecorder changes = new ChangeRecorder(this);
     private long nowNanos;
     private long clockMillis;
@@ -46,6 +47,7 @@ final class Tree extends TreeView {
         extents = new Extents(rows);
         past = new Past(rows, extents);
         newNames = new NewNames(rows, past);
+        none = new Restores(rows, List.of());
     }
 
     /** To be called when the rows were replaced. */
@@ -54,29 +56,65 @@ final class Tree extends TreeView {
         newNames.reset();
     }
 
-    private @Nullable PendingRestore unwritten() {
-        return past.count() == 0 ? null : PendingRestore.unwritten(rows);
+    /** The restores of which some entries have no rows. Each needs a snapshot, so most clusters pay no lookup. */
+    Restores unwritten() {
+        return past.count() == 0 ? none : Restores.unwritten(rows);
     }
 
     @Override
     void prepare(FilePath path, int depth, long directory, byte[] name) {
-        PendingRestore pending = unwritten();
-        long source = pending == null ? 0 : pending.sourceOfOpen(rows, directory);
-        if (pending == null || source == 0) {
-            return;
+        Restores restores = unwritten();
+        if (level() < FeatureLevel.NINTH && restores.hasOpen(directory)) {
+            throw Restores.busy(path.prefix(depth));
         }
-        if (level() < FeatureLevel.NINTH) {
-            throw PendingRestore.busy(path.prefix(depth));
-        }
-        new RestoreWriter(rows, this, new AttributeRules(this, limits), pending).writeAhead(directory, source, name);
+        writeAhead(restores, directory, name);
     }
 
-    /** Refuses to move or remove a directory whose entries a restore may still have to write: EBUSY. */
+    private void writeAhead(Restores restores, long directory, byte[] name) {
+        for (PendingRestore restore : restores.all()) {
+            RestoreMarks marks = restore.marks(rows);
+            long source = marks.sourceOf(directory);
+            if (source != 0 && !marks.has(directory, name)) {
+                writeAhead(restores.upTo(restore.revision()), source, name);
+                new RestoreWriter(rows, this, new AttributeRules(this, limits), restore)
+                        .writeAhead(directory, source, name);
+            }
+        }
+    }
+
+    /** Writes rows as the log entry with an earlier revision and time would have. */
+    void backdated(long revision, long nanos, Runnable writing) {
+        long entryNanos = nowNanos;
+        nowNanos = nanos;
+        try {
+            rows.backdated(revision, writing);
+        } finally {
+            nowNanos = entryNanos;
+            newNames.forgetShown();
+        }
+    }
+
+    /** Refuses to move or remove a directory whose entries an exclusive restore may still have to write: EBUSY. */
     void requireWritten(LookupResult place) {
         Dentry dentry = place.dentry();
-        if (dentry != null && unwritten() != null && new RestoreMarks(rows).sourceOf(dentry.inode()) != 0) {
-            throw PendingRestore.busy(place.path());
+        Restores restores = dentry != null && dentry.isDirectory() ? unwritten() : none;
+        if (dentry != null
+                && restores.isExclusive()
+                && restores.hasOpen(dentry.inode())
+                && dentry.inode() != restores.first().target()) {
+            throw Restores.busy(place.path());
         }
+    }
+
+    @Override
+    boolean isEmpty(long directory) {
+        TreeView shown = unwritten().hasOpen(directory) ? forChecking() : this;
+        return shown == this ? super.isEmpty(directory) : shown.isEmpty(directory);
+    }
+
+    /** The tree in which to check what is below a directory that a command removes. An exclusive restore refuses that anyway. */
+    TreeView forChecking() {
+        return unwritten().isExclusive() ? this : forReading();
     }
 
     /** The chunked contents. */
@@ -169,6 +207,7 @@ final class Tree extends TreeView {
         past.keepEntry(to.directory(), Checks.requireName(to));
         Inode.Draft draft = change(inode);
         if (inode.isDirectory()) {
+            unwritten().moved(rows, inode.number());
             draft.holders = past.afterMove(inode, to.directory());
             draft.parent = to.directory();
         } else {
@@ -277,7 +316,10 @@ final class Tree extends TreeView {
 
     /** Removes one link to an inode without entries, and frees the inode after the last. */
     void release(Inode inode) {
-        if (inode.nlink() > 1) {
+        if (inode.isDirectory() && unwritten().hasOpen(inode.number())) {
+            // A restore still needs its row.
+            detach(inode.number());
+        } else if (inode.nlink() > 1) {
             Inode.Draft draft = change(inode);
             draft.nlink--;
             saveRow(draft.done());
@@ -338,14 +380,6 @@ final class Tree extends TreeView {
     void freeDetached(long directory) {
         free(directory(directory));
         rows.remove(Table.DETACHED, ByteWriter.key(directory));
-    }
-
-    /** The next detached directory to free, if any. */
-    java.util.OptionalLong firstDetached() {
-        var trash = rows.scan(Table.DETACHED, new byte[0]);
-        return trash.hasNext()
-                ? java.util.OptionalLong.of(ByteWriter.int64At(trash.next().key(), 0))
-                : java.util.OptionalLong.empty();
     }
 
     /** Sets a file's inline content, or removes the row if it is empty. */

@@ -37,18 +37,20 @@ class TreeView {
         this(view, view);
     }
 
-    private TreeView(View view, View entries) {
+    TreeView(View view, View entries) {
         this.view = view;
         this.entries = entries;
     }
 
-    /** The current tree as readers see it: with the result of a {@link PendingRestore}. */
+    /** The current tree as readers see it: with the results of {@link Restores}. For one query. */
     final TreeView forReading() {
-        PendingRestore pending = PendingRestore.unwritten(view);
-        if (pending == null) {
+        View shown = view instanceof PastReads.TreeOnly past
+                ? past.entries()
+                : Restores.unwritten(view).entries(Restores.NOW);
+        if (shown == view) {
             return this;
         }
-        TreeView restored = new TreeView(view, new RestoredView(view, pending));
+        TreeView restored = new TreeView(view, shown);
         restored.serve(admission);
         return restored;
     }
@@ -113,6 +115,19 @@ class TreeView {
         while (at != top) {
             Inode inode = at == ROOT || isDetached(at) ? null : find(at);
             if (inode == null) {
+                return false;
+            }
+            at = inode.parent();
+        }
+        return true;
+    }
+
+    /** Whether a path leads to a directory. Unlike {@link #isAttached} it reads the names, and so sees what a restore has removed. */
+    final boolean hasPath(long directory) {
+        long at = directory;
+        while (at != ROOT) {
+            Inode inode = find(at);
+            if (inode == null || nameOf(inode) == null) {
                 return false;
             }
             at = inode.parent();

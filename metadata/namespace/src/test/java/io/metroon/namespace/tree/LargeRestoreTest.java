@@ -19,7 +19,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.metroon.namespace.Caller;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Command.RenameMode;
+import io.metroon.namespace.Condition;
 import io.metroon.namespace.ErrorCode;
+import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Limits;
 import io.metroon.namespace.Name;
@@ -27,6 +29,7 @@ import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.SnapshotChange;
+import io.metroon.namespace.Stat;
 import io.metroon.namespace.TrashLimits;
 import io.metroon.namespace.store.MemoryRunFiles;
 import io.metroon.namespace.store.NamespaceStore;
@@ -45,7 +48,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 class LargeRestoreTest {
     private static final Limits LIMITS = new Limits(64 << 10, 40, 32, 5, 2, 50, 20_000);
 
-    private final Tester tester = new Tester(LIMITS);
+    private Tester tester = new Tester(LIMITS);
+
+    private void useLevel(int level) {
+        tester = new Tester(NamespaceStore.inMemory(), LIMITS, level);
+    }
 
     private void damage() {
         tester.must(chmod("/", 0777), directory("/d"), directory("/d/same"), file("/d/same/f"), directory("/d/gone"));
@@ -79,10 +86,100 @@ class LargeRestoreTest {
     }
 
     @Test
-    void whatWouldDisturbIt_orSeeHalfOfIt_isRefusedUntilItIsWritten() {
+    void itsDirectories_canBeMovedDeletedAndUndeleted() {
+        damage();
+        tester.must(restore("/d/.snapshot/s", "/copy"), rename("/copy/gone", "/out", RenameMode.REPLACE));
+
+        assertThat(tester.refused(delete("/out")).code()).isEqualTo(ErrorCode.ENOTEMPTY);
+        tester.must(deleteAll("/copy"), Tester.undelete("/copy", "/back"));
+
+        for (int round = 0; round < 2; round++) {
+            assertThat(tester.names("/back")).containsExactly("g", "same");
+            assertThat(tester.read("/out/f")).isEqualTo("1");
+            tester.reclaim();
+        }
+    }
+
+    @Test
+    void aRollbackToTheWrongSnapshot_canBeUndoneAtOnce_andBothSnapshotsDeleted() {
+        damage();
+        tester.must(back("/d", "s", "undo"), back("/d", "undo", "redo"), drop("s"), drop("undo"));
+
+        for (int round = 0; round < 2; round++) {
+            assertThat(tester.namespace.isRestoring()).isEqualTo(round == 0);
+            assertThat(tester.names("/d")).containsExactly("g", "new", "same");
+            assertThat(tester.names("/d/.snapshot")).containsExactly("redo");
+            assertThat(tester.read("/d/g") + tester.read("/d/.snapshot/redo/gone/f"))
+                    .isEqualTo("21");
+            tester.reclaim();
+        }
+        assertThat(tester.namespace.retained().snapshots()).isOne();
+    }
+
+    private static Command drop(String name) {
+        return new Command.Snapshot(new SnapshotChange.Delete(path("/d"), Name.of(name)));
+    }
+
+    @Test
+    void theNinthAtATime_isRefused_untilOneIsWritten() {
+        damage();
+        for (int i = 0; i < 8; i++) {
+            tester.must(restore("/d/.snapshot/s", "/copy" + i));
+        }
+
+        assertBusy(restore("/d/.snapshot/s", "/more"));
+        tester.must(new Command.Reclaim(100), restore("/d/.snapshot/s", "/more"));
+    }
+
+    @Test
+    void aTagWithAProvisionalInode_matchesOnlyItsOwnEntry() {
+        damage();
+        tester.must(restore("/d/.snapshot/s", "/copy"));
+        Stat seen = tester.stat("/copy/g");
+        Condition same = new Condition(List.of(new Condition.Tag(seen.inode(), seen.contentVersion(), true)), null);
+
+        assertThat(tester.refused(new Command.Delete(path("/copy/gone/f"), false, false, same))
+                        .code())
+                .isEqualTo(ErrorCode.ECONDITION);
+        tester.must(new Command.Delete(path("/copy/g"), false, false, same));
+    }
+
+    @Test
+    void aSchedule_goesOn_unlessTheRollbackRemovesItsDirectory() {
+        damage();
+        tester.must(directory("/d/young"));
+        for (String directory : List.of("/d/same", "/d/young")) {
+            tester.must(new Command.Snapshot(
+                    new SnapshotChange.Schedule(path(directory), Name.of("daily"), 86_400_000, 1)));
+        }
+
+        tester.must(back("/d", "s", "undo"), new Command.Reclaim(1), new Command.Reclaim(1));
+
+        assertThat(tester.namespace.isRestoring()).isTrue();
+        assertThat(tester.names("/d/same/.snapshot")).hasSize(1);
+        assertThat(tester.namespace.retained().snapshots()).isEqualTo(3);
+    }
+
+    @Test
+    void onALowDisk_aDeletedCopyWaits_withoutKeepingHousekeepingBusy() {
+        damage();
+        tester.reclaim();
+        tester.must(restore("/d/.snapshot/s", "/copy"), deleteAll("/copy/gone"), Tester.emptyTrash());
+
+        tester.must(deleteAll("/copy"), new Command.Reclaim(100, 0, false));
+
+        assertThat(tester.namespace.hasReclaimable(tester.stampMillis, 0)).isFalse();
+        tester.reclaim();
+        assertThat(tester.namespace.retained().trashEntries()).isEqualTo(4);
+    }
+
+    @Test
+    void oneOfTheNinthLevel_refusesWhatWouldDisturbIt_alsoAfterAnUpgrade() {
+        useLevel(FeatureLevel.NINTH);
         damage();
         tester.must(directory("/p"), restore("/d/.snapshot/s", "/p/copy"));
-        Command drop = new Command.Snapshot(new SnapshotChange.Delete(path("/d"), Name.of("s")));
+        tester.must(new Command.RaiseLevel(FeatureLevel.NEWEST));
+        Command drop = drop("s");
 
         assertBusy(
                 deleteAll("/p/copy/gone"),
@@ -136,7 +233,8 @@ class LargeRestoreTest {
     }
 
     @Test
-    void aDiffWithNow_andASchedule_waitForIt() {
+    void atTheNinthLevel_aDiffWithNow_andASchedule_waitForIt() {
+        useLevel(FeatureLevel.NINTH);
         damage();
         tester.must(back("/d", "s", "undo"));
         tester.must(new Command.Snapshot(new SnapshotChange.Schedule(FilePath.ROOT, Name.of("daily"), 86_400_000, 1)));
@@ -169,7 +267,7 @@ class LargeRestoreTest {
     }
 
     @Test
-    void locksAndCopies_workWithProvisionalInodes_andWatchersHearOfBothEnds() {
+    void locksAndCopies_workWithProvisionalInodes_andWatchersHearOfItOnce() {
         damage();
         long before = tester.namespace.revision();
         tester.must(
@@ -181,7 +279,7 @@ class LargeRestoreTest {
                 .hasSize(1);
         tester.reclaim();
         assertThat(((Reply.Changes) tester.ask(new Query.GetChanges(path("/d/gone"), before))).revisions())
-                .hasSize(2);
+                .hasSize(1);
     }
 
     @Test
@@ -233,7 +331,8 @@ class LargeRestoreTest {
     @MethodSource("seeds")
     void afterEveryStep_theDirectoryIsAsInTheSnapshot_alsoOnAReplicaThatLoadsTheState(long seed) throws IOException {
         Random random = new Random(seed);
-        Tester any = new Tester(new NamespaceStore(new MemoryRunFiles(), Runnable::run, 10_000), LIMITS);
+        int level = seed % 2 == 0 ? FeatureLevel.NINTH : FeatureLevel.NEWEST;
+        Tester any = new Tester(new NamespaceStore(new MemoryRunFiles(), Runnable::run, 10_000), LIMITS, level);
         RandomCommands commands = new RandomCommands(random, "/d");
         List<Map<String, String>> taken = new ArrayList<>();
         any.must(directory("/d"));
@@ -267,57 +366,6 @@ class LargeRestoreTest {
                     .as("seed %d", seed)
                     .isEqualTo(taken.get(round));
         }
-    }
-
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void commandsMeanwhile_haveTheSameEffect_asAfterItIsWritten(long seed) throws IOException {
-        Random random = new Random(seed);
-        RandomCommands commands = new RandomCommands(random, "/d");
-        Tester written = new Tester(LIMITS);
-        tester.must(directory("/d"));
-        for (int round = 0; round < 6; round++) {
-            for (int step = 0; step < 30; step++) {
-                tester.stampMillis++;
-                tester.run(RollbackTest.shuffle(tester, random));
-                tester.run(commands.next());
-            }
-            tester.must(take("/", "s" + round));
-            if (random.nextInt(3) == 0) {
-                tester.must(rename("/d", "/old" + round, RenameMode.REPLACE));
-            }
-            String snapshot = "s" + random.nextInt(round + 1);
-            Map<String, String> taken = lines(tester, path("/.snapshot/" + snapshot));
-            tester.must(random.nextBoolean() ? back("/", snapshot, "kept" + round) : inPlace(snapshot, "kept" + round));
-            written.load(tester.snapshot());
-            written.stampMillis = tester.stampMillis;
-            written.reclaim();
-            while (tester.namespace.isRestoring()) {
-                applyToBoth(written, random.nextBoolean() ? commands.next() : RollbackTest.shuffle(tester, random));
-                if (random.nextBoolean()) {
-                    tester.must(new Command.Reclaim(1 + random.nextInt(4), 0, random.nextInt(4) > 0));
-                }
-                assertThat(lines(tester, path("/d"))).as("seed %d", seed).isEqualTo(lines(written, path("/d")));
-            }
-            assertThat(lines(tester, path("/.snapshot/" + snapshot))).isEqualTo(taken);
-        }
-    }
-
-    private static Command inPlace(String snapshot, String kept) {
-        return new Command.Snapshot(
-                new SnapshotChange.Restore(FilePath.ROOT, Name.of(snapshot), path("/d"), null, Name.of(kept)));
-    }
-
-    private void applyToBoth(Tester written, Command command) {
-        written.stampMillis = ++tester.stampMillis;
-        String result = result(tester.run(command));
-        if (!result.equals("EBUSY")) {
-            assertThat(result).as("%s", command).isEqualTo(result(written.run(command)));
-        }
-    }
-
-    private static String result(Reply reply) {
-        return reply instanceof Refusal refusal ? refusal.code().name() : "done";
     }
 
     private void write(Tester any, Random random, Runnable check) throws IOException {

@@ -3,6 +3,8 @@ package io.metroon.namespace.tree;
 import io.metroon.namespace.EntryType;
 import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.FilePath;
+import io.metroon.namespace.Refusal;
+import io.metroon.namespace.Reply;
 import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.tree.ModelTree.Node;
 import io.metroon.namespace.tree.ModelTree.Refused;
@@ -26,6 +28,11 @@ final class ModelSnapshots implements SnapshotChange.Handler<String> {
     /** What the last command has restored. */
     private @Nullable Node restored;
 
+    /** Whether the namespace finds the next restore too large for one step, and whether it has no room for one more of these. */
+    private boolean large;
+
+    private boolean full;
+
     private static final class Taken {
         final TreeMap<String, Node> copies = new TreeMap<>();
         final Map<String, Boolean> held = new HashMap<>();
@@ -35,6 +42,14 @@ final class ModelSnapshots implements SnapshotChange.Handler<String> {
 
     ModelSnapshots(ModelTree tree) {
         this.tree = tree;
+    }
+
+    /** Learns what the model doesn't predict from the namespace's reply to the next command. */
+    void expect(Reply reply) {
+        String refused = reply instanceof Refusal refusal ? refusal.detail() : "";
+        full = refused.contains("large restores are still being written");
+        large = refused.contains("a new or moved directory")
+                || (reply instanceof Reply.Snapshots snapshots && snapshots.restoring() != null);
     }
 
     private Node own(FilePath path) {
@@ -109,6 +124,7 @@ final class ModelSnapshots implements SnapshotChange.Handler<String> {
         Node back = then.copy(now == tree.root ? null : now.parent);
         identify(back, gone);
         gone.values().forEach(this::requireNone);
+        require(!full, ErrorCode.EBUSY);
         handle(kept);
         now.parent.children.replaceAll((name, child) -> child == now ? back : child);
         tree.root = now == tree.root ? back : tree.root;
@@ -116,14 +132,15 @@ final class ModelSnapshots implements SnapshotChange.Handler<String> {
         return ModelTree.DONE;
     }
 
-    /** Directories that are still there stay who they are, and so do the files that still have their names in them. */
-    private static void identify(Node directory, Map<Object, Node> unclaimed) {
+    /** Entries that still have their names stay who they are. So do moved directories, unless the rollback is large. */
+    private void identify(Node directory, Map<Object, Node> unclaimed) {
         Node now = Objects.requireNonNull(unclaimed.remove(directory.identity));
         directory.children.forEach((name, child) -> {
             Node there = now.children.get(name);
-            if (child.isDirectory() && unclaimed.containsKey(child.identity)) {
+            boolean stays = there != null && there.identity == child.identity;
+            if (child.isDirectory() && unclaimed.containsKey(child.identity) && (stays || !large)) {
                 identify(child, unclaimed);
-            } else if (there == null || there.identity != child.identity) {
+            } else if (!stays) {
                 renew(child);
             }
         });
@@ -162,6 +179,7 @@ final class ModelSnapshots implements SnapshotChange.Handler<String> {
             requireFree(kept);
         }
         requireRestorable(then, inPlace);
+        require(!full, ErrorCode.EBUSY);
         if (now != null) {
             handle(kept);
         }

@@ -10,6 +10,7 @@ import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Limits;
+import io.metroon.namespace.Reply;
 import io.metroon.namespace.Stat;
 import io.metroon.namespace.TrashChange;
 import java.nio.charset.StandardCharsets;
@@ -148,7 +149,12 @@ public final class ModelTree implements Command.Handler<String> {
 
     /** To be called after a command. The model doesn't predict the versions of restored entries, so it takes those of the namespace. */
     public void adoptVersions(Namespace namespace) {
-        snapshots.adoptVersions(new TreeView(namespace.state().view()));
+        snapshots.adoptVersions(new TreeView(namespace.state().view()).forReading());
+    }
+
+    /** To be called before a command, with the namespace's reply. The model doesn't predict which restores are large. */
+    public void expect(Reply reply) {
+        snapshots.expect(reply);
     }
 
     ModelTree copy() {
