@@ -1,7 +1,9 @@
 package io.metroon.namespace.store;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The rows of all tables at one moment, in layers that never change. */
@@ -39,29 +41,47 @@ final class Layers implements View {
 
     @Override
     public TableScan scan(Table table, byte[] from) {
-        // A removed row of a later table ends the scan too. Otherwise it would pass all of them.
-        return new TableScan(
-                table, new MergedRows(newestFirst, empty.skip(table.place(from)), key -> !table.hasPlace(key)));
+        return scan(table, from, 0);
     }
 
-    /** The rows of one table, without the table's code in their keys. */
+    @Override
+    public TableScan scan(Table table, byte[] from, int prefixBytes) {
+        byte[] start = table.place(from);
+        // A removed row behind the range ends the scan too. Otherwise it would pass all of them.
+        Predicate<byte[]> behind = place -> !beginAlike(place, start, 1 + prefixBytes);
+        return new TableScan(table, new MergedRows(newestFirst, empty.skip(start), behind), behind);
+    }
+
+    static boolean beginAlike(byte[] key, byte[] other, int bytes) {
+        return key.length >= bytes && Arrays.equals(key, 0, bytes, other, 0, bytes);
+    }
+
+    /** Rows of one table, without the table's code in their keys. */
     static final class TableScan extends Lookahead<Row> {
         private final Table table;
         private final MergedRows rows;
+        private final Predicate<byte[]> behind;
 
-        private TableScan(Table table, MergedRows rows) {
+        private TableScan(Table table, MergedRows rows, Predicate<byte[]> behind) {
             this.table = table;
             this.rows = rows;
+            this.behind = behind;
         }
 
         @Override
         protected @Nullable Row advance() {
             Row row = rows.peek();
-            if (row == null || !table.hasPlace(row.key())) {
+            if (row == null || behind.test(row.key())) {
                 return null;
             }
             rows.next();
             return new Row(Table.key(row.key()), row.value());
+        }
+
+        /** The first place that may have a row. Only before the first row is taken. */
+        byte[] firstPlace() {
+            Row first = rows.peek();
+            return first == null || !table.hasPlace(first.key()) ? table.end() : first.key();
         }
 
         /** The removed rows that it has passed. */

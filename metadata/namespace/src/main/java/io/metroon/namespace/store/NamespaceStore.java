@@ -129,10 +129,15 @@ public final class NamespaceStore implements View, AutoCloseable {
     /** The rows as they are now; later changes don't affect the scan. */
     @Override
     public Iterator<Row> scan(Table table, byte[] from) {
-        Layers.TableScan rows = below.under(recent.version(), empty).scan(table, from);
-        Row first = rows.peek();
+        return scan(table, from, 0);
+    }
+
+    @Override
+    public Lookahead<Row> scan(Table table, byte[] from, int prefixBytes) {
+        Layers.TableScan rows = below.under(recent.version(), empty).scan(table, from, prefixBytes);
+        byte[] first = rows.firstPlace();
         if (rows.removedRows() > REMOVED_ROWS_MAX) {
-            empty = empty.with(empty.skip(table.place(from)), first == null ? table.end() : table.place(first.key()));
+            empty = empty.with(empty.skip(table.place(from)), first);
         }
         return rows;
     }

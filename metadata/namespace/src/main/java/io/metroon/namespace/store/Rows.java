@@ -78,6 +78,11 @@ public final class Rows implements View {
         return store.scan(table, from);
     }
 
+    @Override
+    public Lookahead<Row> scan(Table table, byte[] from, int prefixBytes) {
+        return store.scan(table, from, prefixBytes);
+    }
+
     /**
      * Sets a row. The value must begin with {@link #revision()}, except in {@link Table#PAST}. Returns the previous one, or
      * null.

@@ -164,12 +164,9 @@ final class Differences {
     /** The first names that were changed or removed after the older state, and those of the newer one that were so later. */
     private NavigableSet<Name> keptNames(long directory, byte[] first) {
         NavigableSet<Name> names = new TreeSet<>();
-        Iterator<Row> kept = now.scan(Table.PAST, Past.start(Table.DENTRY, Dentry.key(directory, first)));
+        Iterator<Row> kept = Past.keptRows(now, Table.DENTRY, Dentry.key(directory, first));
         while (kept.hasNext() && names.size() < HELD_MAX) {
             Row row = kept.next();
-            if (!Past.isOf(Table.DENTRY, row.key()) || ByteWriter.int64At(row.key(), 1) != directory) {
-                break;
-            }
             long snapshot = Past.snapshotOf(row.key());
             boolean differs = snapshot < newer.revision() ? snapshot >= since : isNew(row);
             byte[] name = Dentry.name(Past.keyOf(row.key()));

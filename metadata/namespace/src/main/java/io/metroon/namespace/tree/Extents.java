@@ -262,8 +262,7 @@ final class Extents {
     /** The extent row that covers an offset of a content; null at its end or beyond. */
     static @Nullable Row extentAt(View view, long number, long offset) {
         // Extents are keyed by their end, so the first row after the offset covers it.
-        Row found = first(view.scan(Table.EXTENT, key(number, offset + 1)));
-        return found != null && ByteWriter.int64At(found.key(), 0) == number ? found : null;
+        return view.scan(Table.EXTENT, key(number, offset + 1), Long.BYTES).peek();
     }
 
     /** The start offset of an extent. */

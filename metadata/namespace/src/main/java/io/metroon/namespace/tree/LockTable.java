@@ -100,14 +100,8 @@ final class LockTable extends LockView {
     /** The locks on an inode itself, including expired ones. */
     private List<LockRow> allOn(long inode) {
         List<LockRow> found = new ArrayList<>();
-        Iterator<Row> scan = rows.scan(Table.LOCK, key(LOCK, inode));
-        while (scan.hasNext()) {
-            Row row = scan.next();
-            if (row.key()[0] != LOCK || ByteWriter.int64At(row.key(), 1) != inode) {
-                break;
-            }
-            found.add(LockRow.decode(row));
-        }
+        byte[] prefix = key(LOCK, inode);
+        rows.scan(Table.LOCK, prefix, prefix.length).forEachRemaining(row -> found.add(LockRow.decode(row)));
         return found;
     }
 

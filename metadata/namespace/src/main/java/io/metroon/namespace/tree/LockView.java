@@ -11,7 +11,6 @@ import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.Table;
 import io.metroon.namespace.store.View;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -90,13 +89,9 @@ class LockView {
     final List<LockRow> on(long inode) {
         List<LockRow> found = new ArrayList<>();
         byte[] prefix = key(LOCK, inode);
-        Iterator<Row> rows = view.scan(Table.LOCK, prefix);
+        Iterator<Row> rows = view.scan(Table.LOCK, prefix, prefix.length);
         while (rows.hasNext()) {
-            Row row = rows.next();
-            if (!startsWith(row.key(), prefix)) {
-                break;
-            }
-            LockRow held = LockRow.decode(row);
+            LockRow held = LockRow.decode(rows.next());
             if (held.expiryMillis() > clockMillis.getAsLong()) {
                 found.add(held);
             }
@@ -107,12 +102,11 @@ class LockView {
     /** The locks on entries below a directory, including expired ones, so that they can be removed. */
     final Iterator<LockRow> below(long directory) {
         byte[] prefix = key(BELOW, directory);
-        Iterator<Row> rows = view.scan(Table.LOCK, prefix);
+        Iterator<Row> rows = view.scan(Table.LOCK, prefix, prefix.length);
         return new Lookahead<>() {
             @Override
             protected @Nullable LockRow advance() {
-                Row row = rows.hasNext() ? rows.next() : null;
-                return row != null && startsWith(row.key(), prefix) ? lockOf(row) : null;
+                return rows.hasNext() ? lockOf(rows.next()) : null;
             }
         };
     }
@@ -150,10 +144,6 @@ class LockView {
 
     static byte[] key(char kind, long number) {
         return new ByteWriter(17).int8(kind).int64(number).toBytes();
-    }
-
-    private static boolean startsWith(byte[] key, byte[] prefix) {
-        return key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
     }
 
     /**

@@ -93,12 +93,9 @@ final class NewNames {
             return null;
         }
         List<byte[]> names = new ArrayList<>();
-        Iterator<Row> index = view.scan(Table.NEW_NAME, key(directory, snapshot + 1, new byte[0]));
+        Iterator<Row> index = view.scan(Table.NEW_NAME, key(directory, snapshot + 1, new byte[0]), Long.BYTES);
         while (index.hasNext() && names.size() <= SORTED_MAX) {
             byte[] key = index.next().key();
-            if (ByteWriter.int64At(key, 0) != directory) {
-                break;
-            }
             names.add(Arrays.copyOfRange(key, 2 * Long.BYTES, key.length));
         }
         return names.size() <= SORTED_MAX ? names : null;

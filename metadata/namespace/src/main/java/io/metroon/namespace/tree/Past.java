@@ -4,7 +4,6 @@ import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.bytes.ByteReader;
 import io.metroon.namespace.bytes.ByteWriter;
-import io.metroon.namespace.store.Lookahead;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.Rows;
@@ -79,12 +78,6 @@ final class Past {
         return key[0] == table.code();
     }
 
-    /** Whether two keys belong to the same row. */
-    static boolean haveSamePlace(byte[] key, byte[] other) {
-        int end = key.length - NUMBER_BYTES;
-        return key.length == other.length && Arrays.equals(key, 0, end, other, 0, end);
-    }
-
     /** The key of the row in its table. */
     static byte[] keyOf(byte[] key) {
         return Arrays.copyOfRange(key, 1, key.length - SUFFIX_BYTES);
@@ -95,18 +88,14 @@ final class Past {
         return ByteWriter.int64At(key, key.length - NUMBER_BYTES);
     }
 
+    /** The versions of the rows of one directory or inode, from a key on. */
+    static Iterator<Row> keptRows(View view, Table table, byte[] from) {
+        return view.scan(Table.PAST, start(table, from), 1 + NUMBER_BYTES);
+    }
+
     /** The kept names of a directory, for all snapshots. */
     static Iterator<Row> keptEntries(View view, long directory) {
-        Iterator<Row> kept = view.scan(Table.PAST, start(Table.DENTRY, ByteWriter.key(directory)));
-        return new Lookahead<>() {
-            @Override
-            protected @Nullable Row advance() {
-                Row row = kept.hasNext() ? kept.next() : null;
-                return row != null && isOf(Table.DENTRY, row.key()) && ByteWriter.int64At(row.key(), 1) == directory
-                        ? row
-                        : null;
-            }
-        };
+        return keptRows(view, Table.DENTRY, ByteWriter.key(directory));
     }
 
     // ---- the snapshots ----

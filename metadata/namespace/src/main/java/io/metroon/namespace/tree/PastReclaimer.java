@@ -57,12 +57,9 @@ final class PastReclaimer {
             visited++;
             free(Past.key(Table.INODE, ByteWriter.key(directory), snapshot), directory, heirs);
         }
-        Iterator<Row> entries = rows.scan(Table.PAST, Arrays.copyOf(last, last.length + 1));
+        Iterator<Row> entries = rows.scan(Table.PAST, Arrays.copyOf(last, last.length + 1), 1 + Long.BYTES);
         while (visited < rowsMax && entries.hasNext()) {
             byte[] key = entries.next().key();
-            if (!Past.isOf(Table.DENTRY, key) || ByteWriter.int64At(key, 1) != directory) {
-                break;
-            }
             visited++;
             last = key;
             if (Past.snapshotOf(key) == snapshot) {

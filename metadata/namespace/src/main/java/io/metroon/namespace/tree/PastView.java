@@ -1,6 +1,5 @@
 package io.metroon.namespace.tree;
 
-import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.store.Lookahead;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RowFormat;
@@ -30,9 +29,9 @@ record PastView(View now, long revision) implements View {
 
     private byte @Nullable [] kept(Table table, byte[] key) {
         byte[] from = Past.key(table, key, revision);
-        Iterator<Row> rows = now.scan(Table.PAST, from);
+        Iterator<Row> rows = now.scan(Table.PAST, from, from.length - Long.BYTES);
         Row first = rows.hasNext() ? rows.next() : null;
-        return first != null && Past.haveSamePlace(first.key(), from) && isShown(first.value()) ? first.value() : null;
+        return first != null && isShown(first.value()) ? first.value() : null;
     }
 
     /** Unlike other views, only the rows whose keys begin with the same number: those of one directory. */
@@ -45,7 +44,6 @@ record PastView(View now, long revision) implements View {
     private final class Merged extends Lookahead<Row> {
         private static final byte[] HIDDEN = RowFormat.empty(Long.MAX_VALUE);
 
-        private final Table table;
         private final byte[] from;
         private final Iterator<Row> current;
         private final Iterator<Row> kept;
@@ -54,32 +52,26 @@ record PastView(View now, long revision) implements View {
         private @Nullable Row nextKept;
 
         Merged(Table table, byte[] from) {
-            this.table = table;
             this.from = from;
-            current = now.scan(table, from);
-            kept = now.scan(Table.PAST, Past.start(table, from));
+            current = now.scan(table, from, Long.BYTES);
+            kept = Past.keptRows(now, table, from);
             nextCurrent = current();
             nextKept = kept();
         }
 
         private @Nullable Row current() {
-            Row row = current.hasNext() ? current.next() : null;
-            return row != null && isOfDirectory(row.key()) ? row : null;
-        }
-
-        private boolean isOfDirectory(byte[] key) {
-            return ByteWriter.int64At(key, 0) == ByteWriter.int64At(from, 0);
+            return current.hasNext() ? current.next() : null;
         }
 
         /** A version that was kept for an earlier snapshot gets the value {@link #HIDDEN}. */
         private @Nullable Row kept() {
             Row row = kept.hasNext() ? kept.next() : null;
-            if (row == null || !Past.isOf(table, row.key())) {
+            if (row == null) {
                 return null;
             }
             byte[] key = Past.keyOf(row.key());
             boolean counts = Arrays.compareUnsigned(key, from) >= 0 && Past.snapshotOf(row.key()) >= revision;
-            return isOfDirectory(key) ? new Row(key, counts ? row.value() : HIDDEN) : null;
+            return new Row(key, counts ? row.value() : HIDDEN);
         }
 
         /** Merges before it filters: otherwise each page would pass all the later rows that aren't shown. */

@@ -8,7 +8,6 @@ import io.metroon.namespace.store.Rows;
 import io.metroon.namespace.store.Table;
 import io.metroon.namespace.store.View;
 import java.util.Iterator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The paths that commands have used below a {@link PendingRestore}. These were written ahead and may have changed since, so their own
@@ -30,16 +29,9 @@ record RestoreMarks(View view, PendingRestore restore) {
 
     /** The marked names of a directory from one on, as rows whose keys end with them. */
     Lookahead<Row> names(long directory, byte[] from) {
-        long start = restore.key(directory);
         // Without a name, the directory's own row is passed.
-        Iterator<Row> rows = view.scan(Table.RESTORE_MARK, Dentry.key(start, from.length == 0 ? new byte[1] : from));
-        return new Lookahead<>() {
-            @Override
-            protected @Nullable Row advance() {
-                Row row = rows.hasNext() ? rows.next() : null;
-                return row != null && ByteWriter.int64At(row.key(), 0) == start ? row : null;
-            }
-        };
+        byte[] start = Dentry.key(restore.key(directory), from.length == 0 ? new byte[1] : from);
+        return view.scan(Table.RESTORE_MARK, start, Long.BYTES);
     }
 
     /** The inode that the target or an open directory has in the snapshot; 0 for any other. */
@@ -87,16 +79,12 @@ record RestoreMarks(View view, PendingRestore restore) {
     boolean remove(Rows rows, long marksMax) {
         long left = marksMax;
         for (byte[] start : new byte[][] {ByteWriter.key(restore.key(TreeView.ROOT)), {(byte) ~restore.slot()}}) {
-            for (Iterator<Row> marks = rows.scan(Table.RESTORE_MARK, start); marks.hasNext(); left--) {
-                byte[] key = marks.next().key();
-                if (key[0] != start[0]) {
-                    break;
-                }
+            for (Iterator<Row> marks = rows.scan(Table.RESTORE_MARK, start, 1); marks.hasNext(); left--) {
                 if (left == 0) {
                     rows.put(Table.RESTORE_MARK, obsolete(), RowFormat.empty(rows.revision()));
                     return false;
                 }
-                rows.remove(Table.RESTORE_MARK, key);
+                rows.remove(Table.RESTORE_MARK, marks.next().key());
             }
         }
         rows.remove(Table.RESTORE_MARK, obsolete());

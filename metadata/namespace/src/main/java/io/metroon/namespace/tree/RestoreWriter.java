@@ -133,9 +133,9 @@ final class RestoreWriter {
             return;
         }
         while (mayGoOn()) {
-            Iterator<Row> queue = rows.scan(Table.RESTORE, ByteWriter.key(pending.key(TreeView.ROOT)));
-            Row next = queue.hasNext() ? queue.next() : null;
-            if (next == null || next.key()[0] != pending.slot()) {
+            Row next = rows.scan(Table.RESTORE, ByteWriter.key(pending.key(TreeView.ROOT)), 1)
+                    .peek();
+            if (next == null) {
                 if (marks.remove(rows, entriesMax)) {
                     finish();
                     return;

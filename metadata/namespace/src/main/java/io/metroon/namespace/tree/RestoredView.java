@@ -83,9 +83,7 @@ final class RestoredView implements View {
         if (source != 0) {
             return withMarked(directory, entries(directory, source, name), marks.names(directory, name));
         }
-        return isRestored(directory)
-                ? entries(directory, inSnapshot(directory), name)
-                : now.view().scan(table, from);
+        return isRestored(directory) ? entries(directory, inSnapshot(directory), name) : now.children(directory, name);
     }
 
     private Iterator<Row> withMarked(long directory, Lookahead<Row> restored, Lookahead<Row> marked) {

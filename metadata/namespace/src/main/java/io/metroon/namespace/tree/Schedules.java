@@ -75,15 +75,8 @@ record Schedules(View view) {
     List<SnapshotSchedule> of(long directory) {
         byte[] start =
                 new ByteWriter(PREFIX_BYTES).int64(SCHEDULE).int64(directory).toBytes();
-        Iterator<Row> rows = view.scan(Table.SNAPSHOT, start);
         List<SnapshotSchedule> schedules = new ArrayList<>();
-        while (rows.hasNext()) {
-            Row row = rows.next();
-            if (directory(row) != directory) {
-                break;
-            }
-            schedules.add(decode(row));
-        }
+        view.scan(Table.SNAPSHOT, start, PREFIX_BYTES).forEachRemaining(row -> schedules.add(decode(row)));
         return schedules;
     }
 }

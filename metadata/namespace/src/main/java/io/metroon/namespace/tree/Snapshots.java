@@ -5,7 +5,6 @@ import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.Name;
 import io.metroon.namespace.bytes.ByteReader;
 import io.metroon.namespace.bytes.ByteWriter;
-import io.metroon.namespace.store.Lookahead;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.Table;
@@ -84,14 +83,7 @@ record Snapshots(View view) {
     Iterator<Row> rows(long directory, byte[] from) {
         // Without a name, the row in front of them is passed.
         byte[] start = key(directory, from.length == 0 ? new byte[1] : from);
-        Iterator<Row> rows = view.scan(Table.SNAPSHOT, start);
-        return new Lookahead<>() {
-            @Override
-            protected @Nullable Row advance() {
-                Row row = rows.hasNext() ? rows.next() : null;
-                return row != null && directory(row) == directory ? row : null;
-            }
-        };
+        return view.scan(Table.SNAPSHOT, start, NUMBER_BYTES);
     }
 
     List<DirectorySnapshot> of(long directory) {
@@ -107,11 +99,11 @@ record Snapshots(View view) {
 
     /** The key of the first deleted snapshot whose rows can be freed; null if there is none. */
     static byte @Nullable [] firstDeleted(View view) {
-        Iterator<Row> rows = view.scan(Table.SNAPSHOT, deletedKey(0));
+        Iterator<Row> rows = view.scan(Table.SNAPSHOT, deletedKey(0), NUMBER_BYTES);
         while (rows.hasNext()) {
             Row row = rows.next();
             if (!isStillRead(row)) {
-                return directory(row) == DELETED ? row.key() : null;
+                return row.key();
             }
         }
         return null;

@@ -10,7 +10,6 @@ import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.Table;
 import io.metroon.namespace.store.View;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -164,9 +163,8 @@ record TrashView(View view) {
     }
 
     private Stream<Row> rows(byte[] prefix, byte[] from) {
-        Iterable<Row> rows = () -> view.scan(Table.TRASH, from);
-        return StreamSupport.stream(rows.spliterator(), false)
-                .takeWhile(row -> Arrays.equals(prefix, Arrays.copyOf(row.key(), prefix.length)));
+        Iterable<Row> rows = () -> view.scan(Table.TRASH, from, prefix.length);
+        return StreamSupport.stream(rows.spliterator(), false);
     }
 
     /** An item that has to go at a time of the log clock, for its age or because its user has too much. */

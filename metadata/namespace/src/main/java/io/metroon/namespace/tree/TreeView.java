@@ -192,14 +192,7 @@ class TreeView {
 
     /** The dentry rows of a directory, from a name on, in byte order. */
     Lookahead<Row> children(long directory, byte[] from) {
-        Iterator<Row> rows = entries.scan(Table.DENTRY, Dentry.key(directory, from));
-        return new Lookahead<>() {
-            @Override
-            protected @Nullable Row advance() {
-                Row row = rows.hasNext() ? rows.next() : null;
-                return row != null && ByteWriter.int64At(row.key(), 0) == directory ? row : null;
-            }
-        };
+        return entries.scan(Table.DENTRY, Dentry.key(directory, from), Long.BYTES);
     }
 
     /** The first of these rows as a new list. */

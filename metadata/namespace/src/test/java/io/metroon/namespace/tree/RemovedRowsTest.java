@@ -1,0 +1,87 @@
+package io.metroon.namespace.tree;
+
+import static io.metroon.namespace.tree.Tester.directory;
+import static io.metroon.namespace.tree.Tester.file;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.metroon.namespace.Limits;
+import io.metroon.namespace.store.Lookahead;
+import io.metroon.namespace.store.MemoryRunFiles;
+import io.metroon.namespace.store.NamespaceStore;
+import io.metroon.namespace.store.Row;
+import io.metroon.namespace.store.RunFiles;
+import io.metroon.namespace.store.SortedRows;
+import java.util.Iterator;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Removed rows stay in the runs until these are merged. */
+class RemovedRowsTest {
+    private int scanned;
+
+    private final class CountedRun implements SortedRows {
+        private final SortedRows run;
+
+        CountedRun(SortedRows run) {
+            this.run = run;
+        }
+
+        @Override
+        public byte @Nullable [] get(byte[] key) {
+            return run.get(key);
+        }
+
+        @Override
+        public Iterator<Row> scan(byte[] from) {
+            Iterator<Row> rows = run.scan(from);
+            return new Lookahead<>() {
+                @Override
+                protected @Nullable Row advance() {
+                    scanned++;
+                    return rows.hasNext() ? rows.next() : null;
+                }
+            };
+        }
+
+        @Override
+        public long bytes() {
+            return run.bytes();
+        }
+    }
+
+    private final class CountedRuns implements RunFiles {
+        @Override
+        public Saved saved() {
+            return Saved.NOTHING;
+        }
+
+        @Override
+        public SortedRows write(Iterator<Row> rows, BooleanSupplier awaitsRoom) {
+            return new CountedRun(new MemoryRunFiles().write(rows, awaitsRoom));
+        }
+
+        @Override
+        public void commit(Saved states) {}
+
+        @Override
+        public void close() {}
+    }
+
+    @Test
+    void aListing_doesNotPassThoseOfTheNextDirectory() {
+        Tester tester = new Tester(new NamespaceStore(new CountedRuns(), Runnable::run, 1 << 20), Limits.DEFAULT);
+        tester.must(directory("/small"), file("/small/f"), directory("/deleted"), directory("/large"));
+        for (int i = 0; i < 20_000; i++) {
+            tester.run(file((i < 1_000 ? "/deleted/" : "/large/") + i));
+        }
+        tester.must(Tester.take("/small", "s"), Tester.deleteAll("/deleted"), Tester.emptyTrash());
+        tester.reclaim();
+        scanned = 0;
+
+        assertThat(tester.names("/small")).containsExactly("f");
+        assertThat(tester.names("/small/.snapshot/s")).containsExactly("f");
+
+        assertThat(scanned).isBetween(1, 50);
+    }
+}
