@@ -112,6 +112,21 @@ class TransferTest {
     }
 
     @Test
+    void anImport_isBackgroundWork_unlessItIsToldOtherwise() throws IOException {
+        fill();
+
+        metroon.run("import", "--foreground", source.toString(), "/first");
+        assertThat(requests()).isNotEmpty().noneMatch(request -> request.endsWith(" u=7"));
+
+        metroon.run("import", source.toString(), "/second");
+        assertThat(requests()).contains("POST /v1/batch u=7");
+    }
+
+    private Stream<String> requests() {
+        return Stream.of(1, 2).flatMap(node -> metroon.cluster().node(node).requests().stream());
+    }
+
+    @Test
     void setIdBits_areExportedOnlyOnRequest() throws IOException {
         fill();
         Files.setAttribute(source.resolve("sub"), "unix:mode", 02755);

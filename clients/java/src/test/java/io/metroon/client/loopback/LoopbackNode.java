@@ -99,8 +99,9 @@ public final class LoopbackNode {
         String target = exchange.getRequestURI().toASCIIString();
         String read = exchange.getRequestHeaders().getFirst("Metroon-Read");
         String range = exchange.getRequestHeaders().getFirst("Range");
+        String priority = exchange.getRequestHeaders().getFirst("Priority");
         requests.add(exchange.getRequestMethod() + " " + target + (read == null ? "" : " " + read)
-                + (range == null ? "" : " " + range));
+                + (range == null ? "" : " " + range) + (priority == null ? "" : " " + priority));
         byte[] body = exchange.getRequestBody().readAllBytes();
         if (target.equals("/v1/cluster")) {
             send(exchange, 200, cluster(), false);

@@ -187,16 +187,12 @@ final class SnapshotHandler implements SnapshotChange.Handler<Reply> {
             return false;
         }
         long directory = Schedules.directory(due);
-        Restores pending = Restores.of(rows);
-        boolean exists = pending.areBackdated()
-                ? tree.forReading().hasPath(directory)
-                : tree.isAttached(directory, TreeView.ROOT);
-        if (!exists) {
+        if (!tree.forReading().hasPath(directory)) {
             rows.remove(Table.SNAPSHOT, due.key());
             return true;
         }
         SnapshotSchedule schedule = Schedules.decode(due);
-        if (pending.exclude(tree, directory)) {
+        if (Restores.of(rows).exclude(tree, directory)) {
             SnapshotSchedule later = new SnapshotSchedule(
                     schedule.name(), schedule.everyMillis(), schedule.keep(), now + POSTPONED_MILLIS);
             rows.put(Table.SNAPSHOT, due.key(), Schedules.encode(later, rows.revision()));

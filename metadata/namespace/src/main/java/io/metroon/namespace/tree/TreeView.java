@@ -122,8 +122,11 @@ class TreeView {
         return true;
     }
 
-    /** Whether a path leads to a directory. Unlike {@link #isAttached} it reads the names, and so sees what a restore has removed. */
+    /** Whether a path leads to a directory. One that an unwritten restore removes is still attached, but has no name. */
     final boolean hasPath(long directory) {
+        if (!Restores.of(view).areBackdated()) {
+            return isAttached(directory, ROOT);
+        }
         long at = directory;
         while (at != ROOT) {
             Inode inode = find(at);
@@ -137,7 +140,7 @@ class TreeView {
 
     /** Whether a directory, or one above it, was deleted. */
     boolean isDeleted(long directory) {
-        return !isAttached(directory, ROOT);
+        return !hasPath(directory);
     }
 
     /** The tree with the rights that are in force. */

@@ -121,6 +121,44 @@ class LargeRestoreTest {
     }
 
     @Test
+    void aSmallRollback_alsoUndoesWhatALargeOneHasYetToWriteInAMovedDirectory() {
+        tester.must(directory("/d"), directory("/d/a"), directory("/d/a/b"), content("/d/a/b/f", "1"), take("/d", "s"));
+        tester.must(content("/d/a/b/f", "2"), file("/d/x"), file("/d/y"), file("/d/z"), directory("/e"));
+        tester.must(rename("/d/a", "/e/a", RenameMode.REPLACE), take("/e", "t"));
+        tester.must(rename("/e/a", "/d/a", RenameMode.REPLACE), back("/d", "s", "undo"));
+
+        tester.must(rename("/d/a", "/e/a", RenameMode.REPLACE), back("/e", "t", "undo"));
+
+        for (int round = 0; round < 2; round++) {
+            assertThat(tester.read("/e/a/b/f") + tester.read("/e/.snapshot/undo/a/b/f"))
+                    .isEqualTo("21");
+            tester.reclaim();
+        }
+    }
+
+    @Test
+    void aDiff_hasTheNamesThatItRemoves_alsoIfThereAreTooManyForTheIndex() {
+        tester.must(directory("/d"), take("/d", "s"));
+        for (int i = 0; i <= 10_000; i++) {
+            tester.run(file("/d/" + i));
+        }
+        tester.must(back("/d", "s", "undo"));
+
+        Reply diff = tester.ask(new Query.GetDifferences(path("/d"), Name.of("undo"), null, 100, null));
+
+        assertThat(((Reply.Differences) diff).differences()).hasSize(100);
+    }
+
+    @Test
+    void aClosedDirectoryThatItRemoves_noLongerClosesItsSnapshots() {
+        damage();
+        tester.must(directory("/d/young"), take("/d", "t"), chmod("/d/young", 0700), back("/d", "s", "undo"));
+        Query list = new Query.GetPage(path("/d/.snapshot/t/young"), 1, null, null);
+
+        assertThat(tester.ask(new Query.As(new Caller("ada", List.of()), list))).isInstanceOf(Reply.Listed.class);
+    }
+
+    @Test
     void theNinthAtATime_isRefused_untilOneIsWritten() {
         damage();
         for (int i = 0; i < 8; i++) {

@@ -7,6 +7,7 @@ import static io.metroon.namespace.tree.Tester.take;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.namespace.Attributes;
+import io.metroon.namespace.Caller;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
 import io.metroon.namespace.DirectorySnapshot;
@@ -223,6 +224,11 @@ class RestoreComparisonTest {
         }
         Taken one = pick(snapshots);
         assertThat(lines(lagging, one.root())).isEqualTo(lines(finished, one.root()));
+        for (FilePath top : List.of(FilePath.ROOT, one.root())) {
+            FilePath some = pick(entries(finished, top)).path();
+            Query list = new Query.As(new Caller("ada", List.of()), new Query.GetPage(some, 1, null, null));
+            assertThat(result(lagging.ask(list))).as("%s", list).isEqualTo(result(finished.ask(list)));
+        }
         Taken other = pick(snapshots);
         Name to = other.directory().equals(one.directory()) ? other.snapshot().name() : null;
         Query diff = new Query.GetDifferences(one.directory(), one.snapshot().name(), to, 10_000, null);
