@@ -51,6 +51,10 @@ final class NodeProcess {
         if (hasHugePages()) {
             command.add("-XX:+UseTransparentHugePages");
         }
+        if (Runtime.version().feature() < 20) {
+            // Otherwise a thread of the collector wakes three times a second. Later JVMs don't know the option.
+            command.add("-XX:G1ConcRefinementServiceIntervalMillis=5000");
+        }
         // The class data archive made by deploy/metroon halves the start time. Another JVM ignores it.
         // At the address that it was made for, none of its pointers have to be changed.
         home("node.jsa")

@@ -2,10 +2,12 @@ package io.metroon.node;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.metroon.node.config.NodeConfig;
+import io.metroon.node.runtime.SleepingEventLoops;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoopGroup;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.dns.AddressResolverOptions;
@@ -17,6 +19,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
@@ -32,6 +35,10 @@ import org.slf4j.LoggerFactory;
  */
 final class ConnectionLimit extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimit.class);
+
+    /** Vert.x looks for blocked threads only to log them, by default every second. */
+    private static final long BLOCKED_CHECK_MILLIS = 5_000;
+
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final int HOSTS_MILLIS = 5_000;
@@ -76,7 +83,9 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
                 .setHostsRefreshPeriod(HOSTS_MILLIS)
                 .setHostsRefreshPeriodUnit(TimeUnit.MILLISECONDS);
         return Vertx.builder()
-                .with(new VertxOptions().setAddressResolverOptions(names))
+                .with(new VertxOptions()
+                        .setAddressResolverOptions(names)
+                        .setBlockedThreadCheckInterval(BLOCKED_CHECK_MILLIS))
                 .withTransport(transport(config))
                 .build();
     }
@@ -87,6 +96,11 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
             public void configure(TcpConfig options, boolean domainSocket, ServerBootstrap server) {
                 super.configure(options, domainSocket, server);
                 server.handler(new ConnectionLimit(config));
+            }
+
+            @Override
+            public EventLoopGroup eventLoopGroup(int type, int threads, ThreadFactory threadFactory, int ioRatio) {
+                return new SleepingEventLoops(threads, threadFactory, ioHandlerFactory());
             }
         };
         return new Transport() {

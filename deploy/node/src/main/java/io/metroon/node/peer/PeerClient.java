@@ -6,7 +6,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.ClientResolverConfig;
-import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientConfig;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
@@ -29,13 +28,14 @@ public final class PeerClient {
     /** By default, Vert.x keeps the old address of a node that moved for minutes. */
     private static final Duration ADDRESS_LIFE = Duration.ofSeconds(1);
 
+    private static final Duration LINGER = Duration.ofSeconds(5);
     private static final int OK = 200;
     private static final int REFUSED = 403;
     /** Shorter than a nonce counts. */
     private static final long NONCE_NANOS = PeerGuard.SPAN_NANOS * 4 / 5;
 
     private final PeerKeys keys;
-    private final HttpClient client;
+    private final OnDemandClient client;
     private final long timeoutMillis;
     private final Map<Peer, Nonce> nonces = new ConcurrentHashMap<>();
 
@@ -57,10 +57,13 @@ public final class PeerClient {
                 .setResolverConfig(new ClientResolverConfig()
                         .setKeepAliveTimeout(ADDRESS_LIFE)
                         .setMaxKeepAlive(ADDRESS_LIFE));
-        client = vertx.httpClientBuilder()
-                .with(config)
-                .with(new PoolOptions().setHttp1MaxSize(connectionsMax))
-                .build();
+        client = new OnDemandClient(
+                vertx,
+                LINGER,
+                () -> vertx.httpClientBuilder()
+                        .with(config)
+                        .with(new PoolOptions().setHttp1MaxSize(connectionsMax))
+                        .build());
     }
 
     /** Sends a request; fails if the node doesn't answer, can't prove who it is, or answers with more bytes than a chunk has. */
@@ -82,7 +85,8 @@ public final class PeerClient {
                     .putHeader(PeerGuard.CLUSTER, keys.cluster())
                     .putHeader(PeerGuard.PROOF, keys.ofRequest(nonce, method, target));
             headers.forEach(options::putHeader);
-            return client.request(options).compose(request -> exchange(request, body, Chunk.BYTES_MAX));
+            return client.use(
+                    http -> http.request(options).compose(request -> exchange(request, body, Chunk.BYTES_MAX)));
         });
     }
 
@@ -93,18 +97,17 @@ public final class PeerClient {
             return Future.succeededFuture(known == null ? "" : known.text());
         }
         String own = PeerKeys.nonce();
-        return client.request(options(peer, HttpMethod.GET, PeerGuard.NONCES + '/' + own))
-                .compose(this::greeting)
-                .compose(reply -> {
-                    String[] told = reply.body().toString().split(" ", 2);
-                    if (reply.statusCode() != OK
-                            || told.length < 2
-                            || !PeerKeys.isEqual(told[1], keys.ofNode(peer.node(), own, told[0]))) {
-                        return Future.failedFuture("whoever answers as " + peer + " can't prove it");
-                    }
-                    nonces.put(peer, new Nonce(told[0], System.nanoTime()));
-                    return Future.succeededFuture(told[0]);
-                });
+        RequestOptions options = options(peer, HttpMethod.GET, PeerGuard.NONCES + '/' + own);
+        return client.use(http -> http.request(options).compose(this::greeting)).compose(reply -> {
+            String[] told = reply.body().toString().split(" ", 2);
+            if (reply.statusCode() != OK
+                    || told.length < 2
+                    || !PeerKeys.isEqual(told[1], keys.ofNode(peer.node(), own, told[0]))) {
+                return Future.failedFuture("whoever answers as " + peer + " can't prove it");
+            }
+            nonces.put(peer, new Nonce(told[0], System.nanoTime()));
+            return Future.succeededFuture(told[0]);
+        });
     }
 
     private RequestOptions options(Peer peer, HttpMethod method, String target) {
