@@ -32,6 +32,9 @@ public sealed interface CommonMessage extends Message {
         /** See {@link PulseAck}. */
         void on(int from, PulseAck message);
 
+        /** See {@link Wake}. */
+        void on(int from, Wake message);
+
         /** See {@link LogHash}. */
         void on(int from, LogHash message);
 
@@ -105,8 +108,10 @@ public sealed interface CommonMessage extends Message {
      * @param echo a timestamp from the receiver: every write acknowledged before it is at or below {@code commitUpTo}; 0 for
      *     none
      * @param leaseFree the leader has no lease, and no answer to an earlier round will ever give it one
+     * @param rests the leader has no work: once all members have answered this, its heartbeats are rare
      */
-    record Pulse(Ballot ballot, long round, long commitUpTo, long echo, boolean leaseFree) implements CommonMessage {
+    record Pulse(Ballot ballot, long round, long commitUpTo, long echo, boolean leaseFree, boolean rests)
+            implements CommonMessage {
         @Override
         public void dispatch(int from, Handler handler) {
             handler.on(from, this);
@@ -120,8 +125,17 @@ public sealed interface CommonMessage extends Message {
      * @param round of the pulse
      * @param stamp the sender's clocks when it answered; meaningful to the sender only
      * @param leaseNanos how long, from its receipt of the pulse, the sender helps to elect no other leader
+     * @param mayRest the sender has nothing against a rest; it rests if the pulse said so
      */
-    record PulseAck(Ballot ballot, long round, long stamp, long leaseNanos) implements CommonMessage {
+    record PulseAck(Ballot ballot, long round, long stamp, long leaseNanos, boolean mayRest) implements CommonMessage {
+        @Override
+        public void dispatch(int from, Handler handler) {
+            handler.on(from, this);
+        }
+    }
+
+    /** Ends a rest: the sender needs a leader, or doubts that there is one. */
+    record Wake() implements CommonMessage {
         @Override
         public void dispatch(int from, Handler handler) {
             handler.on(from, this);

@@ -66,6 +66,11 @@ public record ConsensusSettings(
         return reads.leases() ? heartbeatTicks : Math.max(heartbeatTicks, electionTimeoutTicks * 2 / 5);
     }
 
+    /** Ticks between the heartbeats of a leader that rests: two election timeouts. */
+    public int restHeartbeatTicks() {
+        return 2 * electionTimeoutTicks;
+    }
+
     /** The same settings with other reads. */
     public ConsensusSettings withReads(ReadSettings other) {
         return new ConsensusSettings(

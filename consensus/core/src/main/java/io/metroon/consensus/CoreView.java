@@ -18,6 +18,7 @@ import java.util.Map;
  * @param ackUpTo for a leader, the last slot that each member acknowledged
  * @param membership whether this node belongs to the epoch
  * @param changePending whether the leader has proposed to end the epoch and that is not chosen yet
+ * @param rests whether the cluster has no work, and its heartbeats are rare
  * @param quietTicks how many of the next ticks send no heartbeat and start no election. The caller may sleep through
  *     them, if it gives them to the core before any other input
  */
@@ -35,6 +36,7 @@ public record CoreView(
         Map<Integer, Long> ackUpTo,
         Membership membership,
         boolean changePending,
+        boolean rests,
         int quietTicks) {
     /** Whether a node, with its data directory, belongs to an epoch. */
     public enum Membership {

@@ -144,4 +144,10 @@ public sealed interface Effect {
      * @param slot that it concerns, or 0
      */
     record Trace(TraceEvent event, long slot) implements Effect {}
+
+    /**
+     * This node has sent or received a heartbeat of a resting cluster. Periodic work that is done now needs no wake-up of
+     * its own.
+     */
+    record Rested() implements Effect {}
 }

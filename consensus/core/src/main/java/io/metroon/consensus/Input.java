@@ -9,12 +9,18 @@ import java.util.List;
 public sealed interface Input {
 
     /**
-     * One tick has passed on the monotonic clock.
+     * A tick has passed on the monotonic clock.
      *
      * @param wallClockMillis milliseconds since 1970; used for timestamps and to detect a suspended machine
      * @param monotonicNanos the monotonic clock
+     * @param count of ticks; more than one only at rest, and then at most {@link CoreView#quietTicks}
      */
-    record Tick(long wallClockMillis, long monotonicNanos) implements Input {
+    record Tick(long wallClockMillis, long monotonicNanos, int count) implements Input {
+        /** One tick. */
+        public Tick(long wallClockMillis, long monotonicNanos) {
+            this(wallClockMillis, monotonicNanos, 1);
+        }
+
         /** A tick on which both clocks agree. */
         public Tick(long wallClockMillis) {
             this(wallClockMillis, wallClockMillis * 1_000_000);

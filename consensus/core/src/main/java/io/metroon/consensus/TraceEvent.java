@@ -34,6 +34,12 @@ public enum TraceEvent {
     DISK_STALLED,
     /** The leader doesn't hear from a quorum. */
     QUORUM_LOST,
+    /** A leader without work told the members to rest. */
+    RESTED,
+    /** A follower ended a rest, and woke the other members. */
+    WOKE,
+    /** The heartbeat of a resting leader did not come. */
+    REST_OVERDUE,
     /** A proposal was refused because of load. */
     OVERLOADED,
     /** Proposed the entry that ends the epoch. */

@@ -24,6 +24,9 @@ final class HealthReports {
     /** Ticks for which a report counts. A node without a report for that long is assumed to have space. */
     private static final int FRESH_TICKS = 3 * INTERVAL_TICKS;
 
+    /** At rest, reports go with the heartbeats. One that doesn't come holds a report back for no longer than this. */
+    private static final int LATE_TICKS = INTERVAL_TICKS / 2;
+
     private final int self;
     private final Supplier<MachineReport> machine;
     private final Map<Integer, Heard> heard = new HashMap<>();
@@ -31,6 +34,7 @@ final class HealthReports {
     private DiskSpace room = DiskSpace.AMPLE;
     private boolean quarantined;
     private long now;
+    private long dueAt = FIRST_TICKS;
 
     private record Heard(HealthReport report, long tick) {}
 
@@ -39,9 +43,15 @@ final class HealthReports {
         this.machine = machine;
     }
 
-    /** Counts a tick; returns whether a report is due. */
-    boolean tick() {
-        return ++now % INTERVAL_TICKS == FIRST_TICKS;
+    /** Counts ticks; returns whether a report is due. */
+    boolean tick(int count, boolean rests) {
+        now += count;
+        return now >= dueAt + (rests ? LATE_TICKS : 0);
+    }
+
+    /** Begins the interval to the next report. */
+    void reported() {
+        dueAt = now + INTERVAL_TICKS;
     }
 
     void room(DiskSpace found) {

@@ -23,9 +23,13 @@ final class LocalReadPermits {
     /** The greatest age that the heartbeats of an idle leader explain. */
     private final Duration idleAgeMax;
 
+    /** How long after its last heartbeat a rest explains an old state: until a leader that hangs has been replaced. */
+    private final long restNanosMax;
+
     private final Deque<Freshness> unapplied = new ArrayDeque<>();
     private volatile HeldLease held = new HeldLease(Lease.NONE, 0);
     private volatile Freshness freshness = Freshness.NONE;
+    private volatile long restedNanos;
 
     /** A lease, and how many were given up before. */
     private record HeldLease(Lease lease, long turn) {}
@@ -35,6 +39,8 @@ final class LocalReadPermits {
         Duration tick = Duration.ofMillis(Environment.Clock.TICK_MILLIS);
         busyAgeMin = tick.multipliedBy(settings.heartbeatTicks());
         idleAgeMax = tick.multipliedBy(4L * settings.idleHeartbeatTicks());
+        restNanosMax = tick.multipliedBy(3L * settings.restHeartbeatTicks()).toNanos();
+        restedNanos = clock.monotonicNanos() - restNanosMax;
     }
 
     ClockReading now() {
@@ -83,10 +89,17 @@ final class LocalReadPermits {
         }
     }
 
-    /** Whether the state is too old for this bound, but perhaps only because an idle leader sends fewer heartbeats. */
+    /** A heartbeat of a resting cluster was sent or received. */
+    void rested() {
+        restedNanos = clock.monotonicNanos();
+    }
+
+    /** Whether the state is too old for this bound, but perhaps only because a leader without work sends fewer heartbeats. */
     boolean needsConfirmation(Duration staleness) {
         Freshness mine = freshness;
-        return !isWithin(staleness, mine) && staleness.compareTo(busyAgeMin) >= 0 && isWithin(idleAgeMax, mine);
+        return !isWithin(staleness, mine)
+                && staleness.compareTo(busyAgeMin) >= 0
+                && (isWithin(idleAgeMax, mine) || clock.monotonicNanos() - restedNanos < restNanosMax);
     }
 
     /** A linearizable read that began at {@code asked} may be evaluated at this applied slot. */

@@ -25,6 +25,9 @@ final class NodeHealth<R> {
     /** Ticks between two attempts to hand leadership over. */
     private static final int HAND_OVER_TICKS = 100;
 
+    /** A node at rest writes nothing, so it measures its disk only with one of so many reports. */
+    private static final int REPORTS_A_LOOK_AT_REST = 5;
+
     private final ReplicaLoop<R> loop;
     private final Environment environment;
     private final Observer observer;
@@ -43,6 +46,7 @@ final class NodeHealth<R> {
     private boolean wasRebuilt;
     private int leader;
     private int ticksToHandOver;
+    private int reportsSinceLook;
 
     NodeHealth(
             ReplicaLoop<R> loop,
@@ -104,19 +108,37 @@ final class NodeHealth<R> {
 
     // ---- time ----
 
-    void tick(CoreView view) {
+    /** Whether space is short or the state is wrong. What ends that is tried again after a number of single ticks. */
+    boolean isUnwell() {
+        return reports.shouldNotLead();
+    }
+
+    void tick(int count, CoreView view) {
         leader = view.leader();
         waitingReason.tick(view);
-        if (reports.tick()) {
-            watch.look(environment.logLane());
-            tellOthers();
-            explainWaiting();
-            machines = reports.machines();
+        if (reports.tick(count, view.rests())) {
+            report(false);
         }
         boolean leads = view.role() == CoreView.Role.LEADING;
         if (leads && reports.shouldNotLead() && ++ticksToHandOver % HAND_OVER_TICKS == 1) {
             fitter(view).ifPresent(loop::handOver);
         }
+    }
+
+    /** Reports with the heartbeat of a resting cluster, for which all members are awake anyway. */
+    void rested() {
+        report(true);
+    }
+
+    private void report(boolean rests) {
+        reports.reported();
+        if (!rests || isUnwell() || ++reportsSinceLook >= REPORTS_A_LOOK_AT_REST) {
+            reportsSinceLook = 0;
+            watch.look(environment.logLane());
+        }
+        tellOthers();
+        explainWaiting();
+        machines = reports.machines();
     }
 
     /** Ends the alarm about a missing leader at once: a node that answers requests must not show it. */

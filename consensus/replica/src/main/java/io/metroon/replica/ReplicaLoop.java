@@ -51,6 +51,7 @@ final class ReplicaLoop<R> {
     private final PendingAdminRequests admin;
     private final NodeHealth<R> health;
     private final Snapshots<R> snapshots;
+    private final Ticks ticks;
     private final AutoCloseable ticking;
     private final List<Effect> effects = new ArrayList<>();
 
@@ -107,9 +108,10 @@ final class ReplicaLoop<R> {
         health = new NodeHealth<>(this, settings, disk, recovered, log, environment, observer, network::trouble);
         snapshots = new Snapshots<>(
                 this, recovered.snapshots(), recovered.state().snapshotSlot(), applier, log, environment, observer);
+        ticks = new Ticks(mailbox, () -> view, () -> proposals.size() > 0 || health.isUnwell(), this::tick);
         peers.listen(mailbox);
         post(() -> step(new Input.Applied(applied)));
-        ticking = clock.everyTick(() -> mailbox.postFirst(this::tick), () -> view.quietTicks());
+        ticking = clock.everyTick(ticks::passed, ticks::lateMax);
     }
 
     // ---- any thread ----
@@ -276,6 +278,7 @@ final class ReplicaLoop<R> {
             mailbox.clear();
             return;
         }
+        ticks.catchUp();
         mailbox.runAll();
         reads.flush();
         step(new Input.Flush());
@@ -284,15 +287,15 @@ final class ReplicaLoop<R> {
         log.flush(view.chosenUpTo());
     }
 
-    private void tick() {
+    private void tick(int count) {
         Clock clock = environment.clock();
-        step(new Input.Tick(clock.wallClockMillis(), clock.monotonicNanos()));
+        step(new Input.Tick(clock.wallClockMillis(), clock.monotonicNanos(), count));
         proposals.tick();
         reads.tick();
         admin.tick();
         log.tick();
-        snapshots.tick();
-        health.tick(view);
+        snapshots.tick(count);
+        health.tick(count, view);
     }
 
     /** One step of the core, and its effects in order. */
@@ -320,6 +323,9 @@ final class ReplicaLoop<R> {
             permits.leaseChanged(changed.lease());
         } else if (effect instanceof Effect.FreshnessConfirmed confirmed) {
             permits.confirmed(confirmed.freshness(), applied);
+        } else if (effect instanceof Effect.Rested) {
+            permits.rested();
+            health.rested();
         } else if (effect instanceof Effect.Refused refused) {
             proposals.refused(refused.ticket(), refused.reason());
         } else if (effect instanceof Effect.LeaderChanged changed) {

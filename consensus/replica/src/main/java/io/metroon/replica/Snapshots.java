@@ -112,8 +112,8 @@ final class Snapshots<R> {
         return fetched;
     }
 
-    void tick() {
-        ticks.incrementAndGet();
+    void tick(int count) {
+        ticks.addAndGet(count);
         fetch.tick();
         fetched = fetch.fetched();
     }

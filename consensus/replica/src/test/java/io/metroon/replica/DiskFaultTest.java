@@ -83,6 +83,20 @@ class DiskFaultTest {
     }
 
     @Test
+    void aDiskThatFillsWhileTheClusterRests_isNoticed_andItsLeaderHandsOver(Vertx vertx) throws Exception {
+        try (LiveCluster cluster = started(vertx, root, 3, 1_000_000)) {
+            await().atMost(SETTLE)
+                    .until(() -> cluster.node(1).replica.status().view().rests());
+            int full = leader(cluster, 1);
+
+            cluster.faults(full).leave(1 << 20);
+
+            await().atMost(SETTLE).until(() -> leader(cluster, full) != 0 && leader(cluster, full) != full);
+            assertThat(cluster.node(full).replica.status().room()).isEqualTo(DiskSpace.LOW);
+        }
+    }
+
+    @Test
     void aLeaderWithAFullDisk_handsOver_andTheOthersStillTakeWrites(Vertx vertx) throws Exception {
         try (LiveCluster cluster = started(vertx, root, 3, 1_000_000)) {
             int full = leader(cluster, 1);

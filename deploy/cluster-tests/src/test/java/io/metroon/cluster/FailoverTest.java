@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,35 @@ class FailoverTest {
     @Tag("long")
     void kill_ofFiftyLeadersInARow_staysWithinTheSameBounds() throws Exception {
         killLeaders("paxos", 50);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"paxos", "raft"})
+    void freeze_ofALeaderAtRest_aWriteAtAFollowerIsAcknowledgedAfterAnElection(String engine) throws Exception {
+        try (TestCluster cluster = TestCluster.start(3, engine)) {
+            int leader = cluster.awaitLeader();
+            int follower = leader % 3 + 1;
+            untilWritten(cluster, follower, "/before", System.nanoTime());
+            Awaitility.await()
+                    .atMost(Duration.ofSeconds(30))
+                    .until(() -> rests(cluster, 1) && rests(cluster, 2) && rests(cluster, 3));
+
+            cluster.pause(leader);
+            long began = System.nanoTime();
+            Http.Answer answer = cluster.http().send("PUT", cluster.url(follower) + "/v1/fs/after", "", Map.of());
+            Duration span = Duration.ofNanos(System.nanoTime() - began);
+            cluster.resume(leader);
+
+            Report.line(
+                    "failover under %s: SIGSTOP of a resting leader to the next write, %d ms", engine, span.toMillis());
+            assertThat(answer.status()).as(answer.text()).isEqualTo(201);
+            assertThat(span).isLessThan(WORST_BOUND);
+            cluster.awaitEqualDigests();
+        }
+    }
+
+    private static boolean rests(TestCluster cluster, int node) throws IOException {
+        return cluster.http().send("GET", cluster.url(node) + "/metrics").text().contains("\nmetroon_resting 1");
     }
 
     private static void killLeaders(String engine, int trials) throws Exception {

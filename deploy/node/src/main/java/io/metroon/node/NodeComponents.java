@@ -78,7 +78,7 @@ import org.slf4j.LoggerFactory;
  */
 final class NodeComponents {
     private static final Logger LOG = LoggerFactory.getLogger(NodeComponents.class);
-    private static final long HOUSEKEEPING_MILLIS = 500;
+    private static final Duration HOUSEKEEPING = Duration.ofMillis(500);
     private static final long RENEWAL_MILLIS = 2_000;
     private static final int READER_THREADS = 2;
     /** One writes runs, one merges them. */
@@ -109,7 +109,6 @@ final class NodeComponents {
     private final Gateway gateway;
     private final AtomicBoolean failed = new AtomicBoolean();
     private @Nullable Replica<RevisionedReply> replica;
-    private long housekeeping = -1;
     private long renewal = -1;
 
     private NodeComponents(Vertx vertx, NodeConfig config, NodeFailure onFailure, DirectoryLock lock)
@@ -352,11 +351,7 @@ final class NodeComponents {
         metrics.watch(content.serve(opened, holders));
         Housekeeping duty = new Housekeeping(
                 namespace, service, opened, content, config.content().lingerMillis(), readers);
-        housekeeping = vertx.setPeriodic(HOUSEKEEPING_MILLIS, id -> {
-            if (duty.mayBeDue()) {
-                readers.execute(duty);
-            }
-        });
+        surroundings.withTicks(HOUSEKEEPING, duty::runIfDue);
         NodeCertificates renewed = certificates;
         if (renewed != null) {
             metrics.watch(renewed);
@@ -414,7 +409,6 @@ final class NodeComponents {
 
     /** Closes everything, after the gateway was stopped. If the node failed, nothing more is written. */
     void close() throws Exception {
-        vertx.cancelTimer(housekeeping);
         vertx.cancelTimer(renewal);
         network.close().toCompletionStage().toCompletableFuture().join();
         if (replica != null) {

@@ -110,6 +110,11 @@ final class NodeMetrics implements Observer {
     void watch(Supplier<ReplicaStatus> status, ThreadedEnvironment surroundings, QueryThreads readers) {
         gauge("metroon.leader", "1 on the node that leads", status, NodeMetrics::leads);
         gauge(
+                "metroon.resting",
+                "1 while the cluster has no work and its heartbeats are rare",
+                status,
+                s -> s.view().rests() ? 1 : 0);
+        gauge(
                 "metroon.epoch",
                 "number of the current epoch",
                 status,

@@ -10,7 +10,7 @@ import java.util.TreeSet;
  * phase-2 quorum and its disk syncs. It steps down after an election timeout in which it wasn't.
  *
  * <p>Also times the heartbeats. An idle leader sends fewer, but only while every peer has answered the last one, so a lost
- * heartbeat is repeated as soon as under load.
+ * heartbeat is repeated as soon as under load. The same holds for the still fewer of a {@link LeaderRest}.
  */
 final class CheckQuorum {
     /** Election timeouts without work after which a leader is idle. */
@@ -18,6 +18,7 @@ final class CheckQuorum {
 
     private final CoreContext context;
     private final Iterable<FollowerProgress> peers;
+    private final LeaderRest rest;
     private long happyAt;
     private long busyAt;
     private long heartbeatAt;
@@ -37,8 +38,9 @@ final class CheckQuorum {
         STEP_DOWN
     }
 
-    CheckQuorum(CoreContext context, Iterable<FollowerProgress> peers) {
+    CheckQuorum(CoreContext context, Iterable<FollowerProgress> peers, LeaderRest rest) {
         this.context = context;
+        this.rest = rest;
         this.peers = peers;
         this.happyAt = context.now();
         this.busyAt = context.now();
@@ -48,12 +50,18 @@ final class CheckQuorum {
     /** The leader has work: an entry, a read or a transfer. */
     void busy() {
         busyAt = context.now();
+        rest.wake();
+    }
+
+    boolean rests() {
+        return rest.rests();
     }
 
     /** Ticks until the next heartbeat; 0 or less if it is due. */
     long ticksToHeartbeat() {
         ConsensusSettings settings = context.settings();
-        return heartbeatAt + (isIdle() ? settings.idleHeartbeatTicks() : settings.heartbeatTicks()) - context.now();
+        int idleTicks = rest.allRest() ? settings.restHeartbeatTicks() : settings.idleHeartbeatTicks();
+        return heartbeatAt + (isIdle() ? idleTicks : settings.heartbeatTicks()) - context.now();
     }
 
     private boolean isIdle() {
@@ -92,6 +100,7 @@ final class CheckQuorum {
 
     /** Handles a tick. */
     Decision tick(long lastSlot) {
+        tickRest();
         if (isHappy()) {
             happyAt = context.now();
         } else if (context.now() - happyAt >= timeout()) {
@@ -102,6 +111,21 @@ final class CheckQuorum {
             return Decision.STEP_DOWN;
         }
         return ticksToHeartbeat() <= 0 ? heartbeat(lastSlot) : Decision.WAIT;
+    }
+
+    private void tickRest() {
+        // Peers that owe no answer are not silent: their timeout starts with the next heartbeat.
+        boolean nothingOwed = rest.allRest() && isIdle() && ticksToHeartbeat() > 0;
+        for (FollowerProgress peer : peers) {
+            if (nothingOwed) {
+                peer.heardAt = context.now();
+            } else if (!peer.answered || !isReachable(peer)) {
+                rest.wake();
+            }
+        }
+        if (context.syncPendingTicks() > 0) {
+            rest.wake();
+        }
     }
 
     private Decision heartbeat(long lastSlot) {

@@ -151,14 +151,14 @@ public final class CoreContext {
         return wallClockMillis;
     }
 
-    void tick(long wallClock, long monotonicNanos) {
+    void tick(long wallClock, long monotonicNanos, int count) {
         ClockReading then = clocks;
         clocks = ClockReading.of(monotonicNanos, wallClock);
         clocksDisagree = now > 0 && clocks.disagreementNanos(then) > toleranceNanos();
         if (clocksDisagree) {
             trace(TraceEvent.CLOCKS_DISAGREED, 0);
         }
-        now++;
+        now += count;
         wallClockMillis = wallClock;
         leaseGrant.tick(monotonicNanos);
     }

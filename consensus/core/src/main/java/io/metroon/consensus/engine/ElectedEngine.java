@@ -33,6 +33,7 @@ public abstract class ElectedEngine<L extends LogReplicator> implements Engine {
     /** Decides when to run for leader. */
     protected final Election election;
 
+    private final FollowerRest rest;
     private Role role = Role.FOLLOWER;
     private @Nullable L leader;
     private int leaderNode;
@@ -44,6 +45,7 @@ public abstract class ElectedEngine<L extends LogReplicator> implements Engine {
         this.votes = votes;
         this.learner = learner;
         election = new Election(context);
+        rest = new FollowerRest(context, election);
         election.saw(origin.promised());
     }
 
@@ -65,8 +67,7 @@ public abstract class ElectedEngine<L extends LogReplicator> implements Engine {
     protected abstract Ballot promised();
 
     /** The LSN of the record of that promise. */
-    @Override
-    public abstract long promisedLsn();
+    protected abstract long promisedLsn();
 
     /** Leads in the epoch's first ballot, without an election. */
     protected abstract void leadAtOnce();
@@ -109,7 +110,8 @@ public abstract class ElectedEngine<L extends LogReplicator> implements Engine {
                 }
             }
             case FOLLOWER -> {
-                if (election.isDue()) {
+                rest.tick();
+                if (!rest.rests() && election.isDue()) {
                     knowLeader(0);
                     probe();
                 }
@@ -119,10 +121,26 @@ public abstract class ElectedEngine<L extends LogReplicator> implements Engine {
 
     @Override
     public final int quietTicks() {
-        long ticks = leader == null
-                ? election.ticksToOverdueHeartbeat()
-                : leader.leadership().ticksToHeartbeat();
+        long ticks =
+                leader == null ? ticksToOverdueHeartbeat() : leader.leadership().ticksToHeartbeat();
         return leaderNode == 0 ? 0 : (int) Math.max(0, ticks - 1);
+    }
+
+    private long ticksToOverdueHeartbeat() {
+        return rest.rests() ? rest.ticksToOverdueHeartbeat() : election.ticksToOverdueHeartbeat();
+    }
+
+    @Override
+    public final boolean rests() {
+        return leader == null ? rest.rests() : leader.leadership().rests();
+    }
+
+    @Override
+    public final void wake() {
+        rest.wake();
+        if (leader != null) {
+            leader.leadership().wake();
+        }
     }
 
     private void tickLeader() {
@@ -166,6 +184,7 @@ public abstract class ElectedEngine<L extends LogReplicator> implements Engine {
 
     /** This node is a candidate. */
     protected final void bePreparing() {
+        rest.end();
         role = Role.PREPARING;
     }
 
@@ -205,11 +224,14 @@ public abstract class ElectedEngine<L extends LogReplicator> implements Engine {
         if (role != Role.FOLLOWER || leaderNode != from) {
             follow(from);
         }
+        // If the leader still rests, its pulse follows and says so.
+        rest.end();
         election.heardLeader(happy);
     }
 
     private void knowLeader(int node) {
         if (leaderNode != node) {
+            rest.end();
             leaderNode = node;
             context.emit(new Effect.LeaderChanged(promised(), node));
         }
@@ -219,6 +241,7 @@ public abstract class ElectedEngine<L extends LogReplicator> implements Engine {
 
     /** Answers a probe: no if this node has recently heard from a happy leader. */
     protected final void answerProbe(int from, EngineMessage.Probe probe, boolean wouldElect) {
+        wake();
         boolean leadsHappily = leader != null && leader.leadership().isHappy();
         boolean ok = !leadsHappily && election.wouldPromise() && wouldElect && !context.leaseForbids(from);
         context.send(from, new EngineMessage.ProbeReply(probe.attempt(), ok, promised(), learner.chosenUpTo()));
@@ -319,7 +342,28 @@ public abstract class ElectedEngine<L extends LogReplicator> implements Engine {
     }
 
     @Override
-    public final boolean follows(int from, Ballot ballot) {
+    public final void pulsed(int from, CommonMessage.Pulse pulse) {
+        if (!follows(from, pulse.ballot())) {
+            return;
+        }
+        long leaseNanos = 0;
+        if (pulse.leaseFree()) {
+            context.leaseGrant().release(pulse.ballot(), pulse.round());
+        } else if (context.epoch().isVoter(context.self())) {
+            leaseNanos = context.leaseGrant().give(pulse.ballot(), pulse.round());
+        }
+        context.timestamps().echoed(pulse.echo(), pulse.commitUpTo());
+        boolean mayRest = rest.pulsed(pulse, learner.chosenUpTo());
+        // The answer depends on the promise of this ballot. If a crash erased the promise, the node could follow an
+        // older leader again.
+        context.sendAfter(
+                promisedLsn(),
+                from,
+                new CommonMessage.PulseAck(
+                        pulse.ballot(), pulse.round(), context.timestamps().give(), leaseNanos, mayRest));
+    }
+
+    private boolean follows(int from, Ballot ballot) {
         boolean bound = promised().round() == ballot.round() && ballot.node() == from;
         return bound && leaderNode == from && role == Role.FOLLOWER;
     }

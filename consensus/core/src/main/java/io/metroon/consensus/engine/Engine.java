@@ -31,6 +31,14 @@ public interface Engine {
         return 0;
     }
 
+    /** See {@link CoreView#rests}. */
+    default boolean rests() {
+        return false;
+    }
+
+    /** A leader is needed, or may have failed: ends a rest, and puts off the next. */
+    default void wake() {}
+
     /** The log is durable up to here. */
     void durable(long lsn);
 
@@ -101,11 +109,8 @@ public interface Engine {
      */
     record Proposal(int from, long ticket, byte[] payload) {}
 
-    /** Whether this node follows that leader in the highest ballot, or term, that it has promised. */
-    boolean follows(int leader, Ballot ballot);
-
-    /** The LSN of the record of that promise. */
-    long promisedLsn();
+    /** Answers a pulse, if this node follows its sender in the highest ballot, or term, that it has promised. */
+    default void pulsed(int from, CommonMessage.Pulse pulse) {}
 
     /** A member answered a pulse. Ignored unless this node leads. */
     void pulseAnswered(int from, CommonMessage.PulseAck ack);

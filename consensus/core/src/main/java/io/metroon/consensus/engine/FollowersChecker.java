@@ -32,6 +32,7 @@ final class FollowersChecker {
     /** The slot to apply before a read; followers may be told how fresh they are only from there on. */
     private final LongSupplier readableFrom;
 
+    private final LeaderRest rest;
     private final TreeMap<Long, ClockReading> sent = new TreeMap<>();
     private final Map<Integer, Long> answered = new TreeMap<>();
     private final Map<Integer, Long> granted = new TreeMap<>();
@@ -46,11 +47,12 @@ final class FollowersChecker {
     /** A member's timestamp, to be returned once a round after {@code afterRound} is confirmed. */
     private record Echo(long stamp, long afterRound) {}
 
-    FollowersChecker(CoreContext context, Ballot ballot, LongSupplier readableFrom) {
+    FollowersChecker(CoreContext context, Ballot ballot, LongSupplier readableFrom, LeaderRest rest) {
         this.context = context;
         this.settings = context.settings().reads();
         this.ballot = ballot;
         this.readableFrom = readableFrom;
+        this.rest = rest;
     }
 
     // ---- questions ----
@@ -66,9 +68,10 @@ final class FollowersChecker {
             sent.pollFirstEntry();
         }
         boolean fresh = commitUpTo >= readableFrom.getAsLong();
+        boolean rests = rest.announces(round);
         context.peers().forEach(node -> {
             long echo = fresh ? echoFor(node) : 0;
-            context.send(node, new CommonMessage.Pulse(ballot, round, commitUpTo, echo, leaseFree));
+            context.send(node, new CommonMessage.Pulse(ballot, round, commitUpTo, echo, leaseFree, rests));
         });
         count();
     }
@@ -89,6 +92,7 @@ final class FollowersChecker {
         if (stopped || ack.round() > round) {
             return;
         }
+        rest.answered(node, ack);
         answered.merge(node, ack.round(), Math::max);
         if (ack.leaseNanos() >= settings.leaseNanos() && ack.round() > leaseFreeThrough) {
             granted.merge(node, ack.round(), Math::max);

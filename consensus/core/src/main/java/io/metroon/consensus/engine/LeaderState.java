@@ -70,10 +70,11 @@ public final class LeaderState {
         queue = new ProposalQueue(context, learner);
         reads = new Reads(context);
         notices = new CommitNotices(context, chosenUpTo);
-        followersChecker = new FollowersChecker(context, ballot, this::readableFrom);
+        LeaderRest rest = new LeaderRest(context);
+        followersChecker = new FollowersChecker(context, ballot, this::readableFrom, rest);
         leadershipTransfer = new LeadershipTransfer(context);
         context.peers().forEach(node -> peers.put(node, newPeer(node, acknowledged)));
-        checkQuorum = new CheckQuorum(context, peers.values());
+        checkQuorum = new CheckQuorum(context, peers.values(), rest);
     }
 
     private FollowerProgress newPeer(int node, long acknowledged) {
@@ -396,6 +397,14 @@ public final class LeaderState {
         return checkQuorum.isHappy();
     }
 
+    boolean rests() {
+        return checkQuorum.rests();
+    }
+
+    void wake() {
+        checkQuorum.busy();
+    }
+
     /** Ticks until the next heartbeat or commit point is due; 0 or less if it is. */
     long ticksToHeartbeat() {
         return notices.isHeldBack() ? 0 : checkQuorum.ticksToHeartbeat();
@@ -405,7 +414,7 @@ public final class LeaderState {
     boolean tick() {
         notices.tick();
         followersChecker.tick();
-        if (lastSlot() > chosenUpTo() || leadershipTransfer.isUnderWay()) {
+        if (lastSlot() > learner.chosenUpTo() || leadershipTransfer.isUnderWay()) {
             checkQuorum.busy();
         }
         Decision decision = checkQuorum.tick(lastSlot());

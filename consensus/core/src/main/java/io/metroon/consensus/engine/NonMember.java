@@ -117,16 +117,6 @@ final class NonMember implements Engine {
     }
 
     @Override
-    public boolean follows(int leader, Ballot ballot) {
-        return false;
-    }
-
-    @Override
-    public long promisedLsn() {
-        return 0;
-    }
-
-    @Override
     public void pulseAnswered(int from, CommonMessage.PulseAck ack) {
         // This node doesn't lead.
     }

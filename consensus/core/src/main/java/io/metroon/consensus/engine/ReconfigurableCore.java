@@ -147,6 +147,7 @@ public final class ReconfigurableCore implements ConsensusCore, EpochMessage.Han
         } else if (input instanceof Input.Read read) {
             onRead(read.token());
         } else if (input instanceof Input.QuorumRead read) {
+            engine.wake();
             quorumReads.begin(read.token(), highestHeld());
         } else if (input instanceof Input.Tick tick) {
             onTick(tick);
@@ -167,14 +168,16 @@ public final class ReconfigurableCore implements ConsensusCore, EpochMessage.Han
         } else if (input instanceof Input.Compacted compacted) {
             learner.compacted(compacted.slot());
         } else if (input instanceof Input.PeerDown down) {
+            engine.wake();
             engine.peerDown(down.node());
         } else if (input instanceof Input.AdminAsked asked) {
+            engine.wake();
             adminRequests.ask(context.self(), asked.ticket(), asked.request(), engine);
         }
     }
 
     private void onTick(Input.Tick tick) {
-        context.tick(tick.wallClockMillis(), tick.monotonicNanos());
+        context.tick(tick.wallClockMillis(), tick.monotonicNanos(), tick.count());
         quorumReads.tick();
         learner.tick();
         engine.tick();
@@ -182,6 +185,7 @@ public final class ReconfigurableCore implements ConsensusCore, EpochMessage.Han
     }
 
     private void onPropose(Input.Propose propose) {
+        engine.wake();
         if (engine.leads()) {
             engine.propose(context.self(), propose.ticket(), propose.payload());
         } else if (engine.leader() != 0) {
@@ -192,6 +196,7 @@ public final class ReconfigurableCore implements ConsensusCore, EpochMessage.Han
     }
 
     private void onRead(long token) {
+        engine.wake();
         if (engine.leads()) {
             engine.read(context.self(), token);
         } else if (engine.leader() != 0) {
@@ -366,23 +371,12 @@ public final class ReconfigurableCore implements ConsensusCore, EpochMessage.Han
 
     @Override
     public void on(int from, CommonMessage.Pulse pulse) {
-        if (!engine.follows(from, pulse.ballot())) {
-            return;
-        }
-        long leaseNanos = 0;
-        if (pulse.leaseFree()) {
-            context.leaseGrant().release(pulse.ballot(), pulse.round());
-        } else if (context.epoch().isVoter(context.self())) {
-            leaseNanos = context.leaseGrant().give(pulse.ballot(), pulse.round());
-        }
-        context.timestamps().echoed(pulse.echo(), pulse.commitUpTo());
-        // The answer depends on the promise of this ballot. If a crash erased the promise, the node could follow an
-        // older leader again.
-        context.sendAfter(
-                engine.promisedLsn(),
-                from,
-                new CommonMessage.PulseAck(
-                        pulse.ballot(), pulse.round(), context.timestamps().give(), leaseNanos));
+        engine.pulsed(from, pulse);
+    }
+
+    @Override
+    public void on(int from, CommonMessage.Wake wake) {
+        engine.wake();
     }
 
     @Override
@@ -411,6 +405,7 @@ public final class ReconfigurableCore implements ConsensusCore, EpochMessage.Han
 
     @Override
     public void on(int from, CommonMessage.AdminRequest request) {
+        engine.wake();
         adminRequests.ask(from, request.ticket(), request.request(), engine);
     }
 
@@ -436,6 +431,7 @@ public final class ReconfigurableCore implements ConsensusCore, EpochMessage.Han
                 status.held(),
                 membership(),
                 status.sealing(),
+                engine.rests(),
                 engine.quietTicks());
     }
 

@@ -52,7 +52,7 @@ public final class PaxosCore extends ElectedEngine<PaxosLeader> implements Paxos
     }
 
     @Override
-    public long promisedLsn() {
+    protected long promisedLsn() {
         return acceptor.promisedLsn();
     }
 

@@ -50,7 +50,7 @@ public final class RaftCore extends ElectedEngine<RaftLeader> implements RaftMes
     }
 
     @Override
-    public long promisedLsn() {
+    protected long promisedLsn() {
         return log.promisedLsn();
     }
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Heartbeats of a leader without work, with the settings of production. */
+/** Heartbeats of a leader without work that does not rest yet, with the settings of production. */
 @ParameterizedClass
 @EnumSource(EpochConfig.Engine.class)
 class IdleLeaderTest {
@@ -24,7 +24,7 @@ class IdleLeaderTest {
     IdleLeaderTest(EpochConfig.Engine engine) {
         cluster = new ScriptedCluster(3, 0, engine, ConsensusSettings.DEFAULT);
         leader = cluster.awaitLeader(1, 2, 3);
-        cluster.ticks(2 * TICKS_A_SECOND);
+        cluster.ticks(TICKS_A_SECOND + 10);
     }
 
     private long heartbeatsIn(int ticks) {
@@ -38,7 +38,7 @@ class IdleLeaderTest {
 
     @Test
     void anIdleLeader_sendsFiveHeartbeatsASecond_andStaysLeader() {
-        assertThat(heartbeatsIn(10 * TICKS_A_SECOND)).isEqualTo(50);
+        assertThat(heartbeatsIn(4 * TICKS_A_SECOND / 5)).isEqualTo(4);
         assertThat(cluster.nodes.values()).allMatch(node -> node.view().leader() == leader.id);
     }
 

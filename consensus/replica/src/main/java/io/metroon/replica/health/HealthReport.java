@@ -3,7 +3,7 @@ package io.metroon.replica.health;
 import java.util.List;
 
 /**
- * The health of a node, which it sends to the other members several times a second. Reports may be lost; the protocol's safety
+ * The health of a node, which it sends to the other members once a second. Reports may be lost; the protocol's safety
  * doesn't depend on them.
  *
  * @param room free space of its disk

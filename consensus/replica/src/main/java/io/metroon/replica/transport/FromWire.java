@@ -105,6 +105,7 @@ final class FromWire {
                         wire.getQuorumReadResponse().getHighest());
             case PULSE -> pulse(wire.getPulse());
             case PULSE_ACK -> pulseAck(wire.getPulseAck());
+            case WAKE -> new CommonMessage.Wake();
             case LOG_HASH ->
                 new CommonMessage.LogHash(
                         wire.getLogHash().getSlot(),
@@ -246,12 +247,17 @@ final class FromWire {
 
     private static Message pulse(Wire.Pulse wire) {
         return new CommonMessage.Pulse(
-                ballot(wire.getBallot()), wire.getRound(), wire.getCommitUpTo(), wire.getEcho(), wire.getLeaseFree());
+                ballot(wire.getBallot()),
+                wire.getRound(),
+                wire.getCommitUpTo(),
+                wire.getEcho(),
+                wire.getLeaseFree(),
+                wire.getRests());
     }
 
     private static Message pulseAck(Wire.PulseAck wire) {
         return new CommonMessage.PulseAck(
-                ballot(wire.getBallot()), wire.getRound(), wire.getStamp(), wire.getLeaseNanos());
+                ballot(wire.getBallot()), wire.getRound(), wire.getStamp(), wire.getLeaseNanos(), wire.getMayRest());
     }
 
     private static Message learnRequest(Wire.LearnRequest wire) {

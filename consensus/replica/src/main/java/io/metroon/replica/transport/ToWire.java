@@ -271,7 +271,8 @@ final class ToWire implements Message.Handler {
                 .setRound(message.round())
                 .setCommitUpTo(message.commitUpTo())
                 .setEcho(message.echo())
-                .setLeaseFree(message.leaseFree()));
+                .setLeaseFree(message.leaseFree())
+                .setRests(message.rests()));
     }
 
     @Override
@@ -280,7 +281,13 @@ final class ToWire implements Message.Handler {
                 .setBallot(ballot(message.ballot()))
                 .setRound(message.round())
                 .setStamp(message.stamp())
-                .setLeaseNanos(message.leaseNanos()));
+                .setLeaseNanos(message.leaseNanos())
+                .setMayRest(message.mayRest()));
+    }
+
+    @Override
+    public void on(int to, CommonMessage.Wake message) {
+        envelope.setWake(Wire.Wake.getDefaultInstance());
     }
 
     @Override

@@ -85,7 +85,16 @@ final class Client<R, M extends StateMachine<R>> {
             if (swarm.bursts()) {
                 mean *= random.chance(0.9) ? 0.02 : 9;
             }
-            events.after(random.exponential(mean), this::begin);
+            events.after(random.exponential(mean), () -> beginOrPause(false));
+        }
+    }
+
+    private void beginOrPause(boolean hasPaused) {
+        Lull lull = cluster.lull();
+        if (lull.isOn() && (!hasPaused || lull.holdsBack())) {
+            events.after(random.exponential(lull.pauseNanosMean()), () -> beginOrPause(true));
+        } else {
+            begin();
         }
     }
 

@@ -61,7 +61,10 @@ final class Nemesis {
         events.after(pace.exponential(1e9 / perSecond), () -> {
             if (!over) {
                 SeededRandom own = pace.split();
-                if (cluster.schedule().begins(kind)) {
+                if (!cluster.lull().holdsBack() && cluster.schedule().begins(kind)) {
+                    if (cluster.lull().isOn()) {
+                        cluster.coverage().saw(kind + " at rest");
+                    }
                     harm.accept(own);
                 }
                 next(kind, perSecond, harm, pace);

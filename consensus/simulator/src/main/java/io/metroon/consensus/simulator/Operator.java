@@ -56,7 +56,7 @@ final class Operator {
             if (!over) {
                 random = pace.split();
                 boolean free = !waiting && events.now() >= quietUntil;
-                if (cluster.schedule().begins("admin") && free) {
+                if (!cluster.lull().holdsBack() && cluster.schedule().begins("admin") && free) {
                     act();
                 }
                 next();

@@ -37,6 +37,7 @@ final class SimulatedCluster<R, M extends StateMachine<R>> {
     private final List<SimulatedHost<R, M>> hosts = new ArrayList<>();
     private final List<Client<R, M>> clients = new ArrayList<>();
     private final RareEvents rareEvents;
+    private final Lull lull;
     private final Nemesis nemesis;
     private final Operator operator;
     private @Nullable Violation violation;
@@ -101,6 +102,7 @@ final class SimulatedCluster<R, M extends StateMachine<R>> {
                     workloads.create(client, own.split().generator())));
         }
         this.rareEvents = new RareEvents(this);
+        this.lull = new Lull(this, new SeededRandom(seed ^ 0x2545F491L));
         this.nemesis = new Nemesis(this, random.split());
         this.operator = new Operator(this, random.split());
     }
@@ -123,6 +125,10 @@ final class SimulatedCluster<R, M extends StateMachine<R>> {
     /** The configuration in force, as the checker knows it. */
     EpochConfig config() {
         return checker.ledger().config();
+    }
+
+    Lull lull() {
+        return lull;
     }
 
     RareEvents rareEvents() {
@@ -265,7 +271,9 @@ final class SimulatedCluster<R, M extends StateMachine<R>> {
         begin();
         nemesis.start();
         operator.start();
-        runUntil(Math.min(swarm.safetyNanos(), schedule.reduction().millisMax() * 1_000_000), () -> false);
+        long nanosMax = schedule.reduction().millisMax() * 1_000_000;
+        runUntil(Math.min(swarm.safetyNanos(), nanosMax), () -> false);
+        lull.run(nanosMax);
         recover();
         await("a leader that can serve", () -> leader() != 0 && host(leader()).canServe());
         clients.forEach(Client::leave);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Reads of bounded staleness while the leader sends few heartbeats. */
+/** Reads in a cluster that rests. */
 @ParameterizedClass
 @EnumSource(EpochConfig.Engine.class)
 class IdleClusterTest {
@@ -25,16 +25,16 @@ class IdleClusterTest {
         cluster = new SteadyCluster(1, engine, 3, ConsensusSettings.DEFAULT, new SteadyCluster.Load(1, SECOND, 24));
         cluster.start();
         cluster.endLoad();
-        cluster.run(5 * SECOND);
+        cluster.run(10 * SECOND);
         follower = cluster.servingLeader() % 3 + 1;
     }
 
     @Test
-    void aBoundOfASecond_isKeptWithoutWaiting() {
+    void aBoundOfFourSeconds_isKeptWithoutWaiting() {
         for (int read = 0; read < 50; read++) {
-            cluster.run(SteadyCluster.TICK_NANOS);
+            cluster.run(7 * SteadyCluster.TICK_NANOS);
             long asked = cluster.nowNanos();
-            assertThat(cluster.read(follower, new ReadLevel.Bounded(Duration.ofSeconds(1))))
+            assertThat(cluster.read(follower, new ReadLevel.Bounded(Duration.ofSeconds(4))))
                     .isCompleted();
             assertThat(cluster.nowNanos()).isEqualTo(asked);
         }
@@ -45,6 +45,42 @@ class IdleClusterTest {
         for (int read = 0; read < 50; read++) {
             cluster.run(7 * SteadyCluster.TICK_NANOS);
             assertThat(cluster.read(follower, RECENT).join().stillHolds()).isTrue();
+        }
+    }
+
+    @Test
+    void aBoundOfASecond_isKeptAtAnyMomentOfARest() {
+        for (int read = 0; read < 20; read++) {
+            cluster.run(5 * SECOND + read * 5L * SteadyCluster.TICK_NANOS);
+
+            assertThat(cluster.read(follower, new ReadLevel.Bounded(Duration.ofSeconds(1)))
+                            .join()
+                            .stillHolds())
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void aRest_takesOneRoundOfMessagesASecond() {
+        SteadyCluster.Cost before = cluster.cost();
+        cluster.run(10 * SECOND);
+
+        // With each follower: heartbeat, pulse, and their answers. And a report from each node to each other.
+        assertThat(cluster.cost().since(before).messages()).isBetween(9L * 14, 11L * 14);
+    }
+
+    @Test
+    void aRead_waitsForASilentLeaderNoLongerThanInABusyCluster_atAnyMomentOfARest() {
+        for (int trial = 0; trial < 20; trial++) {
+            int reader = cluster.awaitLeader() % 3 + 1;
+            cluster.run(trial * 5L * SteadyCluster.TICK_NANOS);
+            cluster.isolateLeader();
+            long asked = cluster.nowNanos();
+
+            assertThat(cluster.read(reader, ReadLevel.DEFAULT)).isCompleted();
+            assertThat(cluster.nowNanos() - asked).isLessThan(SECOND * 11 / 10);
+            cluster.heal();
+            cluster.run(10 * SECOND);
         }
     }
 

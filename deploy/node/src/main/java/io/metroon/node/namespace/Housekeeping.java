@@ -12,6 +12,7 @@ import io.metroon.replica.health.SpaceEffect;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -50,9 +51,15 @@ public final class Housekeeping implements Runnable {
         this.executor = executor;
     }
 
-    /** Whether anything may be due. Mostly false on a follower, whose threads can then sleep. Never blocks. */
-    public boolean mayBeDue() {
-        return leads() || needsRoom() || content.waitsForClock(service.clockMillis());
+    /** Has the executor run this if anything may be due. Mostly not on a follower, whose threads can then sleep. Never blocks. */
+    public void runIfDue() {
+        if (leads() || needsRoom() || content.waitsForClock(service.clockMillis())) {
+            try {
+                executor.execute(this);
+            } catch (RejectedExecutionException overloaded) {
+                // The next periodic call goes on.
+            }
+        }
     }
 
     private boolean needsRoom() {

@@ -5,6 +5,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 
 /**
@@ -17,6 +18,7 @@ public final class ThreadedEnvironment implements AutoCloseable {
     private final ThreadExecutor apply;
     private final ThreadExecutor snapshot;
     private final Environment.FatalHandler onFatal;
+    private volatile Runnable afterTick = () -> {};
 
     /**
      * Starts the threads.
@@ -42,6 +44,21 @@ public final class ThreadedEnvironment implements AutoCloseable {
     /** The environment for the replica. */
     public Environment surroundings() {
         return new Environment(loop, log, apply, snapshot, new RealClock(), onFatal);
+    }
+
+    /**
+     * Runs a task on the loop after a tick, at most once an interval, until the replica is closed. It never wakes the loop, so
+     * at rest it runs once a heartbeat. It must not block.
+     */
+    public void withTicks(Duration interval, Runnable task) {
+        AtomicLong dueNanos = new AtomicLong(System.nanoTime());
+        afterTick = () -> {
+            long now = System.nanoTime();
+            if (now - dueNanos.get() >= 0) {
+                dueNanos.set(now + interval.toNanos());
+                task.run();
+            }
+        };
     }
 
     /** The executors with their own threads, to count waiting tasks. */
@@ -84,7 +101,13 @@ public final class ThreadedEnvironment implements AutoCloseable {
         // take its own absence for its leader's.
         @Override
         public AutoCloseable everyTick(Runnable task, IntSupplier lateMax) {
-            return loop.every(Duration.ofMillis(TICK_MILLIS), task, lateMax);
+            return loop.every(
+                    Duration.ofMillis(TICK_MILLIS),
+                    () -> {
+                        task.run();
+                        afterTick.run();
+                    },
+                    lateMax);
         }
     }
 }
