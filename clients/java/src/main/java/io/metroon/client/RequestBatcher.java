@@ -152,13 +152,10 @@ final class RequestBatcher {
         return call.deadlineNanos - nanoClock.getAsLong() <= 0;
     }
 
-    /** A single change or stat is sent as a batch, too: after any load, the JVMs on both sides have optimized that path. */
+    /** A single change is sent as a batch, too: after any load, the JVMs on both sides have optimized that path. */
     private boolean goesInBatch(Waiting only) {
         Operation operation = only.keyed.operation();
-        boolean small = operation.changes()
-                ? !(operation instanceof Operation.PutContent)
-                : operation instanceof Operation.GetStat;
-        return small && sender.knowsProtobuf();
+        return operation.changes() && !(operation instanceof Operation.PutContent) && sender.knowsProtobuf();
     }
 
     private List<CompletableFuture<OperationReply>> start(List<Waiting> due, boolean together) {
