@@ -87,6 +87,9 @@ public final class Glob {
 
     /** Whether the whole name matches. */
     public boolean matches(byte[] name) {
+        if (elements.size() == 1 && isStar(0)) {
+            return true;
+        }
         int[] text = characters(name);
         int element = 0;
         int at = 0;

@@ -2,6 +2,7 @@ package io.metroon.benchmarks.scale;
 
 import io.metroon.cli.bench.FileTree;
 import io.metroon.cli.bench.MetroonTree;
+import io.metroon.client.Listing;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Operation;
@@ -22,11 +23,23 @@ final class ManyFiles implements FileTree {
 
     private static final int BATCH = 100;
     private static final int BATCHES = 4;
+    private static final int CACHED_DIRECTORIES = 10;
 
     private final MetroonClient client;
     private final MetroonTree tree;
     private final String top;
     private volatile long files;
+    private volatile Lists listed = Lists.ANY;
+
+    /** Which pages are listed. */
+    enum Lists {
+        /** Of any directory. The more there are, the fewer come from the node's cache. */
+        ANY,
+        /** Of the same few directories, which come from the cache at any size. */
+        CACHED,
+        /** Of any directory, with a pattern that matches all names. The node caches no such page. */
+        UNCACHED
+    }
 
     /**
      * An empty tree.
@@ -99,8 +112,8 @@ final class ManyFiles implements FileTree {
         return Math.max(1, files / IN_DIRECTORY);
     }
 
-    private String anyDirectory() {
-        return directory(ThreadLocalRandom.current().nextLong(directories()));
+    private String anyDirectory(long ofFirst) {
+        return directory(ThreadLocalRandom.current().nextLong(ofFirst));
     }
 
     /** The place of a file that the load created: always the same old directory. */
@@ -135,10 +148,21 @@ final class ManyFiles implements FileTree {
         return file(ThreadLocalRandom.current().nextLong(files));
     }
 
-    /** Any directory. */
+    /** Sets which pages are listed from now on. */
+    void list(Lists pages) {
+        listed = pages;
+    }
+
     @Override
     public CompletableFuture<?> list(String directory, int entries) {
-        return tree.list(anyDirectory(), entries);
+        return switch (listed) {
+            case ANY -> tree.list(anyDirectory(directories()), entries);
+            case CACHED -> tree.list(anyDirectory(Math.min(CACHED_DIRECTORIES, directories())), entries);
+            case UNCACHED ->
+                client.list(
+                        MetroonPath.of(anyDirectory(directories())),
+                        Listing.FIRST.withLimit(entries).withGlob("*"));
+        };
     }
 
     @Override

@@ -37,7 +37,6 @@ import picocli.CommandLine.Spec;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class Scale implements Callable<Integer> {
-    private static final List<Kind> KINDS = List.of(Kind.CREATE, Kind.STAT, Kind.LIST, Kind.RENAME, Kind.DELETE);
     private static final String WIDE = "/wide";
     private static final int STOCK = 20_000;
     /** Files that are created meanwhile when a node is killed: more than are saved at a time. */
@@ -141,6 +140,8 @@ final class Scale implements Callable<Integer> {
                 "create",
                 "stat",
                 "list",
+                "list, cached",
+                "list, not cached",
                 "rename",
                 "delete",
                 "clean start s",
@@ -148,7 +149,7 @@ final class Scale implements Callable<Integer> {
                 "heap MB",
                 "disk bytes a file"));
         progress.at("starts of an empty node");
-        row(List.of("0", "", "", "", "", "", "", cleanStarts(node), "", megabytes(node.heapBytes()), ""));
+        row(List.of("0", "", "", "", "", "", "", "", "", cleanStarts(node), "", megabytes(node.heapBytes()), ""));
         ManyFiles tree = new ManyFiles(client, "/files");
         for (long files : sizes) {
             measure(files, node, tree, progress);
@@ -196,15 +197,17 @@ final class Scale implements Callable<Integer> {
         progress.at("operations");
         Workload workload = new Workload(tree, "/load" + files, ManyFiles.IN_DIRECTORY);
         workload.prepare();
-        LoadGenerator generator = new LoadGenerator(workload);
-        generator.run(Kind.MIX, new Load.InFlight(64), Duration.ofSeconds(warmUpSeconds), Duration.ZERO);
-        for (Kind kind : KINDS) {
-            workload.stock(STOCK);
-            double began = node.processorSeconds();
-            LoadGenerator.Result result =
-                    generator.run(kind, new Load.InFlight(64), Duration.ZERO, Duration.ofSeconds(seconds));
-            cells.add(micros(node.processorSeconds() - began, result.micros().getTotalCount()));
+        new LoadGenerator(workload)
+                .run(Kind.MIX, new Load.InFlight(64), Duration.ofSeconds(warmUpSeconds), Duration.ZERO);
+        cells.add(micros(Kind.CREATE, workload, node));
+        cells.add(micros(Kind.STAT, workload, node));
+        for (ManyFiles.Lists pages : ManyFiles.Lists.values()) {
+            tree.list(pages);
+            cells.add(micros(Kind.LIST, workload, node));
         }
+        tree.list(ManyFiles.Lists.ANY);
+        cells.add(micros(Kind.RENAME, workload, node));
+        cells.add(micros(Kind.DELETE, workload, node));
         String heap = megabytes(node.heapBytes());
         progress.at("clean starts");
         cells.add(cleanStarts(node));
@@ -212,6 +215,15 @@ final class Scale implements Callable<Integer> {
         progress.at("kill -9 during an import");
         cells.addAll(List.of(startsAfterKill(node, tree), heap, disk));
         row(cells);
+    }
+
+    /** The node's processor time for an operation. */
+    private String micros(Kind kind, Workload workload, OneNode node) throws InterruptedException {
+        workload.stock(STOCK);
+        double began = node.processorSeconds();
+        LoadGenerator.Result result = new LoadGenerator(workload)
+                .run(kind, new Load.InFlight(64), Duration.ZERO, Duration.ofSeconds(seconds));
+        return micros(node.processorSeconds() - began, result.micros().getTotalCount());
     }
 
     private static String micros(double seconds, long operations) {
