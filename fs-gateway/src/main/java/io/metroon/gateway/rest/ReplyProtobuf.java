@@ -1,6 +1,5 @@
 package io.metroon.gateway.rest;
 
-import com.google.protobuf.CodedOutputStream;
 import io.metroon.gateway.http.HiddenAttributes;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.Problem;
@@ -21,201 +20,104 @@ import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.Stat;
 import io.metroon.namespace.Stat.ContentState;
 import io.vertx.core.buffer.Buffer;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Writes replies as messages of {@code metroon.proto}. Field by field instead of with the generated classes, which take
- * 1.7 times as long: 120 instead of 70 µs for a page of 1,000 entries.
- */
+/** Writes replies as messages of {@code metroon.proto}. Field by field, since the generated classes take several times as long. */
 final class ReplyProtobuf {
     /** The entries of a page. */
     static final EntryFormat ENTRIES = Entries::new;
 
-    /** Tags, lengths and numbers of a message, without its texts and bytes. */
-    private static final int NUMBERS_BYTES_MAX = 128;
-
-    private static final int UTF8_BYTES_MAX = 3;
-    private static final int ENTRY_BYTES_TYPICAL = 80;
-    private static final int PIECE_BYTES = 4 << 10;
-
     private ReplyProtobuf() {}
-
-    /** Writes fields to memory, which fails only if there is no room: a bug. */
-    private interface Fields {
-        void writeTo(CodedOutputStream out) throws IOException;
-    }
-
-    private static byte[] message(int bytesMax, Fields fields) {
-        byte[] bytes = new byte[bytesMax];
-        CodedOutputStream out = CodedOutputStream.newInstance(bytes);
-        try {
-            fields.writeTo(out);
-        } catch (IOException e) {
-            throw new UncheckedIOException("a message is longer than expected", e);
-        }
-        return Arrays.copyOf(bytes, out.getTotalBytesWritten());
-    }
 
     /** The attributes of an entry with its path, a {@link StatMessage}. */
     static byte[] stat(Stat stat) {
-        byte[] path = path(stat.path());
-        return message(path.length + attributesBytesMax(stat), out -> {
-            out.writeByteArray(StatMessage.PATH_FIELD_NUMBER, path);
-            attributes(out, stat);
-        });
+        ProtobufWriter out = new ProtobufWriter();
+        stat(out, stat);
+        return out.toBytes();
     }
 
-    /** The entries of a page while they are written. Each is written to the same array first, which tells its length. */
+    private static void stat(ProtobufWriter out, Stat stat) {
+        out.bytes(StatMessage.PATH_FIELD_NUMBER, path(stat.path()));
+        attributes(out, stat);
+    }
+
+    /** The entries of a page while they are written. */
     private static final class Entries implements EntryFormat.Encoder {
-        private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        private final CodedOutputStream out = CodedOutputStream.newInstance(bytes, PIECE_BYTES);
-        private byte[] one = {};
+        private final ProtobufWriter out = new ProtobufWriter();
 
         @Override
         public void add(Reply.Entry entry) {
-            int bytesMax = entry.name().length() + attributesBytesMax(entry.stat());
-            if (one.length < bytesMax) {
-                one = new byte[2 * bytesMax];
-            }
-            CodedOutputStream to = CodedOutputStream.newInstance(one);
-            try {
-                to.writeByteArray(StatMessage.NAME_FIELD_NUMBER, entry.name().bytes());
-                attributes(to, entry.stat());
-                out.writeByteArray(PageMessage.ENTRIES_FIELD_NUMBER, one, 0, to.getTotalBytesWritten());
-            } catch (IOException e) {
-                throw new UncheckedIOException("writing to memory failed", e);
-            }
+            entry(out, entry);
         }
 
         @Override
         public long length() {
-            return out.getTotalBytesWritten();
+            return out.length();
         }
 
         @Override
         public byte[] toBytes() {
-            try {
-                out.flush();
-            } catch (IOException e) {
-                throw new UncheckedIOException("writing to memory failed", e);
-            }
-            return bytes.toByteArray();
+            return out.toBytes();
         }
+    }
+
+    private static void entry(ProtobufWriter out, Reply.Entry entry) {
+        int start = out.begin(PageMessage.ENTRIES_FIELD_NUMBER);
+        out.bytes(StatMessage.NAME_FIELD_NUMBER, entry.name().bytes());
+        attributes(out, entry.stat());
+        out.end(start);
     }
 
     /** A {@link PageMessage} up to {@link #ENTRIES}. */
     static Buffer head(Reply.EncodedPage page) {
-        byte[] path = path(page.path());
-        return Buffer.buffer(message(NUMBERS_BYTES_MAX + path.length, out -> {
-            out.writeByteArray(PageMessage.PATH_FIELD_NUMBER, path);
-            out.writeUInt64(PageMessage.REVISION_FIELD_NUMBER, page.revision());
-        }));
+        ProtobufWriter out = new ProtobufWriter();
+        head(out, page.path(), page.revision());
+        return Buffer.buffer(out.toBytes());
+    }
+
+    private static void head(ProtobufWriter out, FilePath path, long revision) {
+        out.bytes(PageMessage.PATH_FIELD_NUMBER, path(path));
+        out.number(PageMessage.REVISION_FIELD_NUMBER, revision);
     }
 
     /** The rest of the message. */
     static Buffer end(Reply.EncodedPage page) {
-        String cursor = page.cursor();
-        return cursor == null
-                ? Buffer.buffer()
-                : Buffer.buffer(message(
-                        NUMBERS_BYTES_MAX + cursor.length(),
-                        out -> out.writeString(PageMessage.CURSOR_FIELD_NUMBER, cursor)));
+        ProtobufWriter out = new ProtobufWriter();
+        cursor(out, page.cursor());
+        return Buffer.buffer(out.toBytes());
     }
 
-    private static byte[] page(Reply.Listed listed) {
-        EntryFormat.Encoder entries = ENTRIES.encoder();
-        listed.entries().forEach(entries::add);
-        Reply.EncodedPage page =
-                new Reply.EncodedPage(listed.path(), listed.revision(), entries.toBytes(), listed.cursor());
-        return head(page).appendBytes(page.entries()).appendBuffer(end(page)).getBytes();
-    }
-
-    /** A long message, of about this many entries. */
-    private static Buffer buffer(int entries, Fields fields) {
-        Buffer bytes = Buffer.buffer(ENTRY_BYTES_TYPICAL * entries);
-        CodedOutputStream out = CodedOutputStream.newInstance(new Appender(bytes), PIECE_BYTES);
-        try {
-            fields.writeTo(out);
-            out.flush();
-        } catch (IOException e) {
-            throw new UncheckedIOException("writing to memory failed", e);
-        }
-        return bytes;
-    }
-
-    /** Writes to a buffer. */
-    private static final class Appender extends OutputStream {
-        private final Buffer bytes;
-
-        Appender(Buffer bytes) {
-            this.bytes = bytes;
-        }
-
-        @Override
-        public void write(int value) {
-            bytes.appendByte((byte) value);
-        }
-
-        @Override
-        public void write(byte[] from, int offset, int length) {
-            bytes.appendBytes(from, offset, length);
+    private static void cursor(ProtobufWriter out, @Nullable String cursor) {
+        if (cursor != null) {
+            out.string(PageMessage.CURSOR_FIELD_NUMBER, cursor);
         }
     }
 
-    private static int attributesBytesMax(Stat stat) {
-        int bytes = NUMBERS_BYTES_MAX
-                + UTF8_BYTES_MAX * (stat.owner().length() + stat.group().length());
-        bytes += stat.target() == null ? 0 : stat.target().length;
-        bytes += stat.layout() == null ? 0 : stat.layout().length;
-        for (Map.Entry<String, byte[]> xattr : stat.xattrs().entrySet()) {
-            bytes += xattrBytesMax(xattr);
-        }
-        return bytes;
-    }
-
-    private static int xattrBytesMax(Map.Entry<String, byte[]> xattr) {
-        return NUMBERS_BYTES_MAX + UTF8_BYTES_MAX * xattr.getKey().length() + xattr.getValue().length;
-    }
-
-    /** Fields with their default value are left out. */
-    private static void attributes(CodedOutputStream out, Stat stat) throws IOException {
-        number(out, StatMessage.INODE_FIELD_NUMBER, stat.inode());
-        number(out, StatMessage.TYPE_FIELD_NUMBER, type(stat.type()));
-        number(out, StatMessage.SIZE_FIELD_NUMBER, stat.size());
-        number(out, StatMessage.MODE_FIELD_NUMBER, stat.mode());
-        out.writeString(StatMessage.OWNER_FIELD_NUMBER, stat.owner());
-        out.writeString(StatMessage.GROUP_FIELD_NUMBER, stat.group());
-        out.writeSFixed64(StatMessage.ATIME_FIELD_NUMBER, stat.atimeNanos());
-        out.writeSFixed64(StatMessage.MTIME_FIELD_NUMBER, stat.mtimeNanos());
-        out.writeSFixed64(StatMessage.CTIME_FIELD_NUMBER, stat.ctimeNanos());
-        number(out, StatMessage.VERSION_FIELD_NUMBER, stat.version());
-        number(out, StatMessage.CONTENT_VERSION_FIELD_NUMBER, stat.contentVersion());
-        number(out, StatMessage.NLINK_FIELD_NUMBER, stat.nlink());
-        if (stat.type() == EntryType.FILE && stat.content() == ContentState.ABSENT) {
-            out.writeBool(StatMessage.CONTENT_ABSENT_FIELD_NUMBER, true);
-        }
+    private static void attributes(ProtobufWriter out, Stat stat) {
+        out.number(StatMessage.INODE_FIELD_NUMBER, stat.inode());
+        out.number(StatMessage.TYPE_FIELD_NUMBER, type(stat.type()));
+        out.number(StatMessage.SIZE_FIELD_NUMBER, stat.size());
+        out.number(StatMessage.MODE_FIELD_NUMBER, stat.mode());
+        out.string(StatMessage.OWNER_FIELD_NUMBER, stat.owner());
+        out.string(StatMessage.GROUP_FIELD_NUMBER, stat.group());
+        out.fixed64(StatMessage.ATIME_FIELD_NUMBER, stat.atimeNanos());
+        out.fixed64(StatMessage.MTIME_FIELD_NUMBER, stat.mtimeNanos());
+        out.fixed64(StatMessage.CTIME_FIELD_NUMBER, stat.ctimeNanos());
+        out.number(StatMessage.VERSION_FIELD_NUMBER, stat.version());
+        out.number(StatMessage.CONTENT_VERSION_FIELD_NUMBER, stat.contentVersion());
+        out.number(StatMessage.NLINK_FIELD_NUMBER, stat.nlink());
+        out.bool(
+                StatMessage.CONTENT_ABSENT_FIELD_NUMBER,
+                stat.type() == EntryType.FILE && stat.content() == ContentState.ABSENT);
         if (stat.target() != null) {
-            out.writeByteArray(StatMessage.TARGET_FIELD_NUMBER, stat.target());
+            out.bytes(StatMessage.TARGET_FIELD_NUMBER, stat.target());
         }
-        for (Map.Entry<String, byte[]> xattr : stat.xattrs().entrySet()) {
-            if (!HiddenAttributes.has(xattr.getKey())) {
-                out.writeByteArray(StatMessage.XATTRS_FIELD_NUMBER, xattr(xattr));
-            }
+        if (!stat.xattrs().isEmpty()) {
+            stat.xattrs().forEach((name, value) -> xattr(out, name, value));
         }
         if (stat.layout() != null) {
-            out.writeByteArray(StatMessage.LAYOUT_FIELD_NUMBER, stat.layout());
-        }
-    }
-
-    private static void number(CodedOutputStream out, int field, long value) throws IOException {
-        if (value != 0) {
-            out.writeUInt64(field, value);
+            out.bytes(StatMessage.LAYOUT_FIELD_NUMBER, stat.layout());
         }
     }
 
@@ -227,11 +129,13 @@ final class ReplyProtobuf {
         };
     }
 
-    private static byte[] xattr(Map.Entry<String, byte[]> xattr) {
-        return message(xattrBytesMax(xattr), out -> {
-            out.writeString(XattrMessage.NAME_FIELD_NUMBER, xattr.getKey());
-            out.writeByteArray(XattrMessage.VALUE_FIELD_NUMBER, xattr.getValue());
-        });
+    private static void xattr(ProtobufWriter out, String name, byte[] value) {
+        if (!HiddenAttributes.has(name)) {
+            int start = out.begin(StatMessage.XATTRS_FIELD_NUMBER);
+            out.string(XattrMessage.NAME_FIELD_NUMBER, name);
+            out.bytes(XattrMessage.VALUE_FIELD_NUMBER, value);
+            out.end(start);
+        }
     }
 
     private static byte[] path(FilePath path) {
@@ -248,59 +152,64 @@ final class ReplyProtobuf {
 
     /** The results of a batch, a {@link ResultsMessage}. */
     static Buffer results(RevisionedReply answer, List<Reply.Result> results) {
-        return buffer(1 + results.size(), out -> {
-            out.writeUInt64(ResultsMessage.REVISION_FIELD_NUMBER, answer.revision());
-            for (Reply.Result result : results) {
-                out.writeByteArray(ResultsMessage.RESULTS_FIELD_NUMBER, result(result));
-            }
-        });
+        ProtobufWriter out = new ProtobufWriter();
+        out.number(ResultsMessage.REVISION_FIELD_NUMBER, answer.revision());
+        for (Reply.Result result : results) {
+            int start = out.begin(ResultsMessage.RESULTS_FIELD_NUMBER);
+            result(out, result);
+            out.end(start);
+        }
+        return Buffer.buffer(out.toBytes());
     }
 
-    private static byte[] result(Reply.Result result) {
+    private static void result(ProtobufWriter out, Reply.Result result) {
         Refusal refusal = BatchRoutes.refusal(result.reply());
         if (refusal != null) {
             Problem problem = HttpErrors.of(refusal);
-            return result(problem.status(), result.replayed(), ResultMessage.PROBLEM_FIELD_NUMBER, problem(problem));
+            outcome(out, problem.status(), result);
+            problem(out, problem);
         } else if (result.reply() instanceof Reply.Stated stated) {
-            int status = stated.created() ? Response.CREATED : Response.OK;
-            return result(status, result.replayed(), ResultMessage.STAT_FIELD_NUMBER, stat(stated.stat()));
+            outcome(out, stated.created() ? Response.CREATED : Response.OK, result);
+            embeddedStat(out, stated.stat());
         } else if (result.reply() instanceof Reply.Listed page) {
-            return result(Response.OK, result.replayed(), ResultMessage.LIST_FIELD_NUMBER, page(page));
+            outcome(out, Response.OK, result);
+            page(out, page);
         } else if (result.reply() instanceof Reply.Content content) {
-            byte[] stat = result(Response.OK, result.replayed(), ResultMessage.STAT_FIELD_NUMBER, stat(content.stat()));
-            return message(stat.length + NUMBERS_BYTES_MAX + content.bytes().length, out -> {
-                out.writeRawBytes(stat);
-                out.writeByteArray(ResultMessage.CONTENT_FIELD_NUMBER, content.bytes());
-            });
-        }
-        return message(NUMBERS_BYTES_MAX, out -> outcome(out, Response.NO_CONTENT, result.replayed()));
-    }
-
-    /** A result with one embedded message, which looks like a field of bytes. */
-    private static byte[] result(int status, boolean replayed, int field, byte[] message) {
-        return message(NUMBERS_BYTES_MAX + message.length, out -> {
-            outcome(out, status, replayed);
-            out.writeByteArray(field, message);
-        });
-    }
-
-    private static void outcome(CodedOutputStream out, int status, boolean replayed) throws IOException {
-        out.writeUInt32(ResultMessage.STATUS_FIELD_NUMBER, status);
-        if (replayed) {
-            out.writeBool(ResultMessage.REPLAYED_FIELD_NUMBER, true);
+            outcome(out, Response.OK, result);
+            embeddedStat(out, content.stat());
+            out.bytes(ResultMessage.CONTENT_FIELD_NUMBER, content.bytes());
+        } else {
+            outcome(out, Response.NO_CONTENT, result);
         }
     }
 
-    private static byte[] problem(Problem problem) {
-        byte[] path = problem.path() == null ? new byte[0] : path(problem.path());
-        int texts = problem.code().length() + problem.detail().length();
-        return message(NUMBERS_BYTES_MAX + UTF8_BYTES_MAX * texts + path.length, out -> {
-            out.writeString(ProblemMessage.CODE_FIELD_NUMBER, problem.code());
-            out.writeString(ProblemMessage.DETAIL_FIELD_NUMBER, problem.detail());
-            if (path.length > 0) {
-                out.writeByteArray(ProblemMessage.PATH_FIELD_NUMBER, path);
-            }
-            out.writeString(ProblemMessage.RETRY_FIELD_NUMBER, problem.retry().text());
-        });
+    private static void outcome(ProtobufWriter out, int status, Reply.Result result) {
+        out.number(ResultMessage.STATUS_FIELD_NUMBER, status);
+        out.bool(ResultMessage.REPLAYED_FIELD_NUMBER, result.replayed());
+    }
+
+    private static void embeddedStat(ProtobufWriter out, Stat stat) {
+        int start = out.begin(ResultMessage.STAT_FIELD_NUMBER);
+        stat(out, stat);
+        out.end(start);
+    }
+
+    private static void page(ProtobufWriter out, Reply.Listed page) {
+        int start = out.begin(ResultMessage.LIST_FIELD_NUMBER);
+        head(out, page.path(), page.revision());
+        page.entries().forEach(entry -> entry(out, entry));
+        cursor(out, page.cursor());
+        out.end(start);
+    }
+
+    private static void problem(ProtobufWriter out, Problem problem) {
+        int start = out.begin(ResultMessage.PROBLEM_FIELD_NUMBER);
+        out.string(ProblemMessage.CODE_FIELD_NUMBER, problem.code());
+        out.string(ProblemMessage.DETAIL_FIELD_NUMBER, problem.detail());
+        if (problem.path() != null) {
+            out.bytes(ProblemMessage.PATH_FIELD_NUMBER, path(problem.path()));
+        }
+        out.string(ProblemMessage.RETRY_FIELD_NUMBER, problem.retry().text());
+        out.end(start);
     }
 }

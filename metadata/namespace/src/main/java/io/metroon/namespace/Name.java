@@ -24,16 +24,21 @@ public final class Name implements Comparable<Name> {
      *     than {@value #BYTES_MAX} bytes
      */
     public static Name of(byte[] bytes) {
+        return owning(bytes.clone());
+    }
+
+    /** The same without a copy. Don't change the bytes afterwards. */
+    public static Name owning(byte[] bytes) {
         if (bytes.length > BYTES_MAX) {
             throw new RefusedException(ErrorCode.ENAMETOOLONG, "a name has at most " + BYTES_MAX + " bytes");
         }
         requireLegal(bytes);
-        return new Name(bytes.clone());
+        return new Name(bytes);
     }
 
     /** The name with this text in UTF-8. Refusals as for {@link #of(byte[])}. */
     public static Name of(String text) {
-        return of(text.getBytes(StandardCharsets.UTF_8));
+        return owning(text.getBytes(StandardCharsets.UTF_8));
     }
 
     private static void requireLegal(byte[] bytes) {

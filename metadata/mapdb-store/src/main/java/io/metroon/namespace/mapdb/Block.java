@@ -3,6 +3,8 @@ package io.metroon.namespace.mapdb;
 import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.store.Row;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -54,6 +56,22 @@ record Block(ByteBuffer bytes, int start) {
 
     byte[] value(int row) {
         return field(2 * row + 1);
+    }
+
+    /** All rows. One copy out of the mapped file takes much less time than one for each key and value. */
+    List<Row> decode() {
+        int count = rows();
+        byte[] copy = new byte[startOf(2 * count) - start];
+        bytes.get(start, copy);
+        List<Row> rows = new ArrayList<>(count);
+        int key = startOf(0) - start;
+        for (int row = 0; row < count; row++) {
+            int value = startOf(2 * row + 1) - start;
+            int end = startOf(2 * row + 2) - start;
+            rows.add(new Row(Arrays.copyOfRange(copy, key, value), Arrays.copyOfRange(copy, value, end)));
+            key = end;
+        }
+        return rows;
     }
 
     /** A value of eight bytes. */

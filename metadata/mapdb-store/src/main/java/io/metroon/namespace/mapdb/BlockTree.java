@@ -18,7 +18,7 @@ import org.mapdb.Store;
 
 /**
  * A B+tree that is written once, with each {@link Block} in a MapDB record. A row of an inner block has the last key and the record of
- * a child. Nothing is copied to the heap but the rows that are returned. See ADR 27.
+ * a child. A lookup copies nothing to the heap but the row that it returns. See ADR 27.
  */
 final class BlockTree implements StoredRows {
     /** A larger row gets a block of its own, so that reading its neighbours doesn't read it. */
@@ -80,29 +80,33 @@ final class BlockTree implements StoredRows {
         return block(ByteWriter.int64At(reference.value(), 0));
     }
 
-    /** The rows of the blocks at one height, from a key on. */
+    /** The rows of the blocks at one height, from a key on. Most scans end in their first block, so only later ones are decoded whole. */
     private final class Level extends Lookahead<Row> {
         private final Iterator<Row> above;
-        private Block block;
+        private final Block first;
         private int next;
+        private Iterator<Row> later = Collections.emptyIterator();
 
         Level(Block first, Iterator<Row> above, byte[] from) {
             this.above = above;
-            block = first;
+            this.first = first;
             next = first.ceiling(from);
         }
 
         @Override
         protected @Nullable Row advance() {
-            if (next == block.rows()) {
-                if (!above.hasNext()) {
-                    return null;
-                }
-                block = child(above.next());
-                next = 0;
+            if (later.hasNext()) {
+                return later.next();
             }
-            int row = next++;
-            return new Row(block.key(row), block.value(row));
+            if (next < first.rows()) {
+                int row = next++;
+                return new Row(first.key(row), first.value(row));
+            }
+            if (!above.hasNext()) {
+                return null;
+            }
+            later = child(above.next()).decode().iterator();
+            return later.next();
         }
     }
 

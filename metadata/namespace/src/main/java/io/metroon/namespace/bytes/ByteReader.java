@@ -71,6 +71,21 @@ public final class ByteReader {
         return text;
     }
 
+    /** A string that is probably this one; then no new one is made. */
+    public String string(String likely) {
+        int start = position;
+        boolean same = int16() == likely.length();
+        for (int i = 0; same && i < likely.length(); i++) {
+            // A byte that is not ASCII is negative, and equals no character.
+            same = bytes[position++] == likely.charAt(i);
+        }
+        if (same) {
+            return likely;
+        }
+        position = start;
+        return string();
+    }
+
     public @Nullable String optionalString() {
         return bool() ? string() : null;
     }

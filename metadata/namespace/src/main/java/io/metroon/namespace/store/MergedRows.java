@@ -11,6 +11,10 @@ final class MergedRows extends Lookahead<Row> {
     private final Layer[] newestFirst;
     private final Predicate<byte[]> keepsRemoved;
     private int removedRows;
+    /** The layer of the last row taken; null before the first. */
+    private @Nullable Layer holder;
+    /** The other layers have no row below this key left; null if they have none at all. */
+    private byte @Nullable [] othersFrom;
 
     private static final class Layer extends Lookahead<Row> {
         private final Iterator<Row> rows;
@@ -53,24 +57,37 @@ final class MergedRows extends Lookahead<Row> {
         }
     }
 
+    /** Rows mostly come in long stretches from one layer, and then take one comparison each. */
     private @Nullable Row takeLowest() {
-        Row lowest = null;
-        int holder = 0;
-        for (int i = 0; i < newestFirst.length; i++) {
-            Row row = newestFirst[i].peek();
-            if (row != null) {
-                int order = lowest == null ? -1 : Arrays.compareUnsigned(row.key(), lowest.key());
-                if (order < 0) {
-                    lowest = row;
-                    holder = i;
-                } else if (order == 0) {
-                    newestFirst[i].next();
-                }
+        Row row = holder == null ? null : holder.peek();
+        if (row == null || (othersFrom != null && Arrays.compareUnsigned(row.key(), othersFrom) >= 0)) {
+            findHolder();
+        }
+        return holder == null ? null : holder.next();
+    }
+
+    /** Finds the layer with the lowest row, and drops the rows that this one hides. */
+    private void findHolder() {
+        holder = null;
+        othersFrom = null;
+        byte[] lowest = null;
+        for (Layer layer : newestFirst) {
+            Row row = layer.peek();
+            if (row == null) {
+                continue;
+            }
+            int order = lowest == null ? -1 : Arrays.compareUnsigned(row.key(), lowest);
+            if (order < 0) {
+                holder = layer;
+                othersFrom = lowest;
+                lowest = row.key();
+            } else if (order == 0) {
+                layer.next();
+                // Its next row is read only when it is needed, and is above this key.
+                othersFrom = lowest;
+            } else if (othersFrom == null || Arrays.compareUnsigned(row.key(), othersFrom) < 0) {
+                othersFrom = row.key();
             }
         }
-        if (lowest != null) {
-            newestFirst[holder].next();
-        }
-        return lowest;
     }
 }

@@ -41,10 +41,15 @@ record Dentry(long inode, EntryType type, @Nullable Inode embedded) {
     }
 
     static Dentry decode(byte[] value) {
+        return decode(value, null);
+    }
+
+    /** The same, faster if the inode of another entry of the directory is at hand. */
+    static Dentry decode(byte[] value, @Nullable Inode sibling) {
         ByteReader in = RowFormat.payload(value);
         EntryType type = EntryType.ofCode(in.int8());
         long number = in.int64();
-        return new Dentry(number, type, in.atEnd() ? null : Inode.embedded(number, type, in));
+        return new Dentry(number, type, in.atEnd() ? null : Inode.embedded(number, type, in, sibling));
     }
 
     boolean isDirectory() {

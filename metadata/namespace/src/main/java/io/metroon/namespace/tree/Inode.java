@@ -184,8 +184,8 @@ record Inode(
         }
     }
 
-    /** Reads what {@link #embed} wrote. */
-    static Inode embedded(long number, EntryType type, ByteReader in) {
+    /** Reads what {@link #embed} wrote. A sibling probably has the same owner and group, whose strings are then shared. */
+    static Inode embedded(long number, EntryType type, ByteReader in, @Nullable Inode sibling) {
         int flags = in.int8();
         int mode = in.int16();
         long size = in.varint();
@@ -194,8 +194,8 @@ record Inode(
         long atimeNanos = ctimeNanos - in.varint();
         long version = in.varint();
         long contentVersion = version - in.varint();
-        String owner = in.string();
-        String group = in.string();
+        String owner = sibling == null ? in.string() : in.string(sibling.owner);
+        String group = sibling == null ? in.string() : in.string(sibling.group);
         long contentNumber = (flags & CHUNKED) != 0 ? in.varint() : 0;
         return new Inode(
                 number,

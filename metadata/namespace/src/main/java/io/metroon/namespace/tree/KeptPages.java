@@ -5,12 +5,16 @@ import io.metroon.namespace.store.NamespaceState;
 import io.metroon.namespace.store.RecentChanges;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The first pages of directories as bytes, for as long as nothing in them changes. Only pages that look the same to every caller;
- * whether a caller may list the directory is checked before. The least recently used ones make room. Thread-safe.
+ * whether a caller may list the directory is checked before. The least recently used ones make room, but only for a page that
+ * was read twice within a short time. So a walk through many directories neither displaces the busy ones nor burdens the garbage
+ * collector. Thread-safe.
  */
 final class KeptPages {
     /** Room that a page takes besides its bytes. */
@@ -20,6 +24,9 @@ final class KeptPages {
 
     private final long bytesMax;
     private final Map<Key, Kept> pages = new LinkedHashMap<>(16, 0.75f, true);
+    /** The last pages that found no room, oldest first; at most as many as are kept. */
+    private final Set<Key> turnedAway = new LinkedHashSet<>();
+
     private long bytes;
 
     /**
@@ -74,7 +81,7 @@ final class KeptPages {
      */
     synchronized void keep(NamespaceState state, Key key, EncodedEntries page, long[] inodes) {
         Kept kept = new Kept(page, inodes, state.revision(), state.changes());
-        if (kept.bytes() > bytesMax / LARGEST) {
+        if (kept.bytes() > bytesMax / LARGEST || !admits(key, kept)) {
             return;
         }
         Kept before = pages.put(key, kept);
@@ -86,9 +93,21 @@ final class KeptPages {
         }
     }
 
+    private boolean admits(Key key, Kept kept) {
+        if (turnedAway.remove(key) || bytes + kept.bytes() <= bytesMax || pages.containsKey(key)) {
+            return true;
+        }
+        turnedAway.add(key);
+        while (turnedAway.size() > pages.size()) {
+            turnedAway.remove(turnedAway.iterator().next());
+        }
+        return false;
+    }
+
     /** Forgets all pages. */
     synchronized void clear() {
         pages.clear();
+        turnedAway.clear();
         bytes = 0;
     }
 }

@@ -93,12 +93,14 @@ final class Page {
         Iterator<Row> rows = tree.children(directory, from);
         int added = 0;
         int visited = 0;
+        Inode inode = null;
         while (added < limit && visited < ROWS_MAX && entries.bytes() < BYTES_MAX && rows.hasNext()) {
             Row row = rows.next();
             after = Dentry.name(row.key());
             visited++;
             if (glob == null || glob.matches(after)) {
-                entries.add(Name.of(after), inode(tree, after, Dentry.decode(row.value())));
+                inode = inode(tree, after, Dentry.decode(row.value(), inode));
+                entries.add(Name.owning(after), inode);
                 added++;
             }
         }

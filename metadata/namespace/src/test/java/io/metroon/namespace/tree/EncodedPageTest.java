@@ -209,17 +209,51 @@ class EncodedPageTest {
     }
 
     @Test
+    void neighboursWithSimilarOwners_keepTheirOwn() {
+        List<String> owners = List.of("ada", "ada", "adb", "ad", "adaa", "Ã©", "é", "é", "ab");
+        tester.must(directory("/d"));
+        for (int i = 0; i < owners.size(); i++) {
+            Attributes owned = new Attributes(null, owners.get(i), owners.get(i), null, null, null, Map.of(), null);
+            tester.must(file("/d/" + i), change("/d/" + i, owned));
+        }
+
+        Reply.Listed page = (Reply.Listed) tester.ask(new Query.GetPage(path("/d"), 10, null, null));
+        assertThat(page.entries()).extracting(entry -> entry.stat().owner()).isEqualTo(owners);
+        assertThat(page.entries()).extracting(entry -> entry.stat().group()).isEqualTo(owners);
+    }
+
+    @Test
     void pages_takeBoundedRoom() {
         KeptPages pages = new KeptPages(10_000);
         for (long directory = 2; directory < 100; directory++) {
-            KeptPages.EncodedEntries page = new KeptPages.EncodedEntries(new byte[900], null);
-            pages.keep(tester.namespace.state(), new KeptPages.Key(directory, 10, lines), page, new long[0]);
+            read(pages, directory);
+            read(pages, directory);
         }
 
-        assertThat(pages.at(tester.namespace.state(), new KeptPages.Key(91, 10, lines)))
-                .isNull();
-        assertThat(pages.at(tester.namespace.state(), new KeptPages.Key(92, 10, lines)))
-                .isNotNull();
+        assertThat(has(pages, 91)).isFalse();
+        assertThat(has(pages, 92)).isTrue();
+    }
+
+    @Test
+    void walksThroughManyDirectories_displaceNoPage() {
+        KeptPages pages = new KeptPages(10_000);
+        for (int walk = 0; walk < 2; walk++) {
+            for (long directory = 2; directory < 100; directory++) {
+                read(pages, directory);
+            }
+        }
+
+        assertThat(has(pages, 2)).isTrue();
+        assertThat(has(pages, 99)).isFalse();
+    }
+
+    private void read(KeptPages pages, long directory) {
+        KeptPages.EncodedEntries page = new KeptPages.EncodedEntries(new byte[900], null);
+        pages.keep(tester.namespace.state(), new KeptPages.Key(directory, 10, lines), page, new long[0]);
+    }
+
+    private boolean has(KeptPages pages, long directory) {
+        return pages.at(tester.namespace.state(), new KeptPages.Key(directory, 10, lines)) != null;
     }
 
     @Test
