@@ -276,8 +276,8 @@ class EncryptedNodesTest {
                 .setKeyCertOptions(new PemKeyCertOptions()
                         .setCertPath(own.certificate().toString())
                         .setKeyPath(own.key().toString()));
-        assertThat(vertx.createHttpClient(options)
-                        .request(new RequestOptions()
+        io.vertx.core.http.HttpClient named = vertx.createHttpClient(options);
+        assertThat(named.request(new RequestOptions()
                                 .setServer(SocketAddress.inetSocketAddress(
                                         node.own().http().port(), "127.0.0.1"))
                                 .setHost("files.example")
@@ -286,6 +286,8 @@ class EncryptedNodesTest {
                         .await()
                         .statusCode())
                 .isEqualTo(200);
+        // Without this reference, a garbage collection would close it during the request.
+        named.close().await();
         assertThatExceptionOfType(IOException.class).isThrownBy(() -> status(client(other), node, "/health/live"));
     }
 

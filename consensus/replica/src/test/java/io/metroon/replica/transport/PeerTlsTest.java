@@ -16,6 +16,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.net.ClientSSLOptions;
+import io.vertx.core.net.NetClient;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
 import io.vertx.core.net.ServerSSLOptions;
@@ -51,6 +52,10 @@ class PeerTlsTest {
     Path root;
 
     private Vertx vertx;
+
+    /** A field, since Vert.x closes a client that nobody refers to. */
+    private NetClient stranger;
+
     private EpochConfig config;
     private final List<TcpPeerNetwork> started = new ArrayList<>();
 
@@ -129,6 +134,7 @@ class PeerTlsTest {
     @BeforeEach
     void open(Vertx injected) {
         vertx = injected;
+        stranger = vertx.createNetClient();
         config = EpochConfig.ofMajorities(
                 1,
                 EpochConfig.Engine.PAXOS,
@@ -213,7 +219,7 @@ class PeerTlsTest {
         Queue<String> closed = new ConcurrentLinkedQueue<>();
         int port =
                 PeerAddress.parse(config.member(1).orElseThrow().peerAddress()).port();
-        vertx.createNetClient().connect(port, "localhost").onSuccess(socket -> {
+        stranger.connect(port, "localhost").onSuccess(socket -> {
             socket.closeHandler(ignored -> closed.add("closed"));
             socket.write(Buffer.buffer("GET / HTTP/1.1\r\n\r\n"));
         });

@@ -12,6 +12,7 @@ import io.metroon.replica.disk.RealDisk;
 import io.metroon.replica.log.NodeIdentity;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.net.NetClient;
 import io.vertx.junit5.VertxExtension;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -42,6 +43,10 @@ class TcpPeerNetworkTest {
     Path root;
 
     private Vertx vertx;
+
+    /** A field, since Vert.x closes a client that nobody refers to. */
+    private NetClient stranger;
+
     private final List<TcpPeerNetwork> started = new ArrayList<>();
     private EpochConfig config = config(List.of(1, 2));
 
@@ -83,6 +88,7 @@ class TcpPeerNetworkTest {
     @BeforeEach
     void open(Vertx injected) {
         vertx = injected;
+        stranger = vertx.createNetClient();
         config = onFreePorts();
     }
 
@@ -306,7 +312,7 @@ class TcpPeerNetworkTest {
                     throw new IllegalStateException(e);
                 }
             });
-            vertx.createNetClient().connect(port(2), "127.0.0.1").onSuccess(socket -> {
+            stranger.connect(port(2), "127.0.0.1").onSuccess(socket -> {
                 socket.handler(frames::take);
                 PeerLink.write(socket, PeerCodec.encodeHello(foreign));
             });
@@ -326,7 +332,7 @@ class TcpPeerNetworkTest {
     void aLargeFrameBeforeTheHello_endsTheConnection() throws Exception {
         TcpPeerNetwork second = start(2, new Inbox());
         Queue<String> closed = new ConcurrentLinkedQueue<>();
-        vertx.createNetClient().connect(port(2), "127.0.0.1").onSuccess(socket -> {
+        stranger.connect(port(2), "127.0.0.1").onSuccess(socket -> {
             socket.closeHandler(ignored -> closed.add("closed"));
             socket.write(Buffer.buffer().appendInt(FrameAssembler.HELLO_BYTES_MAX + 1));
         });
@@ -345,7 +351,7 @@ class TcpPeerNetworkTest {
         TcpPeerNetwork first = start(1, new Inbox());
         TcpPeerNetwork second = start(2, inbox);
         Queue<String> closed = new ConcurrentLinkedQueue<>();
-        vertx.createNetClient().connect(port(2), "127.0.0.1").onSuccess(socket -> {
+        stranger.connect(port(2), "127.0.0.1").onSuccess(socket -> {
             socket.closeHandler(ignored -> closed.add("closed"));
             socket.write(Buffer.buffer("GET / HTTP/1.1\r\n\r\n"));
         });
