@@ -115,30 +115,4 @@ record PendingRestore(
         }
         return draft.done();
     }
-
-    /**
-     * Whether a rollback leaves a directory its inode: it is open as itself, or has the same path below such a directory as in the
-     * snapshot.
-     *
-     * @param now the tree without this restore
-     */
-    boolean keeps(TreeView now, TreeView then, RestoreMarks marks, long directory) {
-        if (!isRollback()) {
-            return directory == target;
-        }
-        long at = directory;
-        while (marks.sourceOf(at) == 0) {
-            Inode inode = at == TreeView.ROOT ? null : now.find(at);
-            byte[] name = inode == null || !inode.isDirectory() ? null : now.nameOf(inode);
-            if (inode == null || name == null || marks.has(inode.parent(), name)) {
-                return false;
-            }
-            Dentry before = then.lookup(inode.parent(), name);
-            if (before == null || before.inode() != at) {
-                return false;
-            }
-            at = inode.parent();
-        }
-        return marks.sourceOf(at) == at;
-    }
 }

@@ -60,8 +60,9 @@ final class RestoreWriter {
                 exclusive ? 0 : rows.revision(),
                 tree.nowNanos(),
                 new PendingRestore.Progress(0, search, false));
+        KeptDirectories kept = new KeptDirectories(pending.marks(rows), tree, then);
         for (long directory : tree.past().directories()) {
-            if (tree.isWithin(directory, target) && !pending.keeps(tree, then, pending.marks(rows), directory)) {
+            if (tree.isWithin(directory, target) && !kept.contains(directory)) {
                 throw Checks.refused(
                         ErrorCode.EBUSY, path, "a new or moved directory below has snapshots: delete these first");
             }
@@ -150,11 +151,12 @@ final class RestoreWriter {
 
     /** Returns where to go on. */
     private byte[] search() {
+        KeptDirectories kept = new KeptDirectories(marks, tree, then);
         Iterator<Row> changed =
                 rows.scan(Table.PAST_DIRECTORY, pending.progress().search());
         while (changed.hasNext() && mayGoOn()) {
             long directory = ByteWriter.int64At(changed.next().key(), Long.BYTES);
-            if (pending.keeps(tree, then, marks, directory)) {
+            if (kept.contains(directory)) {
                 enqueue(rows, pending, directory, directory, NONE);
             }
             rowsLeft -= ROWS_PER_CHANGE;

@@ -6,10 +6,10 @@ import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.Table;
 import io.metroon.namespace.store.View;
 import java.util.Arrays;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
-import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,8 +23,10 @@ final class RestoredView implements View {
     private final TreeView now;
     private final TreeView then;
 
-    /** Whether the rows of an inode that keeps its number come from the snapshot. */
-    private final Map<Long, Boolean> kept = new HashMap<>();
+    private final KeptDirectories kept;
+
+    /** The files met so far that keep their inodes, but get their rows from the snapshot. */
+    private final Set<Long> setBack = new HashSet<>();
 
     /**
      * A view.
@@ -37,6 +39,7 @@ final class RestoredView implements View {
         this.marks = marks;
         now = new TreeView(below);
         then = new TreeView(snapshot);
+        kept = new KeptDirectories(marks, now, then);
     }
 
     private boolean isProvisional(long inode) {
@@ -48,8 +51,7 @@ final class RestoredView implements View {
     }
 
     private boolean isRestored(long inode) {
-        return isProvisional(inode)
-                || kept.computeIfAbsent(inode, directory -> restore.keeps(now, then, marks, directory));
+        return isProvisional(inode) || setBack.contains(inode) || kept.contains(inode);
     }
 
     @Override
@@ -141,11 +143,11 @@ final class RestoredView implements View {
             return new Dentry(copy, before.type(), restore.restored(file, null)).encode(restore.began());
         }
         Inode replaced = now.inode(Dentry.decode(current));
-        boolean differs = restore.replaces(current, replaced, file);
-        kept.put(before.inode(), differs);
-        return differs
-                ? new Dentry(before.inode(), before.type(), restore.restored(file, replaced)).encode(restore.began())
-                : current;
+        if (!restore.replaces(current, replaced, file)) {
+            return current;
+        }
+        setBack.add(before.inode());
+        return new Dentry(before.inode(), before.type(), restore.restored(file, replaced)).encode(restore.began());
     }
 
     /** The row of an inode, from that in the snapshot. */

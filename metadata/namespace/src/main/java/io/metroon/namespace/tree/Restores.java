@@ -10,7 +10,9 @@ import io.metroon.namespace.store.Rows;
 import io.metroon.namespace.store.Table;
 import io.metroon.namespace.store.View;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
@@ -136,11 +138,24 @@ record Restores(View view, List<PendingRestore> all) {
 
     /** The rows of entries as readers see them, {@link #NOW} or in a snapshot. For one query. */
     View entries(long revision) {
-        View entries = revision == NOW ? view : new PastView(view, revision);
-        for (PendingRestore restore : upTo(revision).all) {
-            entries = new RestoredView(restore, restore.marks(view), entries, entries(restore.revision()));
+        return isEmpty() ? written(revision) : entries(revision, new HashMap<>());
+    }
+
+    /** The layers share the view of each snapshot. Otherwise their number would double with each layer. */
+    private View entries(long revision, Map<Long, View> made) {
+        View entries = made.get(revision);
+        if (entries == null) {
+            entries = written(revision);
+            for (PendingRestore restore : upTo(revision).all) {
+                entries = new RestoredView(restore, restore.marks(view), entries, entries(restore.revision(), made));
+            }
+            made.put(revision, entries);
         }
         return entries;
+    }
+
+    private View written(long revision) {
+        return revision == NOW ? view : new PastView(view, revision);
     }
 
     /** Whether a restore may still write into a directory that commands have reached. */
