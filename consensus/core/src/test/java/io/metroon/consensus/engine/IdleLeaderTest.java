@@ -2,7 +2,6 @@ package io.metroon.consensus.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.metroon.consensus.CommonMessage;
 import io.metroon.consensus.ConsensusSettings;
 import io.metroon.consensus.Input;
 import io.metroon.consensus.epoch.EpochConfig;
@@ -27,44 +26,35 @@ class IdleLeaderTest {
         cluster.ticks(TICKS_A_SECOND + 10);
     }
 
-    private long heartbeatsIn(int ticks) {
-        leader.seen.clear();
-        cluster.ticks(ticks);
-        return leader.sent().stream()
-                        .filter(CommonMessage.Pulse.class::isInstance)
-                        .count()
-                / 2;
-    }
-
     @Test
     void anIdleLeader_sendsFiveHeartbeatsASecond_andStaysLeader() {
-        assertThat(heartbeatsIn(4 * TICKS_A_SECOND / 5)).isEqualTo(4);
+        assertThat(cluster.heartbeatsIn(leader, 4 * TICKS_A_SECOND / 5)).isEqualTo(4);
         assertThat(cluster.nodes.values()).allMatch(node -> node.view().leader() == leader.id);
     }
 
     @Test
     void aCommand_endsTheIdleness() {
         leader.propose("a");
-        assertThat(heartbeatsIn(TICKS_A_SECOND / 2)).isEqualTo(10);
+        assertThat(cluster.heartbeatsIn(leader, TICKS_A_SECOND / 2)).isEqualTo(10);
     }
 
     @Test
     void aRead_endsTheIdleness() {
         leader.step(new Input.Read(1));
-        assertThat(heartbeatsIn(TICKS_A_SECOND / 2)).isEqualTo(10);
+        assertThat(cluster.heartbeatsIn(leader, TICKS_A_SECOND / 2)).isEqualTo(10);
     }
 
     @Test
     void aHeartbeatWithoutAnAnswer_isRepeatedAtTheUsualRate() {
         cluster.cut(leader.id % 3 + 1);
         cluster.ticks(cluster.settings.idleHeartbeatTicks());
-        assertThat(heartbeatsIn(TICKS_A_SECOND)).isEqualTo(20);
+        assertThat(cluster.heartbeatsIn(leader, TICKS_A_SECOND)).isEqualTo(20);
     }
 
     @Test
     void theQuietTicks_endWithTheNextHeartbeat() {
-        assertThat(heartbeatsIn(leader.view().quietTicks())).isZero();
-        assertThat(heartbeatsIn(1)).isOne();
+        assertThat(cluster.heartbeatsIn(leader, leader.view().quietTicks())).isZero();
+        assertThat(cluster.heartbeatsIn(leader, 1)).isOne();
         assertThat(leader.view().quietTicks()).isEqualTo(19);
     }
 }

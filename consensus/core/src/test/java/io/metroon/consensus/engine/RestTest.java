@@ -57,18 +57,9 @@ class RestTest {
         return ticks;
     }
 
-    private long heartbeatsIn(int ticks) {
-        leader.seen.clear();
-        cluster.ticks(ticks);
-        return leader.sent().stream()
-                        .filter(CommonMessage.Pulse.class::isInstance)
-                        .count()
-                / 2;
-    }
-
     @Test
     void aLeaderAtRest_sendsOneHeartbeatASecond_andStaysLeader() {
-        assertThat(heartbeatsIn(20 * SECOND)).isEqualTo(20);
+        assertThat(cluster.heartbeatsIn(leader, 20 * SECOND)).isEqualTo(20);
         assertThat(allRest()).isTrue();
         assertThat(cluster.nodes.values()).allMatch(node -> node.view().leader() == leader.id);
     }
@@ -157,7 +148,7 @@ class RestTest {
         cluster.cut(follower.id);
         cluster.ticks(2 * SECOND);
 
-        assertThat(heartbeatsIn(5 * SECOND)).isEqualTo(100);
+        assertThat(cluster.heartbeatsIn(leader, 5 * SECOND)).isEqualTo(100);
         assertThat(other.view().rests()).isFalse();
     }
 
@@ -172,7 +163,7 @@ class RestTest {
         };
         cluster.ticks(2 * SECOND);
 
-        assertThat(heartbeatsIn(10 * SECOND)).isEqualTo(50);
+        assertThat(cluster.heartbeatsIn(leader, 10 * SECOND)).isEqualTo(50);
         assertThat(leader.sent()).noneMatch(sent -> sent instanceof CommonMessage.Pulse pulse && pulse.rests());
     }
 
@@ -193,7 +184,7 @@ class RestTest {
             cluster.nodes.values().forEach(node -> node.step(new Input.Tick(0, 0, SECOND - 1)));
 
             assertThat(cluster.wires).isEmpty();
-            assertThat(heartbeatsIn(1)).isOne();
+            assertThat(cluster.heartbeatsIn(leader, 1)).isOne();
             assertThat(allRest()).isTrue();
         }
     }

@@ -1,6 +1,7 @@
 package io.metroon.consensus.paxos;
 
 import io.metroon.consensus.Ballot;
+import io.metroon.consensus.CommonMessage;
 import io.metroon.consensus.ConsensusCore;
 import io.metroon.consensus.ConsensusSettings;
 import io.metroon.consensus.CoreView;
@@ -303,6 +304,16 @@ public final class ScriptedCluster {
             });
             settle();
         }
+    }
+
+    /** Lets ticks pass, and counts the heartbeats that the leader sends to each other node. */
+    public long heartbeatsIn(Node leader, int ticks) {
+        leader.seen.clear();
+        ticks(ticks);
+        return leader.sent().stream()
+                        .filter(CommonMessage.Pulse.class::isInstance)
+                        .count()
+                / (nodes.size() - 1);
     }
 
     /** Ticks until one of these nodes leads. */

@@ -33,18 +33,12 @@ import io.metroon.namespace.Stat;
 import io.metroon.namespace.TrashLimits;
 import io.metroon.namespace.store.MemoryRunFiles;
 import io.metroon.namespace.store.NamespaceStore;
-import io.metroon.namespace.store.Row;
-import io.metroon.namespace.store.Table;
-import io.metroon.namespace.store.View;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,7 +46,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Restores that are written in the background; here those of more than two entries. To repeat one seed: {@code -Dnamespace.seed=N}. */
 class LargeRestoreTest {
-    private static final Limits LIMITS = new Limits(64 << 10, 40, 32, 5, 2, 50, 20_000);
+    static final Limits LIMITS = new Limits(64 << 10, 40, 32, 5, 2, 50, 20_000);
 
     private Tester tester = new Tester(LIMITS);
 
@@ -162,35 +156,6 @@ class LargeRestoreTest {
         Query list = new Query.GetPage(path("/d/.snapshot/t/young"), 1, null, null);
 
         assertThat(tester.ask(new Query.As(new Caller("ada", List.of()), list))).isInstanceOf(Reply.Listed.class);
-    }
-
-    @Test
-    void aDeepPath_costsAFewLookupsForEachName() {
-        String deep = "/n".repeat(FilePath.DEPTH_MAX);
-        for (int end = 2; end <= deep.length(); end += 2) {
-            tester.must(directory(deep.substring(0, end)));
-        }
-        tester.must(take(deep, "own"), take("/", "s"), file("/a"), file("/b"), file("/c"), back("/", "s", "undo"));
-        View rows = tester.namespace.state().view();
-        AtomicInteger lookups = new AtomicInteger();
-        View counted = new View() {
-            @Override
-            public byte @Nullable [] get(Table table, byte[] key) {
-                lookups.incrementAndGet();
-                return rows.get(table, key);
-            }
-
-            @Override
-            public Iterator<Row> scan(Table table, byte[] from) {
-                return rows.scan(table, from);
-            }
-        };
-
-        assertThat(PathWalk.find(new TreeView(counted), path(deep), true, 0)
-                        .inode()
-                        .isDirectory())
-                .isTrue();
-        assertThat(lookups.get()).isLessThan(20 * FilePath.DEPTH_MAX);
     }
 
     @Test

@@ -1,9 +1,13 @@
 package io.metroon.namespace.tree;
 
+import static io.metroon.namespace.tree.RollbackTest.back;
 import static io.metroon.namespace.tree.Tester.directory;
 import static io.metroon.namespace.tree.Tester.file;
+import static io.metroon.namespace.tree.Tester.path;
+import static io.metroon.namespace.tree.Tester.take;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Limits;
 import io.metroon.namespace.store.Lookahead;
 import io.metroon.namespace.store.MemoryRunFiles;
@@ -11,13 +15,16 @@ import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RunFiles;
 import io.metroon.namespace.store.SortedRows;
+import io.metroon.namespace.store.Table;
+import io.metroon.namespace.store.View;
 import java.util.Iterator;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Removed rows stay in the runs until these are merged. */
-class RemovedRowsTest {
+/** How many rows a read touches. */
+class ReadCostTest {
     private int scanned;
 
     private final class CountedRun implements SortedRows {
@@ -68,14 +75,15 @@ class RemovedRowsTest {
         public void close() {}
     }
 
+    /** Removed rows stay in the runs until these are merged. */
     @Test
-    void aListing_doesNotPassThoseOfTheNextDirectory() {
+    void aListing_doesNotPassTheRemovedRowsOfTheNextDirectory() {
         Tester tester = new Tester(new NamespaceStore(new CountedRuns(), Runnable::run, 1 << 20), Limits.DEFAULT);
         tester.must(directory("/small"), file("/small/f"), directory("/deleted"), directory("/large"));
         for (int i = 0; i < 20_000; i++) {
             tester.run(file((i < 1_000 ? "/deleted/" : "/large/") + i));
         }
-        tester.must(Tester.take("/small", "s"), Tester.deleteAll("/deleted"), Tester.emptyTrash());
+        tester.must(take("/small", "s"), Tester.deleteAll("/deleted"), Tester.emptyTrash());
         tester.reclaim();
         scanned = 0;
 
@@ -83,5 +91,35 @@ class RemovedRowsTest {
         assertThat(tester.names("/small/.snapshot/s")).containsExactly("f");
 
         assertThat(scanned).isBetween(1, 50);
+    }
+
+    @Test
+    void aDeepPathBelowAnUnwrittenRollback_costsAFewLookupsForEachName() {
+        Tester tester = new Tester(LargeRestoreTest.LIMITS);
+        String deep = "/n".repeat(FilePath.DEPTH_MAX);
+        for (int end = 2; end <= deep.length(); end += 2) {
+            tester.must(directory(deep.substring(0, end)));
+        }
+        tester.must(take(deep, "own"), take("/", "s"), file("/a"), file("/b"), file("/c"), back("/", "s", "undo"));
+        View rows = tester.namespace.state().view();
+        AtomicInteger lookups = new AtomicInteger();
+        View counted = new View() {
+            @Override
+            public byte @Nullable [] get(Table table, byte[] key) {
+                lookups.incrementAndGet();
+                return rows.get(table, key);
+            }
+
+            @Override
+            public Iterator<Row> scan(Table table, byte[] from) {
+                return rows.scan(table, from);
+            }
+        };
+
+        assertThat(PathWalk.find(new TreeView(counted), path(deep), true, 0)
+                        .inode()
+                        .isDirectory())
+                .isTrue();
+        assertThat(lookups.get()).isLessThan(20 * FilePath.DEPTH_MAX);
     }
 }
