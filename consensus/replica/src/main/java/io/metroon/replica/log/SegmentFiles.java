@@ -20,8 +20,14 @@ final class SegmentFiles {
     private static final String SPARE = "spare";
     private static final String TEMPORARY = ".tmp";
     static final int SLICE = 1 << 20;
+    /**
+     * Linux caches a file in units (folios) as large as the writes that filled it, and each sync of a record visits all blocks of its
+     * unit. With 1 MiB, a sync took 30 % more processor time.
+     */
+    private static final int FILL_BYTES = 16 << 10;
     /** Outside the heap, from where it is written without a copy. */
-    private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(SLICE).asReadOnlyBuffer();
+    private static final ByteBuffer ZEROS =
+            ByteBuffer.allocateDirect(FILL_BYTES).asReadOnlyBuffer();
 
     private final Disk disk;
     private final String directory;
@@ -131,8 +137,8 @@ final class SegmentFiles {
     }
 
     private static int fill(DiskFile file, int from, int to) throws IOException {
-        for (int at = from; at < to; at += SLICE) {
-            file.write(at, ZEROS.slice(0, Math.min(SLICE, to - at)));
+        for (int at = from; at < to; at += FILL_BYTES) {
+            file.write(at, ZEROS.slice(0, Math.min(FILL_BYTES, to - at)));
         }
         return to;
     }
