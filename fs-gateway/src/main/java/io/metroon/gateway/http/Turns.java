@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * so that they are in nobody's way. A client alone has no such limit. Thread-safe.
  *
  * <p>A place that becomes free is given on a millisecond later, when the event loop has read from all connections again. Otherwise a
- * client could keep the loop busy with requests that it answers at once.
+ * client could keep the loop busy with requests that it answers at once. A client alone needs no such timer.
  *
  * <p>A few requests at a time still keep a node busy without a break, and everybody else queues behind them. So a client with a long
  * queue, a <em>flood</em>, gives way to clients without one: it has one request served at a time, with a pause after each. So does
@@ -136,6 +136,7 @@ public final class Turns {
         private @Nullable Client client;
         private State state = State.NEW;
         private long beganNanos;
+        private boolean beganAlone;
 
         private Turn(Context context, boolean large) {
             this.large = large;
@@ -185,6 +186,7 @@ public final class Turns {
         private Future<Void> enter(String name, boolean limited) {
             Client mine = clients.computeIfAbsent(name, Client::new);
             client = mine;
+            beganAlone = !limited;
             long now = clockNanos.getAsLong();
             if (mine.waiting.isEmpty() && (!limited || mine.counted < places(mine, now))) {
                 begin(mine, now);
@@ -221,16 +223,20 @@ public final class Turns {
         void end() {
             synchronized (Turns.this) {
                 Client mine = client;
-                if (mine != null && state == State.COUNTED) {
+                State was = state;
+                state = State.OVER;
+                if (mine != null && was == State.COUNTED) {
                     mine.ended++;
                     mine.endedNanos = clockNanos.getAsLong();
                     mine.pauseNanos = pauseNanos(mine, mine.endedNanos - beganNanos);
-                    tickFor(mine, context);
-                } else if (mine != null && state == State.WAITING) {
+                    boolean alone = beganAlone && !wasSharedLately(mine.endedNanos);
+                    if (!alone || !settle(mine, mine.endedNanos)) {
+                        tickFor(mine, context);
+                    }
+                } else if (mine != null && was == State.WAITING) {
                     mine.waiting.remove(this);
                     waiting--;
                 }
-                state = State.OVER;
             }
         }
     }
@@ -243,7 +249,11 @@ public final class Turns {
             sharedNanos = now;
             newest = name;
         }
-        return shared && now - sharedNanos < SHARED_NANOS;
+        return wasSharedLately(now);
+    }
+
+    private boolean wasSharedLately(long nowNanos) {
+        return shared && nowNanos - sharedNanos < SHARED_NANOS;
     }
 
     private void tickFor(Client client, Context context) {
@@ -256,19 +266,22 @@ public final class Turns {
 
     private synchronized void tick(Context context) {
         long now = clockNanos.getAsLong();
-        due.removeIf(client -> {
-            giveOn(client, now);
-            // A pause also counts for a request that is still to come.
-            boolean isSettled = client.waiting.isEmpty() && places(client, now) > 0;
-            if (isSettled && client.counted == 0) {
-                clients.remove(client.name);
-            }
-            return isSettled;
-        });
+        due.removeIf(client -> settle(client, now));
         ticking = !due.isEmpty();
         if (ticking) {
             context.owner().setTimer(1, id -> tick(context));
         }
+    }
+
+    /** Gives free places on, and forgets a client without requests. Returns false if the client needs another tick. */
+    private boolean settle(Client client, long nowNanos) {
+        giveOn(client, nowNanos);
+        // A pause also counts for a request that is still to come.
+        boolean isSettled = client.waiting.isEmpty() && places(client, nowNanos) > 0;
+        if (isSettled && client.counted == 0) {
+            clients.remove(client.name, client);
+        }
+        return isSettled;
     }
 
     private void giveOn(Client client, long nowNanos) {

@@ -74,6 +74,18 @@ final class TurnsTest {
     }
 
     @Test
+    void aClientAlone_freesItsPlacesWithoutATimer() {
+        List<Boolean> later = atOnce(() -> {
+            take("greedy", 5);
+            begun.forEach(Turns.Turn::end);
+            take("modest");
+            return take("greedy", 3);
+        });
+
+        assertThat(later).containsExactly(true, true, false);
+    }
+
+    @Test
     void whileOthersUseTheNode_aClientWaits_andTheyDont() {
         boolean first = atOnce(() -> take("modest"));
         List<Boolean> flood = atOnce(() -> take("greedy", 5));
