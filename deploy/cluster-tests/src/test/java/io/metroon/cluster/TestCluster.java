@@ -134,6 +134,15 @@ final class TestCluster implements AutoCloseable {
                 .toList());
     }
 
+    /** From the next start on, the JVMs of the nodes have this option too. */
+    void addOption(String option) {
+        commands.replaceAll((node, command) -> {
+            List<String> longer = new ArrayList<>(command);
+            longer.add(command.indexOf("-cp"), option);
+            return longer;
+        });
+    }
+
     /** Restarts the nodes, which then reach each other through the network. Don't use {@code up} after that. */
     void startThrough(FaultyNetwork network) {
         startThrough(network, "");

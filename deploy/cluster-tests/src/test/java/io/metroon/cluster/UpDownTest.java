@@ -246,6 +246,20 @@ class UpDownTest {
     }
 
     @Test
+    void node_thatIsKilled_leavesNoTemporaryFiles() {
+        try (TestCluster cluster = TestCluster.start(1)) {
+            cluster.killAll();
+            cluster.addOption("-Djava.io.tmpdir=" + temporary);
+            cluster.reviveAll();
+            cluster.awaitReady();
+
+            cluster.killAll();
+
+            assertThat(temporary).isEmptyDirectory();
+        }
+    }
+
+    @Test
     void node_help_listsTheExitCodes() {
         Launcher.Result help = Launcher.run("node", "--help");
         assertThat(help.exit()).isZero();

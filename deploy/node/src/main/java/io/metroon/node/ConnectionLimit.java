@@ -11,6 +11,7 @@ import io.netty.channel.EventLoopGroup;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.dns.AddressResolverOptions;
+import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.impl.transports.NioTransport;
 import io.vertx.core.net.TcpConfig;
 import io.vertx.core.transport.Transport;
@@ -82,8 +83,12 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
         AddressResolverOptions names = new AddressResolverOptions()
                 .setHostsRefreshPeriod(HOSTS_MILLIS)
                 .setHostsRefreshPeriodUnit(TimeUnit.MILLISECONDS);
+        // Vert.x would make a temporary directory for its cache, which a killed node leaves behind.
+        FileSystemOptions noCache =
+                new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false);
         return Vertx.builder()
                 .with(new VertxOptions()
+                        .setFileSystemOptions(noCache)
                         .setAddressResolverOptions(names)
                         .setBlockedThreadCheckInterval(BLOCKED_CHECK_MILLIS))
                 .withTransport(transport(config))
