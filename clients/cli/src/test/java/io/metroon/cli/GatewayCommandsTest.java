@@ -183,14 +183,14 @@ class GatewayCommandsTest {
         }
     }
 
+    /** The command sends the signal itself, so that it comes as early as possible. */
     @Test
     void interruptedLock_stopsTheCommand_thenReleasesIt() throws Exception {
         Path seen = home.resolve("seen");
-        Process lock = process(environment(), "lock", "/job", "sh", "-c", "echo $$ > " + seen + "; exec sleep 60");
-        await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(seen) && Files.size(seen) > 0);
-        long command = Long.parseLong(Files.readString(seen).strip());
-        lock.destroy();
+        String script = "echo $$ > " + seen + "; kill $PPID; exec sleep 60";
+        Process lock = process(environment(), "lock", "/job", "sh", "-c", script);
         assertThat(lock.waitFor(1, TimeUnit.MINUTES)).isTrue();
+        long command = Long.parseLong(Files.readString(seen).strip());
         assertThat(ProcessHandle.of(command).filter(ProcessHandle::isAlive)).isEmpty();
         assertThat(done("lock", "--list", "/")).isEmpty();
     }

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A command that runs only while a lock is held. The lock is extended in time. If that fails until the lock may have
@@ -24,6 +25,9 @@ final class LockedProcess {
     /** The command is stopped this long before the lock may end. */
     private final Duration margin;
 
+    private @Nullable Process started;
+    private boolean exiting;
+
     /** For a lock that was just taken. */
     LockedProcess(MetroonPath path, HeldLock lock) {
         this.path = path;
@@ -38,32 +42,45 @@ final class LockedProcess {
      * @throws RefusedException {@code ELOCKED} if the lock was lost and the command stopped
      */
     int run(List<String> command) throws IOException, InterruptedException {
+        Thread atExit = new Thread(this::exit);
         try (lock) {
-            ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
-            builder.environment().put("METROON_LOCK_TOKEN", lock.token());
-            builder.environment().put("METROON_LOCK_FENCE", Long.toString(lock.fence()));
-            return await(builder.start());
-        }
-    }
-
-    private int await(Process process) throws InterruptedException {
-        Thread atExit = new Thread(() -> {
-            stop(process);
-            lock.close();
-        });
-        Runtime.getRuntime().addShutdownHook(atExit);
-        try {
-            while (!process.waitFor(CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
-                if (lock.remaining().compareTo(margin) <= 0) {
-                    stop(process);
-                    throw new RefusedException(
-                            "ELOCKED", 423, path, "the lock of " + path + " was lost, and the command was stopped");
-                }
-            }
-            return process.exitValue();
+            // Before the start: a signal in between would leave the command running while nobody extends the lock.
+            Runtime.getRuntime().addShutdownHook(atExit);
+            return await(start(command));
         } finally {
             forget(atExit);
         }
+    }
+
+    private synchronized Process start(List<String> command) throws IOException, InterruptedException {
+        if (exiting) {
+            throw new InterruptedException("stopped before the command was started");
+        }
+        ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
+        builder.environment().put("METROON_LOCK_TOKEN", lock.token());
+        builder.environment().put("METROON_LOCK_FENCE", Long.toString(lock.fence()));
+        started = builder.start();
+        return started;
+    }
+
+    /** This process was told to stop. */
+    private synchronized void exit() {
+        exiting = true;
+        if (started != null) {
+            stop(started);
+        }
+        lock.close();
+    }
+
+    private int await(Process process) throws InterruptedException {
+        while (!process.waitFor(CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
+            if (lock.remaining().compareTo(margin) <= 0) {
+                stop(process);
+                throw new RefusedException(
+                        "ELOCKED", 423, path, "the lock of " + path + " was lost, and the command was stopped");
+            }
+        }
+        return process.exitValue();
     }
 
     private static void forget(Thread atExit) {
