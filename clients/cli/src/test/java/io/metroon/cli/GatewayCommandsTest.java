@@ -196,6 +196,21 @@ class GatewayCommandsTest {
     }
 
     @Test
+    void interruptedLock_isHeldUntilTheChildrenOfTheCommandHaveEnded() throws Exception {
+        String slowToEnd = "sleep 0.5; touch ending; while [ -e ending ]; do sleep 0.1; done; exit";
+        String script = "cd " + home + "; (trap '" + slowToEnd + "' TERM; sleep 60 & kill $PPID; wait) & wait";
+        Process lock = process(environment(), "lock", "/job", "sh", "-c", script);
+        await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(home.resolve("ending")));
+
+        String held = done("lock", "--list", "/");
+        Files.delete(home.resolve("ending"));
+
+        assertThat(held).contains("/job");
+        assertThat(lock.waitFor(1, TimeUnit.MINUTES)).isTrue();
+        assertThat(done("lock", "--list", "/")).isEmpty();
+    }
+
+    @Test
     void interruptedImport_saysWhichCommandContinues() throws Exception {
         metroon.cluster().node(1).fail(Fault.HANG_BEFORE);
         String node = metroon.cluster().node(1).url();

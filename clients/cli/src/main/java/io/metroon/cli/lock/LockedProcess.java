@@ -6,7 +6,10 @@ import io.metroon.client.RefusedException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,11 +46,12 @@ final class LockedProcess {
      */
     int run(List<String> command) throws IOException, InterruptedException {
         Thread atExit = new Thread(this::exit);
-        try (lock) {
+        try {
             // Before the start: a signal in between would leave the command running while nobody extends the lock.
             Runtime.getRuntime().addShutdownHook(atExit);
             return await(start(command));
         } finally {
+            release();
             forget(atExit);
         }
     }
@@ -69,6 +73,11 @@ final class LockedProcess {
         if (started != null) {
             stop(started);
         }
+        release();
+    }
+
+    /** Synchronized, so that the end of the command doesn't release the lock while {@link #exit} waits for its children. */
+    private synchronized void release() {
         lock.close();
     }
 
@@ -91,14 +100,16 @@ final class LockedProcess {
         }
     }
 
+    /** Stops the command and its children, which may outlive it. */
     private static void stop(Process process) {
         List<ProcessHandle> all = Stream.concat(process.descendants(), Stream.of(process.toHandle()))
                 .toList();
         all.forEach(ProcessHandle::destroy);
         try {
-            if (!process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
-                all.forEach(ProcessHandle::destroyForcibly);
-            }
+            CompletableFuture.allOf(all.stream().map(ProcessHandle::onExit).toArray(CompletableFuture<?>[]::new))
+                    .get(STOP_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException stillThere) {
+            all.forEach(ProcessHandle::destroyForcibly);
         } catch (InterruptedException stopped) {
             all.forEach(ProcessHandle::destroyForcibly);
             Thread.currentThread().interrupt();
