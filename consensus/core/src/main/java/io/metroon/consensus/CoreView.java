@@ -15,7 +15,7 @@ import java.util.Map;
  * @param lastSlot last slot voted in or proposed
  * @param applied last slot applied, as reported by the caller
  * @param canServe whether it leads and has applied everything it recovered
- * @param ackUpTo for a leader, the last slot that each member acknowledged
+ * @param ackUpTo for a leader, the last slot that each member has acknowledged or applied
  * @param membership whether this node belongs to the epoch
  * @param changePending whether the leader has proposed to end the epoch and that is not chosen yet
  * @param rests whether the cluster has no work, and its heartbeats are rare

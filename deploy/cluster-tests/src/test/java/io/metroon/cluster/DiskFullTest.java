@@ -133,14 +133,14 @@ class DiskFullTest {
         Awaitility.await()
                 .atMost(SETTLE)
                 .ignoreExceptionsInstanceOf(IOException.class)
-                .until(() -> {
-                    cluster.http()
+                .untilAsserted(() -> {
+                    Http.Answer answer = cluster.http()
                             .send(
                                     "POST",
                                     cluster.url(wanted) + "/v1/cluster/leader",
                                     "{\"node\":" + wanted + "}",
                                     Map.of("Prefer", "wait=5"));
-                    return cluster.awaitLeader() == wanted;
+                    assertThat(cluster.awaitLeader()).as(answer.text()).isEqualTo(wanted);
                 });
     }
 }

@@ -383,7 +383,7 @@ public abstract class ElectedEngine<L extends LogReplicator> implements Engine {
                 promised(),
                 votes.lastSlot(learner.chosenUpTo()),
                 mine != null && mine.canServe(),
-                mine == null ? Map.of() : mine.acknowledged(),
+                mine == null ? Map.of() : mine.held(),
                 mine != null && mine.sealSlot() != 0);
     }
 }

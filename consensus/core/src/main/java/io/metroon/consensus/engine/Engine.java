@@ -125,7 +125,7 @@ public interface Engine {
      * @param promised the highest ballot, or term, promised
      * @param lastSlot last slot voted in or proposed
      * @param canServe whether it leads and has applied everything it recovered
-     * @param held for a leader, the last slot up to which each member's log is durable
+     * @param held for a leader, the last slot up to which each member has the log, durable or applied
      * @param sealing whether it leads and has proposed the end of the epoch
      */
     record Status(

@@ -60,6 +60,15 @@ final class FollowerProgress {
     }
 
     /**
+     * The last slot up to which it has the log. It may have applied more than it has acknowledged: a Paxos acceptor doesn't vote for
+     * an entry that it fetched as chosen, and doesn't repeat a lost acknowledgement of one. This is no vote, so it never counts
+     * for a quorum.
+     */
+    long held() {
+        return Math.max(acknowledged, applied);
+    }
+
+    /**
      * Whether it may be sent more entries. Those that it can't apply because they aren't chosen yet don't count against
      * it.
      */

@@ -217,12 +217,12 @@ public final class LeaderState {
         return acknowledged;
     }
 
-    /** The last durable slot of each member. */
-    Map<Integer, Long> acknowledged() {
-        Map<Integer, Long> acknowledged = new TreeMap<>();
-        peers.forEach((node, peer) -> acknowledged.put(node, peer.acknowledged));
-        acknowledged.put(context.self(), window.ownAcknowledged());
-        return acknowledged;
+    /** The last slot up to which each member has the log. */
+    Map<Integer, Long> held() {
+        Map<Integer, Long> held = new TreeMap<>();
+        peers.forEach((node, peer) -> held.put(node, peer.held()));
+        held.put(context.self(), window.ownAcknowledged());
+        return held;
     }
 
     /** More entries are chosen. */
@@ -292,7 +292,7 @@ public final class LeaderState {
     /** The progress of the members. */
     ClusterProgress progress() {
         boolean settled = learner.applied() >= recoveredSlot && learner.chosenUpTo() >= recoveredSlot;
-        return new ClusterProgress(lastSlot(), acknowledged(), checkQuorum.live(), settled);
+        return new ClusterProgress(lastSlot(), held(), checkQuorum.live(), settled);
     }
 
     /** Whether it can serve reads: everything it recovered is applied. */
@@ -329,7 +329,7 @@ public final class LeaderState {
     }
 
     private void tellToTakeOver() {
-        if (leadershipTransfer.isUnderWay() && peer(leadershipTransfer.target()).acknowledged >= lastSlot()) {
+        if (leadershipTransfer.isUnderWay() && peer(leadershipTransfer.target()).held() >= lastSlot()) {
             leadershipTransfer.tellToTakeOver(ballot, lastSlot());
         }
     }

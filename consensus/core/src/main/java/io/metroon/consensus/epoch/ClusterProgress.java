@@ -7,7 +7,7 @@ import java.util.Set;
  * The progress of all members, as their leader knows it.
  *
  * @param lastSlot the last slot it proposed in
- * @param held for each member, the last slot up to which its log is durable
+ * @param held for each member, the last slot up to which it has the log, durable or applied
  * @param live members, itself included, that this leader heard from within an election timeout
  * @param isSettled whether everything that the leader recovered is chosen and applied
  */

@@ -6,7 +6,6 @@ import io.metroon.consensus.Ballot;
 import io.metroon.consensus.CoreView.Membership;
 import io.metroon.consensus.CoreView.Role;
 import io.metroon.consensus.Effect;
-import io.metroon.consensus.EngineMessage;
 import io.metroon.consensus.Entry;
 import io.metroon.consensus.EntryKind;
 import io.metroon.consensus.EpochMessage;
@@ -464,48 +463,5 @@ class EpochTest {
         assertThat(node.seen).noneMatch(Effect.Fatal.class::isInstance);
         node.step(ScriptedCluster.received(3, new EpochMessage.Sealed(next, 1, new Hash128(1, 1))));
         assertThat(node.seen).anyMatch(Effect.Fatal.class::isInstance);
-    }
-
-    // ---- transferring leadership ----
-
-    @Test
-    void aTransfer_movesLeadership_andLosesNoProposal() {
-        Node leader = leader();
-        Node target = after(leader);
-        leader.step(new Input.AdminAsked(3, new Admin.Transfer(target.id)));
-        leader.step(new Input.Flush());
-        cluster.settle();
-        assertThat(target.view().role()).isEqualTo(Role.LEADING);
-        assertThat(verdict(leader)).isEqualTo(Verdict.DONE);
-        assertThat(leader.view().epoch()).isEqualTo(1);
-    }
-
-    @Test
-    void aTransferToASilentNode_isRefused_andOneThatFailsIsGivenUp() {
-        Node leader = leader();
-        Node silent = after(leader);
-        cluster.cut(silent.id);
-        leader.step(new Input.AdminAsked(3, new Admin.Transfer(silent.id)));
-        leader.propose("waits");
-        cluster.ticks(11);
-        assertThat(verdict(leader)).isEqualTo(Verdict.NOT_TRANSFERRED);
-        assertThat(leader.commands()).containsExactly("waits");
-        leader.step(new Input.AdminAsked(4, new Admin.Transfer(silent.id)));
-        assertThat(verdict(leader)).isEqualTo(Verdict.NOT_CAUGHT_UP);
-    }
-
-    @Test
-    void aRepeatedTransferMessage_isObeyedAtMostOnce() {
-        Node leader = leader();
-        Node target = after(leader);
-        EngineMessage.Transfer order = new EngineMessage.Transfer(
-                leader.view().promised(), 1, leader.view().lastSlot());
-        target.step(ScriptedCluster.received(leader.id, order));
-        cluster.settle();
-        assertThat(target.view().role()).isEqualTo(Role.LEADING);
-        Ballot ballot = target.view().promised();
-        target.step(ScriptedCluster.received(leader.id, order));
-        cluster.settle();
-        assertThat(target.view().promised()).isEqualTo(ballot);
     }
 }

@@ -104,6 +104,16 @@ final class Operator {
 
     // ---- requests ----
 
+    /** Asks for a transfer of leadership to this machine, again and again until the run ends. */
+    @SuppressWarnings("FutureReturnValueIgnored") // Only the result counts: who leads.
+    void insistOnLeader(SimulatedHost<?, ?> target) {
+        Replica<?> replica = target.replica();
+        if (replica != null) {
+            replica.transferLeadership(target.node(), timeout());
+        }
+        events.after(cluster.timeoutNanos(), () -> insistOnLeader(target));
+    }
+
     private void change(String what, MembershipChange change) {
         ask(what, replica -> replica.reconfigure(change, timeout()));
     }

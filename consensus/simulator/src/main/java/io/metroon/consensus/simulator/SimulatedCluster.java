@@ -281,6 +281,7 @@ final class SimulatedCluster<R, M extends StateMachine<R>> {
         await("equal replicas", this::hasConverged);
         checkQuiet();
         checkTraffic();
+        checkTransfer();
         noteEpochs();
         guard(() -> witness.replay(machines.create()));
     }
@@ -400,6 +401,19 @@ final class SimulatedCluster<R, M extends StateMachine<R>> {
                         sent + " bytes of entries were sent; sending each once to each member takes " + once);
             }
         });
+    }
+
+    /** Any voter that may lead can take over from the leader of an idle cluster. */
+    private void checkTransfer() {
+        List<SimulatedHost<R, M>> able = hosts.stream()
+                .filter(host -> host.isMeantToRun() && host.isListed(config()) && !host.leads())
+                .filter(host -> config().mayLead(host.node()))
+                .toList();
+        if (!able.isEmpty()) {
+            SimulatedHost<R, M> target = random.oneOf(able);
+            operator.insistOnLeader(target);
+            await("a transfer of leadership to node " + target.node(), target::leads);
+        }
     }
 
     Report report(@Nullable Violation seen) {
