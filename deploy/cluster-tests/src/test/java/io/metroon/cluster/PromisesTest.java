@@ -8,13 +8,17 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The main guarantees, each tested once on one cluster of real processes. The other tests here stress them; they take
  * long and have the tag {@code full}.
  */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PromisesTest {
     private static TestCluster cluster;
 
@@ -55,12 +59,14 @@ class PromisesTest {
         }
     }
 
+    /** Before the tests that delete directories: housekeeping after them would change the digests of both clusters. */
     @Test
+    @Order(1)
     void restore_toAClusterOfAnotherSize_givesTheSameDigest() throws Exception {
         send(1, "PUT", "/v1/content/kept", "content", Map.of());
         Path file = temporary.resolve("backup");
         String digest = "";
-        // Housekeeping may free what another test has deleted, just before the backup.
+        // A new cluster may still raise its feature level.
         while (!cluster.awaitEqualDigests().equals(digest)) {
             digest = cluster.awaitEqualDigests();
             Files.deleteIfExists(file);

@@ -3,7 +3,6 @@ package io.metroon.cli.bench;
 import com.sun.management.OperatingSystemMXBean;
 import io.metroon.cli.bench.Workload.Kind;
 import io.metroon.client.MetroonClient;
-import io.metroon.client.MetroonPath;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -51,6 +50,7 @@ public final class LoadGenerator {
 
     /**
      * Measures creates, renames, lists and stats one after the other, 64 in flight, in a new directory {@code /bench}.
+     * The directory stays. After a delete the leader would count it in the background, and the digest would keep changing meanwhile.
      *
      * @param each how long to measure each kind, after a warm-up of 1 s
      * @return operations per second by kind, in the order measured
@@ -66,7 +66,6 @@ public final class LoadGenerator {
                     .perSecond();
             rates.put(kind.name().toLowerCase(Locale.ROOT), rate);
         }
-        client.blocking().delete(MetroonPath.of("/bench"), true);
         return rates;
     }
 

@@ -53,8 +53,10 @@ public final class Failover {
             long killNanos = System.nanoTime();
             load.kill(killNanos, process);
             CompletableFuture<Long> elected = CompletableFuture.supplyAsync(() -> untilOtherLeads(leader), threads);
-            return new TimeLine(
-                    leader, millis(elected.join() - killNanos), millis(written.join() - killNanos), load.acknowledged);
+            long writtenMillis = millis(written.join() - killNanos);
+            // The write may show that there is a new leader before the next poll does.
+            long newLeaderMillis = Math.min(writtenMillis, millis(elected.join() - killNanos));
+            return new TimeLine(leader, newLeaderMillis, writtenMillis, load.acknowledged);
         } finally {
             threads.shutdown();
         }
