@@ -17,13 +17,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that everything named in the table "Bugs that others shipped" of docs/protocol.md exists. */
+/** Checks that everything named in the table "Bugs that others shipped" of docs/protocol.md exists, and the tests of its rules. */
 class BugTableTest {
     private static final Path CHECKOUT = Path.of("../..");
     private static final Pattern ROW = Pattern.compile("(?m)^\\| B(\\d+) \\| [^|]+ \\| (.+) \\|$");
     private static final Pattern QUOTED = Pattern.compile("`([^`]+)`");
     private static final Pattern MUTANT = Pattern.compile("[A-Z]+(_[A-Z]+)+");
     private static final Pattern SITUATION = Pattern.compile("\"[^\"]+\"");
+    private static final Pattern SHORTENED_TEST = Pattern.compile("`(?:\\w+\\.)?([a-z]\\w*)…`");
     private static final int BUGS = 31;
 
     private static Map<Integer, String> rows() throws IOException {
@@ -85,6 +86,17 @@ class BugTableTest {
                         .isTrue();
             }
         }
+    }
+
+    @Test
+    void everyTestWithAShortenedName_exists() throws IOException {
+        String everything = String.join("", sources().values());
+        List<String> beginnings = SHORTENED_TEST
+                .matcher(Files.readString(CHECKOUT.resolve("docs/protocol.md")))
+                .results()
+                .map(named -> named.group(1))
+                .toList();
+        assertThat(beginnings).isNotEmpty().allMatch(beginning -> everything.contains("void " + beginning));
     }
 
     private static boolean exists(String named, Map<String, String> sources, String everything) {

@@ -30,6 +30,9 @@ public final class RaftCore extends ElectedEngine<RaftLeader> implements RaftMes
     private final Set<Integer> granted = new TreeSet<>();
     private Ballot standing = Ballot.NONE;
     private long standingSince;
+    /** When this candidate gives up its term early, because the vote seems to be split. */
+    private long splitEndsAt = Long.MAX_VALUE;
+
     private long committedHere;
 
     private RaftCore(CoreContext context, VoteTable votes, Learner learner, RaftRules rules, Origin origin) {
@@ -95,6 +98,7 @@ public final class RaftCore extends ElectedEngine<RaftLeader> implements RaftMes
         election.saw(standing);
         bePreparing();
         standingSince = context.now();
+        splitEndsAt = Long.MAX_VALUE;
         granted.clear();
         context.trace(TraceEvent.PREPARED, learner.chosenUpTo() + 1);
         // No other node learns of the term, and no vote counts in it, before this node's own vote is durable.
@@ -107,8 +111,22 @@ public final class RaftCore extends ElectedEngine<RaftLeader> implements RaftMes
 
     @Override
     protected void tickCandidate() {
-        if (context.now() - standingSince >= context.settings().electionTimeoutTicks()) {
+        if (context.now() >= splitEndsAt) {
+            follow(0);
+            election.suspectLeader();
+        } else if (context.now() - standingSince >= context.settings().electionTimeoutTicks()) {
             giveWay();
+        }
+    }
+
+    /**
+     * Another node runs in this candidate's term. If no third node decides soon, the one with the higher number runs again, and the
+     * other is still waiting and votes for it. Otherwise both would wait for a whole election timeout.
+     */
+    private void metRival(int rival) {
+        if (rival < context.self()) {
+            int ticks = Math.max(1, context.settings().electionTimeoutTicks() / 8);
+            splitEndsAt = Math.min(splitEndsAt, context.now() + ticks);
         }
     }
 
@@ -203,6 +221,8 @@ public final class RaftCore extends ElectedEngine<RaftLeader> implements RaftMes
         if (candidate.round() > log.promised().round()) {
             follow(0);
             log.enterTerm(candidate.round());
+        } else if (role() == Role.PREPARING && candidate.round() == standing.round()) {
+            metRival(from);
         }
         if (granted) {
             log.promise(candidate);
