@@ -51,7 +51,7 @@ public final class Failover {
             CompletableFuture<Long> written = CompletableFuture.supplyAsync(load::untilWrittenAfterKill, threads);
             TimeUnit.MILLISECONDS.sleep(WARM_UP_MILLIS);
             long killNanos = System.nanoTime();
-            load.kill(killNanos, process);
+            load.kill(process);
             CompletableFuture<Long> elected = CompletableFuture.supplyAsync(() -> untilOtherLeads(leader), threads);
             long writtenMillis = millis(written.join() - killNanos);
             // The write may show that there is a new leader before the next poll does.
@@ -108,9 +108,10 @@ public final class Failover {
             this.directory = directory;
         }
 
-        void kill(long nowNanos, ProcessHandle process) {
-            killNanos = nowNanos;
+        void kill(ProcessHandle process) {
             process.destroyForcibly(); // SIGKILL
+            // Only now: the old leader could still acknowledge a write that was sent before the signal.
+            killNanos = System.nanoTime();
         }
 
         long untilWrittenAfterKill() {
