@@ -61,8 +61,8 @@ final class FollowerProgress {
 
     /**
      * The last slot up to which it has the log. It may have applied more than it has acknowledged: a Paxos acceptor doesn't vote for
-     * an entry that it fetched as chosen, and doesn't repeat a lost acknowledgement of one. This is no vote, so it never counts
-     * for a quorum.
+     * an entry that it fetched as chosen, and doesn't repeat a lost acknowledgement of one. This is no vote, so it never helps
+     * to choose an entry.
      */
     long held() {
         return Math.max(acknowledged, applied);
