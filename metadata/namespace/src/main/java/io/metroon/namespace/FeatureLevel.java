@@ -43,8 +43,11 @@ public final class FeatureLevel {
     /** Nothing waits for a large restore: its rows are written with the revision of its command, and there can be several. */
     public static final int TENTH = 10;
 
+    /** One log entry has a budget of rows and bytes. */
+    public static final int ELEVENTH = 11;
+
     /** The highest level that this release supports. */
-    public static final int NEWEST = TENTH;
+    public static final int NEWEST = ELEVENTH;
 
     private FeatureLevel() {}
 
