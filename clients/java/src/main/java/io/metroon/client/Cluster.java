@@ -26,6 +26,24 @@ public record Cluster(
         List<Node> nodes,
         Retained retained) {
     /**
+     * A cluster that keeps nothing of the past.
+     *
+     * @deprecated give {@code retained} too, such as {@link Retained#NONE}
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester") // the client doesn't depend on Error Prone's annotations
+    public Cluster(
+            String id,
+            long epoch,
+            String engine,
+            long revision,
+            Optional<String> leader,
+            Quorums quorums,
+            List<Node> nodes) {
+        this(id, epoch, engine, revision, leader, quorums, nodes, Retained.NONE);
+    }
+
+    /**
      * What snapshots, the trash and readers keep.
      *
      * @param snapshots snapshots of directories
@@ -105,6 +123,27 @@ public record Cluster(
             String digest,
             List<String> alarms,
             Optional<Archive> archive) {
+        /**
+         * A node without an archive.
+         *
+         * @deprecated give {@code archive} too
+         */
+        @Deprecated
+        @SuppressWarnings("InlineMeSuggester") // as above
+        public Node(
+                String id,
+                String http,
+                String peer,
+                String role,
+                Membership membership,
+                boolean ready,
+                long applied,
+                long lag,
+                long diskFree,
+                String digest,
+                List<String> alarms) {
+            this(id, http, peer, role, membership, ready, applied, lag, diskFree, digest, alarms, Optional.empty());
+        }
 
         /** The URL for clients. */
         public String url() {

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 @Tag("long")
 class ThreeHostsUpgradeTest {
-    /** A commit that has packages. {@link UpgradeTest} begins before that. */
-    private static final String EARLIER = "277a8896258327c541938ad4ea7ed903e6a43926";
+    /** The release with feature level 10. {@link UpgradeTest} begins with the first, which has no package. */
+    private static final String EARLIER = "894748ab94f74a645f85aeb0e83f5983a6198aea";
 
     @Test
     void packagesInstalledOneAfterAnother_restartTheNodes_andLoseNothingAcknowledged() throws Exception {

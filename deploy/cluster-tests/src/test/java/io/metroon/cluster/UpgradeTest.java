@@ -11,9 +11,9 @@ import org.junit.jupiter.api.Test;
 /** Three nodes of an earlier release are replaced by this one, one after the other, while clients write. */
 @Tag("full")
 class UpgradeTest {
-    /** The last commit whose nodes know neither certificates nor users: feature level 3. */
+    /** The first release, at feature level 1. {@link ThreeHostsUpgradeTest} begins with the second. */
     private static final String EARLIER =
-            System.getProperty("metroon.earlier", "c8098634586ac20ebe69d174062d6ef7220a5321");
+            System.getProperty("metroon.earlier", "dd7643b878cec0f8c47f07f97fdd5fc7d0598ba6");
 
     @Test
     void aRollingUpgradeUnderLoad_losesNothingAcknowledged_andTheEarlierReleaseRefusesToReturn() throws Exception {
@@ -47,7 +47,7 @@ class UpgradeTest {
             assertThat(back.said()).contains("this version reads formats up to");
             cluster.up();
             HistoryCheck.requireSame(model, cluster, 1);
-            // Only the newest feature level has users, and it takes effect when all members know it.
+            // The first release has no users. A feature level takes effect when all members know it.
             cluster.run("user", "add", "root", "--timeout", "60");
         }
     }

@@ -78,6 +78,9 @@ final class NodeMetrics implements Observer {
         bytes = Counter.builder("metroon.peer.sent.bytes")
                 .description("bytes of messages sent to other nodes, without TCP overhead")
                 .register(registry);
+        FunctionCounter.builder("metroon.peer.sent.octets", bytes, Counter::count)
+                .description("deprecated name of metroon_peer_sent_bytes_total")
+                .register(registry);
     }
 
     /** Adds gauges for what limits the size of a node: its disk, and the memory of this process. */

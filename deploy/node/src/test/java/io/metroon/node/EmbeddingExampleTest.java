@@ -8,33 +8,34 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compiles and runs docs/examples/embedding as a user would. */
+/** Compiles and runs docs/examples/embedding, and that of the first release, as a user would. */
 @Tag("full")
 class EmbeddingExampleTest {
-    private static final Path SOURCE = Path.of("../../docs/examples/embedding/Embedding.java");
-
     @TempDir
     Path temporary;
 
-    @Test
-    void theExample_compilesAndRunsTwiceInTheSameDirectory() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"../../docs/examples/embedding", "../local-cluster/src/test/released/dd7643b8"})
+    void theExample_compilesAndRunsTwiceInTheSameDirectory(String directory) throws Exception {
         String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
         int compiled = ToolProvider.getSystemJavaCompiler()
                 .run(
                         null,
                         null,
                         null,
-                        "-Xlint:all,-processing,-classfile,-path",
+                        "-Xlint:all,-processing,-classfile,-path"
+                                + (directory.contains("released") ? ",-deprecation" : ""),
                         "-Werror",
                         "-proc:none",
                         "-cp",
                         classPath,
                         "-d",
                         temporary.toString(),
-                        SOURCE.toString());
+                        directory + "/Embedding.java");
         assertThat(compiled).isZero();
         assertThat(run(classPath)).contains("PUT /v1/fs/greeting: 201");
         assertThat(run(classPath)).contains("PUT /v1/fs/greeting: 200");

@@ -79,7 +79,10 @@ public final class BackupVerb implements Callable<Integer>, Resumable {
     }
 
     private void report(Backup backup) {
-        print.json(json -> json.put("revision", backup.revision()).put("bytes", backup.octets()));
+        // "octets" is the deprecated name of "bytes".
+        print.json(json -> json.put("revision", backup.revision())
+                .put("bytes", backup.octets())
+                .put("octets", backup.octets()));
         print.line("Backup of revision " + backup.revision() + ", " + ByteSize.text(backup.octets()) + ", in " + file);
         if (withoutContent) {
             print.line("Without content: files above 64 KiB can't be read after a restore");

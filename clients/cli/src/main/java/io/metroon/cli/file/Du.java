@@ -99,8 +99,11 @@ public final class Du implements Runnable {
     }
 
     private void show(Sum sum) {
-        print.json(json ->
-                json.put("path", sum.path.toString()).put("bytes", sum.bytes).put("entries", sum.entries));
+        // "octets" is the deprecated name of "bytes".
+        print.json(json -> json.put("path", sum.path.toString())
+                .put("bytes", sum.bytes)
+                .put("entries", sum.entries)
+                .put("octets", sum.bytes));
         String size = human ? ByteSize.brief(sum.bytes) : Long.toString(sum.bytes);
         print.line(size + "\t" + sum.entries + "\t", StatText.bytes(sum.path), "");
     }

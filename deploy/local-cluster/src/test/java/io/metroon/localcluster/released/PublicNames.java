@@ -1,0 +1,183 @@
+package io.metroon.localcluster.released;
+
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import java.io.IOException;
+import java.lang.reflect.RecordComponent;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The names that scripts and configurations depend on, one a line: commands, flags, members of {@code --json}, settings, routes and
+ * metrics. They are taken from what a release does, with a cluster of one node.
+ */
+final class PublicNames {
+    private static final Pattern COMPLETION = Pattern.compile(
+            "function _picocli_metroon(\\S*)\\(\\) \\{.*?flag_opts=\"(.*?)\".*?arg_opts=\"(.*?)\"", Pattern.DOTALL);
+    private static final Pattern SERVED_METRIC = Pattern.compile("^# TYPE (metroon_\\w+) (\\w+)$", Pattern.MULTILINE);
+    private static final Pattern DOCUMENTED_METRIC = Pattern.compile("\\| `(metroon_\\w+)` \\| (\\w+) \\|");
+
+    /** They run in this order, with {@code --json}. @ is a local directory. A release that lacks one prints no members. */
+    private static final List<String> ON_THE_CLUSTER = List.of(
+            "mkdir /d",
+            "touch /d/empty",
+            "put @/tree/file /d/file",
+            "get /d/file @/copy",
+            "ln -s file /d/link",
+            "cp /d/file /d/copy",
+            "mv /d/empty /d/moved",
+            "chmod 600 /d/moved",
+            "chown ada /d/moved",
+            "xattr set /d/file user.k v",
+            "xattr get /d/file user.k",
+            "xattr list /d/file",
+            "stat /d/file /d/link /d",
+            "stat /missing",
+            "ls -l /d",
+            "find /d",
+            "du /d",
+            "tree /d",
+            "watch /d --after 0 --once",
+            "import @/tree /imported",
+            "export /imported @/exported",
+            "snapshot create /d one",
+            "rm /d/moved",
+            "snapshot list /d",
+            "snapshot diff /d one",
+            "snapshot cost /d one",
+            "snapshot restore /d/.snapshot/one/file",
+            "snapshot rollback /d one",
+            "snapshot schedule /d hourly --every 1h --keep 2",
+            "rm -r /imported",
+            "trash list",
+            "trash limit",
+            "undelete /imported",
+            "backup @/backup",
+            "status",
+            "members list",
+            "members priority 1 5",
+            "engine raft",
+            "doctor",
+            "user add root",
+            "user list",
+            "group add staff root",
+            "group list",
+            "token create --path /d --ttl 1h --label l",
+            "token list");
+
+    private static final List<String> WITHOUT_CLUSTER = List.of(
+            "version",
+            "verify @/backup",
+            "restore @/backup --data @/restored --nodes 1",
+            "drill @/archive",
+            "config check @/cluster/node-1/node.yaml",
+            "config show @/cluster/node-1/node.yaml");
+
+    private final Set<String> names = new TreeSet<>();
+    private final Commands metroon;
+    private final Path work;
+
+    private PublicNames(Commands metroon, Path work) {
+        this.metroon = metroon;
+        this.work = work;
+    }
+
+    /** Those of a release with these commands, classes and sources. */
+    static Set<String> of(Commands metroon, ClassLoader classes, Path checkout, Path work) throws Exception {
+        PublicNames found = new PublicNames(metroon, work);
+        found.addCommands();
+        found.addSettings("", classes.loadClass("io.metroon.node.config.NodeConfig"));
+        // Some need TLS. MetricsDocumentTest compares the table with a node that has it.
+        Path table = checkout.resolve("docs/operations/metrics.md");
+        found.addMetrics(DOCUMENTED_METRIC, Files.exists(table) ? Files.readString(table) : "");
+        found.addThoseOfACluster();
+        return found.names;
+    }
+
+    private void addCommands() throws IOException, InterruptedException {
+        for (Matcher function = COMPLETION.matcher(metroon.output("completion")); function.find(); ) {
+            String command = "metroon" + function.group(1).replace('_', ' ');
+            names.add("command " + command);
+            Pattern.compile("'(.+?)'")
+                    .matcher(function.group(2) + function.group(3))
+                    .results()
+                    .forEach(flag -> names.add("flag " + command + " " + flag.group(1)));
+        }
+    }
+
+    private void addSettings(String section, Class<?> type) {
+        for (RecordComponent component : type.getRecordComponents()) {
+            names.add("setting " + section + component.getName());
+            if (component.getType().isRecord()) {
+                addSettings(section + component.getName() + ".", component.getType());
+            }
+        }
+    }
+
+    private void addMetrics(Pattern pattern, String text) {
+        pattern.matcher(text).results().forEach(row -> names.add("metric " + row.group(1) + " " + row.group(2)));
+    }
+
+    private void addThoseOfACluster() throws IOException, InterruptedException {
+        Files.writeString(Files.createDirectories(work.resolve("tree")).resolve("file"), "text");
+        Gateway gateway = new Gateway(Gateway.freePorts(), "");
+        String data = " --data @/cluster";
+        String archive = names.contains("flag metroon up --archive") ? " --archive @/archive" : "";
+        try {
+            addMembers("up", " --nodes 1 --http-port " + gateway.port() + data + archive);
+            new YAMLMapper()
+                    .readTree(gateway.text("/openapi.yaml"))
+                    .path("paths")
+                    .properties()
+                    .forEach(path -> path.getValue().properties().stream()
+                            .filter(method -> method.getValue().has("responses"))
+                            .forEach(method -> names.add("route " + method.getKey() + " " + path.getKey())));
+            addMetrics(SERVED_METRIC, gateway.text("/metrics"));
+            if (!archive.isEmpty()) {
+                await().atMost(Gateway.TIMEOUT)
+                        .until(() -> gateway.text("/v1/cluster").contains("\"fromTime\""));
+            }
+            for (String command : ON_THE_CLUSTER) {
+                addMembers(command, data);
+            }
+        } finally {
+            addMembers("down", data);
+        }
+        for (String command : WITHOUT_CLUSTER) {
+            addMembers(command, "");
+        }
+    }
+
+    private void addMembers(String command, String options) throws IOException, InterruptedException {
+        List<String> words = new ArrayList<>();
+        for (String word : (command + options + " --json").split(" ", -1)) {
+            words.add(word.replace("@", work.toString()));
+        }
+        Commands.Result result = metroon.run(words.toArray(String[]::new));
+        if (result.exit() != 2) {
+            for (String line : (result.out() + result.err()).lines().toList()) {
+                if (line.startsWith("{") || line.startsWith("[")) {
+                    addMembers("json " + command + ": ", Gateway.JSON.readTree(line));
+                }
+            }
+        }
+    }
+
+    private void addMembers(String prefix, JsonNode value) {
+        if (value.isArray()) {
+            value.forEach(element -> addMembers(prefix, element));
+        }
+        value.properties().forEach(member -> {
+            names.add(prefix + member.getKey());
+            addMembers(prefix + member.getKey() + ".", member.getValue());
+        });
+    }
+}

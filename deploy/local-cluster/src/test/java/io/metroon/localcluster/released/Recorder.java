@@ -1,0 +1,361 @@
+package io.metroon.localcluster.released;
+
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.lang.reflect.Modifier;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.zip.Deflater;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import java.util.zip.ZipOutputStream;
+
+/**
+ * Records the files of a {@link Release}: {@code Recorder CHECKOUT DISTRIBUTION OUTPUT [JAR...]}, with the jars that the
+ * distribution lacks. See {@code docs/releasing.md}.
+ *
+ * <p>The cluster has two nodes, so that one alone shows its digest and changes nothing. It is stopped once and killed at the end, so its
+ * state lies partly in sorted files and partly in the log. The kill comes while a large rollback is being written.
+ */
+final class Recorder {
+    static final String PASSWORD = "a long password";
+    /** The rollback brings back this many files of /big. */
+    static final int RESTORED = 3_000;
+
+    /** The client, the node for tests, and the classes of {@code docs/examples/embedding}. */
+    static final Pattern PUBLIC_CLASSES = Pattern.compile("io\\.metroon\\.((client|embedded)\\.\\w+"
+            + "|node\\.(MetroonNode|local\\.Founding|config\\.(Address|ClusterBootstrap|NodeConfig)))(\\$\\w+)*");
+
+    /** They have this machine's paths and inode numbers, or nothing. */
+    private static final Pattern LOCAL_FILES = Pattern.compile("node\\.(log|yaml)|audit.*|place|lock|spare\\.tmp");
+
+    private final Path launcher;
+    private final Commands metroon;
+    private final Path work;
+    private final boolean hasUsers;
+    private final ObjectNode facts = Gateway.JSON.createObjectNode();
+    private final Map<String, byte[]> state = new TreeMap<>();
+    private final List<String> reads = new ArrayList<>();
+    private Gateway root = new Gateway(Gateway.freePorts(), "");
+
+    private Recorder(Path launcher, Path work, boolean hasUsers) {
+        this.launcher = launcher;
+        this.metroon = Commands.of(launcher, work);
+        this.work = work;
+        this.hasUsers = hasUsers;
+    }
+
+    public static void main(String[] args) throws Exception {
+        Path distribution = Path.of(args[1]).toAbsolutePath();
+        Path output = Files.createDirectories(Path.of(args[2]));
+        Path work = Files.createTempDirectory("metroon-record");
+        Path launcher = distribution.resolve("bin/metroon");
+        Commands metroon = Commands.of(launcher, work);
+        List<URL> jars = new ArrayList<>();
+        for (Path jar : Stream.concat(
+                        files(distribution.resolve("lib")).stream(),
+                        Stream.of(args).skip(3).map(Path::of))
+                .toList()) {
+            jars.add(jar.toUri().toURL());
+        }
+        Set<String> names;
+        try (URLClassLoader classes =
+                new URLClassLoader(jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+            zip(publicClasses(classes), output.resolve(Release.CLASSES));
+            names = PublicNames.of(metroon, classes, Path.of(args[0]), work.resolve("names"));
+        }
+        Files.write(output.resolve(Release.NAMES), names);
+        Recorder recorder = new Recorder(launcher, work, names.contains("command metroon user"));
+        try {
+            recorder.record();
+        } finally {
+            metroon.run("down", "--data", work.resolve("cluster").toString());
+        }
+        zip(recorder.state, output.resolve(Release.STATE));
+        Files.writeString(output.resolve(Release.FACTS), recorder.facts.toPrettyString() + "\n");
+    }
+
+    /** With the classes that they inherit from. */
+    private static Map<String, byte[]> publicClasses(URLClassLoader classes) throws Exception {
+        Set<String> names = new TreeSet<>();
+        for (URL jar : classes.getURLs()) {
+            try (ZipFile entries = new ZipFile(Path.of(jar.toURI()).toFile())) {
+                entries.stream()
+                        .map(entry -> entry.getName().replace('/', '.').replaceFirst("\\.class$", ""))
+                        .filter(PUBLIC_CLASSES.asMatchPredicate())
+                        .forEach(names::add);
+            }
+        }
+        Map<String, byte[]> files = new TreeMap<>();
+        for (String name : names) {
+            Class<?> type = classes.loadClass(name);
+            if (isVisible(type)) {
+                addWithSupertypes(type, files);
+            }
+        }
+        return files;
+    }
+
+    private static boolean isVisible(Class<?> type) {
+        return Modifier.isPublic(type.getModifiers())
+                && (type.getEnclosingClass() == null || isVisible(type.getEnclosingClass()));
+    }
+
+    private static void addWithSupertypes(Class<?> type, Map<String, byte[]> files) throws IOException {
+        if (type.getName().startsWith("io.metroon.")) {
+            String name = type.getName().replace('.', '/') + ".class";
+            files.put(name, type.getResourceAsStream("/" + name).readAllBytes());
+            for (Class<?> above : type.getInterfaces()) {
+                addWithSupertypes(above, files);
+            }
+            if (type.getSuperclass() != null) {
+                addWithSupertypes(type.getSuperclass(), files);
+            }
+        }
+    }
+
+    private void record() throws Exception {
+        up();
+        writeFiles();
+        if (hasUsers) {
+            writeUsersAndThePast();
+        }
+        metroon.output("down", "--data", work.resolve("cluster").toString());
+        up();
+        put("/logs/after-the-restart", 10);
+        if (hasUsers) {
+            root.call("POST", "/v1/rollback", "{'path':'/big','snapshot':'full'}");
+        }
+        byte[] backup = root.require("GET", "/v1/backup", new byte[0]);
+        if (hasUsers && !root.isRestoring("/big")) {
+            throw new IllegalStateException("the rollback ended too soon: try again");
+        }
+        killAll();
+        for (String node : List.of("node-1", "node-2")) {
+            keep(work.resolve("cluster"), node);
+        }
+        state.put("backup", backup);
+        facts.set(
+                "backup",
+                Gateway.JSON.readTree(metroon.output(
+                        "verify", Files.write(work.resolve("backup"), backup).toString(), "--json")));
+        facts.put("node", stateOfOneNodeAlone());
+        up();
+        if (hasUsers) {
+            await().atMost(Gateway.TIMEOUT).until(() -> !root.isRestoring("/big"));
+        }
+        recordAnswers();
+        metroon.output("down", "--data", work.resolve("cluster").toString());
+        if (hasUsers) {
+            keep(work, "archive");
+            facts.set(
+                    "archive",
+                    Gateway.JSON.readTree(
+                            metroon.output("drill", work.resolve("archive").toString(), "--json")));
+        }
+    }
+
+    private void up() throws IOException, InterruptedException {
+        List<String> words = new ArrayList<>(List.of(
+                "up", "--nodes", "2", "--data", work.resolve("cluster").toString(), "--http-port", "" + root.port()));
+        if (hasUsers) {
+            words.addAll(List.of("--archive", work.resolve("archive").toString()));
+        }
+        metroon.output(words.toArray(String[]::new));
+    }
+
+    private void killAll() throws IOException {
+        List<ProcessHandle> nodes =
+                Gateway.JSON.readTree(work.resolve("cluster/cluster.json").toFile()).findValues("pid").stream()
+                        .map(pid -> ProcessHandle.of(pid.asLong()).orElseThrow())
+                        .toList();
+        nodes.forEach(ProcessHandle::destroyForcibly);
+        nodes.forEach(node -> node.onExit().join());
+    }
+
+    private void writeFiles() throws IOException, InterruptedException {
+        root.call("PUT", "/v1/fs/logs/2030/01?type=directory&parents=true", "");
+        put("/logs/small", 5);
+        put("/logs/largest-inline", 65_536);
+        put("/logs/one-chunk", 70_000);
+        put("/logs/caf%E9", 3);
+        put("/logs/two-chunks", (4 << 20) + 1_000);
+        root.call("PATCH", "/v1/fs/logs/small", "{'mode':'0640','owner':'ada','xattrs':{'user.origin':'aGVsbG8='}}");
+        root.call("PUT", "/v1/fs/logs/elsewhere", "{'size':1099511627776,'layout':'YmxvY2tz'}");
+        root.call("PUT", "/v1/fs/logs/latest?type=symlink&target=/logs/small", "");
+        root.call("POST", "/v1/rename", "{'from':'/logs/2030/01','to':'/logs/january'}");
+        root.require("PUT", "/v1/fs/logs/once", new byte[0], "Idempotency-Key", "recorded");
+        root.call("PUT", "/v1/fs/jobs?type=directory", "");
+        facts.set(
+                "lock",
+                root.call("POST", "/v1/locks/jobs", "{'owner':'nightly','timeoutSeconds':604800}")
+                        .get("token"));
+        reads.addAll(List.of("/v1/fs/logs?list", "/v1/fs/logs/small", "/v1/content/logs/latest", "/v1/locks/jobs"));
+    }
+
+    private void put(String path, int length) throws IOException, InterruptedException {
+        // A period of 251 compresses well, and no two chunks are equal.
+        byte[] content = new byte[length];
+        for (int i = 0; i < length; i++) {
+            content[i] = (byte) ((i + length) % 251);
+        }
+        root.require("PUT", "/v1/content" + path, content, "Content-Type", "application/octet-stream");
+        reads.add("/v1/content" + path);
+    }
+
+    private void writeUsersAndThePast() throws IOException, InterruptedException {
+        await().atMost(Gateway.TIMEOUT).until(() -> root.text("/v1/cluster").contains("\"fromTime\""));
+        root.call("POST", "/v1/users", "{'name':'root','password':'" + PASSWORD + "'}");
+        root = root.as(basic("root"));
+        for (String user : List.of("ada", "eve")) {
+            root.call("POST", "/v1/users", "{'name':'" + user + "','groups':['staff'],'password':'" + PASSWORD + "'}");
+        }
+        facts.set(
+                "token",
+                root.as(basic("ada"))
+                        .call("POST", "/v1/tokens", "{'path':'/logs','readOnly':true,'label':'recorded'}")
+                        .get("token"));
+        String acl = base64("user::rwx\nuser:ada:r-x\ngroup::---\nmask::r-x\nother::---");
+        root.call(
+                "PUT",
+                "/v1/fs/shared?type=directory",
+                "{'xattrs':{'system.acl':'" + acl + "','system.acl.default':'" + acl + "'}}");
+        put("/shared/plan", 80_000);
+        root.call("POST", "/v1/snapshots/shared?name=first", "{'held':true}");
+        put("/shared/plan", 7);
+        root.call("PUT", "/v1/fs/scheduled?type=directory", "");
+        root.call("PUT", "/v1/snapshots/scheduled?schedule=daily", "{'everySeconds':86400,'keep':30}");
+        root.call("PUT", "/v1/trash", "{'keepSeconds':31536000,'bytesMax':1000000000}");
+        root.call("PUT", "/v1/fs/deleted?type=directory", "");
+        root.require(
+                "PUT",
+                "/v1/content/deleted/file",
+                "from the trash".getBytes(StandardCharsets.UTF_8),
+                "Content-Type",
+                "application/octet-stream");
+        root.call("DELETE", "/v1/fs/deleted?recursive=true", "");
+        root.call("PUT", "/v1/fs/big?type=directory", "");
+        eachOfBig("'op':'create'");
+        put("/big/0", 9);
+        root.call("POST", "/v1/snapshots/big?name=full", "");
+        eachOfBig("'op':'delete'");
+        reads.addAll(List.of(
+                "/v1/users",
+                "/v1/fs/shared?list",
+                "/v1/fs/shared/plan",
+                "/v1/content/shared/.snapshot/first/plan",
+                "/v1/snapshots/shared",
+                "/v1/snapshots/shared?from=first"));
+    }
+
+    private void eachOfBig(String operation) throws IOException, InterruptedException {
+        for (int first = 0; first < RESTORED; first += 1_000) {
+            root.call(
+                    "POST",
+                    "/v1/batch",
+                    IntStream.range(first, first + 1_000)
+                            .mapToObj(i -> "{" + operation + ",'path':'/big/" + i + "'}")
+                            .collect(Collectors.joining(",", "{'operations':[", "]}")));
+        }
+    }
+
+    static String basic(String user) {
+        return "Basic " + base64(user + ":" + PASSWORD);
+    }
+
+    private static String base64(String text) {
+        return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private String stateOfOneNodeAlone() throws IOException, InterruptedException {
+        Process node = new ProcessBuilder(
+                        launcher.toString(),
+                        "node",
+                        "--config",
+                        work.resolve("cluster/node-1/node.yaml").toString())
+                .redirectErrorStream(true)
+                .redirectOutput(work.resolve("alone.log").toFile())
+                .start();
+        try {
+            // It has read its log when the answer stays the same.
+            AtomicReference<String> last = new AtomicReference<>("");
+            return await().atMost(Gateway.TIMEOUT)
+                    .pollInterval(Duration.ofSeconds(3))
+                    .ignoreExceptionsInstanceOf(IOException.class)
+                    .until(root::state, now -> now.equals(last.getAndSet(now)));
+        } finally {
+            node.destroyForcibly().waitFor();
+        }
+    }
+
+    private void recordAnswers() throws IOException, InterruptedException {
+        ArrayNode answers = facts.putArray("answers");
+        for (String path : new TreeSet<>(reads)) {
+            record(answers, root, path);
+        }
+        if (hasUsers) {
+            for (String login : List.of(
+                    "",
+                    basic("ada"),
+                    basic("eve"),
+                    "Bearer " + facts.get("token").asText())) {
+                record(answers, root.as(login), "/v1/content/shared/plan");
+                record(answers, root.as(login), "/v1/content/logs/small");
+            }
+        }
+        facts.remove("token");
+    }
+
+    private static void record(ArrayNode answers, Gateway gateway, String path)
+            throws IOException, InterruptedException {
+        JsonNode answer = gateway.answer(path);
+        answers.addObject()
+                .put("path", path)
+                .put("authorization", gateway.authorization())
+                .set("answer", answer);
+    }
+
+    private void keep(Path parent, String directory) throws IOException {
+        for (Path file : files(parent.resolve(directory))) {
+            if (!LOCAL_FILES.matcher(file.getFileName().toString()).matches()) {
+                state.put(parent.relativize(file).toString(), Files.readAllBytes(file));
+            }
+        }
+    }
+
+    private static List<Path> files(Path directory) throws IOException {
+        try (Stream<Path> all = Files.walk(directory)) {
+            return all.filter(Files::isRegularFile).toList();
+        }
+    }
+
+    static void zip(Map<String, byte[]> files, Path to) throws IOException {
+        try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(to))) {
+            out.setLevel(Deflater.BEST_COMPRESSION);
+            for (Map.Entry<String, byte[]> file : files.entrySet()) {
+                out.putNextEntry(new ZipEntry(file.getKey()));
+                out.write(file.getValue());
+            }
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package io.metroon.localcluster.released;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+
+/** A released commit, and what is recorded of it. */
+enum Release {
+    LEVEL_1("dd7643b8"),
+    LEVEL_10("894748ab");
+
+    /** The data directories of two nodes, a backup and, if the release has one, an archive. */
+    static final String STATE = "state.zip";
+    /** What the release said of them. */
+    static final String FACTS = "facts.json";
+    /** The public classes. */
+    static final String CLASSES = "classes.jar";
+    /** See {@link PublicNames}. */
+    static final String NAMES = "names.txt";
+
+    private final String commit;
+
+    Release(String commit) {
+        this.commit = commit;
+    }
+
+    Path file(String name) {
+        return Path.of("src/test/released", commit, name);
+    }
+
+    /** Unpacks the part of {@link #STATE} whose names have this beginning. */
+    void unpack(String part, Path directory) throws IOException {
+        try (ZipInputStream entries = new ZipInputStream(Files.newInputStream(file(STATE)))) {
+            for (ZipEntry entry = entries.getNextEntry(); entry != null; entry = entries.getNextEntry()) {
+                if (entry.getName().startsWith(part)) {
+                    Path target = directory.resolve(entry.getName());
+                    Files.createDirectories(target.resolveSibling("."));
+                    Files.copy(entries, target);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.metroon.localcluster.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import japicmp.cmp.JApiCmpArchive;
+import japicmp.cmp.JarArchiveComparator;
+import japicmp.cmp.JarArchiveComparatorOptions;
+import japicmp.model.AccessModifier;
+import japicmp.model.JApiClass;
+import japicmp.model.JApiCompatibility;
+import japicmp.util.ModifierHelper;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** What the releases offered is still there. To rename something, keep the old name, deprecated. */
+class ReleasedApiTest {
+    @TempDir
+    Path temporary;
+
+    @Test
+    void commandsFlagsJsonMembersSettingsRoutesAndMetrics_areStillThere() throws Exception {
+        Set<String> lost = new TreeSet<>();
+        for (Release release : Release.values()) {
+            lost.addAll(Files.readAllLines(release.file(Release.NAMES)));
+        }
+        // Its module comes after this one: see CompareFlagsTest.
+        lost.removeIf(name -> name.matches("(command|flag) metroon compare\\b.*"));
+        // Not yet back.
+        lost.removeIf(name -> name.matches("json (import|export) .*: octets"));
+        lost.removeAll(PublicNames.of(
+                Commands.ofThisBuild(temporary), getClass().getClassLoader(), Path.of("../.."), temporary));
+        assertThat(lost).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void programsOfARelease_stillLinkAndCompile(Release release) throws Exception {
+        Path recorded = release.file(Release.CLASSES);
+        Path current = temporary.resolve("current.jar");
+        Recorder.zip(sameClassesOfThisBuild(recorded), current);
+        JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
+        List<JApiClass> classes = new JarArchiveComparator(options)
+                .compare(
+                        new JApiCmpArchive(recorded.toFile(), "released"), new JApiCmpArchive(current.toFile(), "now"));
+
+        assertThat(classes).hasSizeGreaterThan(40);
+        List<String> broken = new ArrayList<>();
+        for (JApiClass type : classes) {
+            Stream<JApiCompatibility> members = Stream.of(type.getConstructors(), type.getMethods(), type.getFields())
+                    .flatMap(List::stream)
+                    .filter(member -> ModifierHelper.matchesModifierLevel(member, AccessModifier.PROTECTED))
+                    .map(member -> member);
+            Stream.of(members, type.getInterfaces().stream(), Stream.of(type, type.getSuperclass()))
+                    .<JApiCompatibility>flatMap(parts -> parts)
+                    .filter(part -> part.getCompatibilityChanges().stream()
+                            .anyMatch(change -> !change.isBinaryCompatible() || !change.isSourceCompatible()))
+                    .forEach(part -> broken.add(type.getFullyQualifiedName() + ": " + part));
+        }
+        assertThat(broken).isEmpty();
+    }
+
+    private Map<String, byte[]> sameClassesOfThisBuild(Path recorded) throws Exception {
+        Map<String, byte[]> classes = new TreeMap<>();
+        try (ZipFile jar = new ZipFile(recorded.toFile())) {
+            for (String file : jar.stream().map(ZipEntry::getName).toList()) {
+                try (InputStream in = getClass().getResourceAsStream("/" + file)) {
+                    if (in != null) {
+                        classes.put(file, in.readAllBytes());
+                    }
+                }
+            }
+        }
+        return classes;
+    }
+}

@@ -1,0 +1,167 @@
+package io.metroon.localcluster.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.metroon.node.MetroonNode;
+import io.metroon.node.config.Address;
+import io.metroon.node.config.NodeConfig;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The directories, backups and archives of the releases open with their digests, and answer as the releases did. */
+class ReleasedStateTest {
+    private static final byte[] NO_BODY = {};
+
+    @TempDir
+    Path temporary;
+
+    private final Vertx vertx = Vertx.vertx();
+    private final int port = Gateway.freePorts();
+
+    @AfterEach
+    void stop() {
+        vertx.close().await();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void dataDirectories_replayToTheSameDigest_andGoOnAtTheNewestLevel(Release release) throws Exception {
+        release.unpack("node-", temporary);
+        String first = start(1, 2, temporary);
+        await().atMost(Gateway.TIMEOUT)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .untilAsserted(() -> assertThat(root(release).state())
+                        .isEqualTo(facts(release).get("node").asText()));
+        start(2, 2, temporary);
+        requireEverything(release);
+
+        // Members of the first release know no snapshots.
+        await().atMost(Gateway.TIMEOUT)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> root(release).call("POST", "/v1/snapshots/logs?name=upgraded", "") != null);
+        vertx.undeploy(first).await();
+        start(1, 2, temporary);
+        root(release).awaitReady();
+        requireAnswers(release);
+        await().atMost(Gateway.TIMEOUT)
+                .untilAsserted(() -> assertThat(
+                                root(release).call("GET", "/v1/cluster", "").findValuesAsText("digest"))
+                        .hasSize(2)
+                        .containsOnly(root(release).state().replaceFirst(".* ", "")));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aBackup_hasItsDigest_andIsRestoredWhole(Release release) throws Exception {
+        release.unpack("backup", temporary);
+        requireMembers("verify", facts(release).get("backup"), metroon("verify", "backup"));
+        restore("backup");
+        requireEverything(release);
+    }
+
+    @Test
+    void anArchive_replaysToItsDigest_andIsRestoredWhole() throws Exception {
+        Release release = Release.LEVEL_10;
+        release.unpack("archive", temporary);
+        // A drill compares the digest after each entry.
+        JsonNode drill = metroon("drill", "archive");
+        for (String member : List.of("revision", "digest", "files", "directories", "contentChunks")) {
+            assertThat(drill.get(member))
+                    .as(member)
+                    .isNotNull()
+                    .isEqualTo(facts(release).get("archive").get(member));
+        }
+        // The rollback is not yet written at this revision.
+        restore("archive", "--at", facts(release).at("/backup/revision").asText());
+        requireEverything(release);
+    }
+
+    private static JsonNode facts(Release release) throws IOException {
+        return Gateway.JSON.readTree(release.file(Release.FACTS).toFile());
+    }
+
+    private Gateway root(Release release) {
+        return new Gateway(port, release == Release.LEVEL_1 ? "" : Recorder.basic("root"));
+    }
+
+    private JsonNode metroon(String command, String source, String... options) throws Exception {
+        List<String> words =
+                new ArrayList<>(List.of(command, temporary.resolve(source).toString(), "--json"));
+        words.addAll(List.of(options));
+        return Gateway.JSON.readTree(Commands.ofThisBuild(temporary).output(words.toArray(String[]::new)));
+    }
+
+    private void restore(String source, String... options) throws Exception {
+        Path cluster = temporary.resolve("restored");
+        List<String> words = new ArrayList<>(List.of("--nodes", "1", "--data", cluster.toString()));
+        words.addAll(List.of(options));
+        metroon("restore", source, words.toArray(String[]::new));
+        start(1, 1, cluster);
+    }
+
+    private String start(int node, int nodes, Path cluster) {
+        List<NodeConfig.Addresses> members = IntStream.range(0, nodes)
+                .mapToObj(i ->
+                        new NodeConfig.Addresses(i + 1, Address.loopback(port + i), Address.loopback(port + 100 + i)))
+                .toList();
+        return vertx.deployVerticle(new MetroonNode(new NodeConfig(node, cluster.resolve("node-" + node), members)))
+                .await();
+    }
+
+    private void requireEverything(Release release) throws Exception {
+        Gateway root = root(release);
+        root.awaitReady();
+        if (release != Release.LEVEL_1) {
+            await().atMost(Gateway.TIMEOUT).until(() -> !root.isRestoring("/big"));
+            assertThat(root.text("/webhdfs/v1/big?op=GETCONTENTSUMMARY"))
+                    .contains("\"fileCount\":" + Recorder.RESTORED + ",");
+            assertThat(root.text("/v1/snapshots/scheduled")).contains("\"everySeconds\":86400", "\"keep\":30");
+            root.call("POST", "/v1/undelete", "{'path':'/deleted'}");
+            assertThat(root.text("/v1/content/deleted/file")).isEqualTo("from the trash");
+        }
+        requireAnswers(release);
+        String lock = facts(release).get("lock").asText();
+        assertThat(root.send("PUT", "/v1/fs/jobs/new", NO_BODY).statusCode()).isEqualTo(423);
+        root.require("PUT", "/v1/fs/jobs/new", NO_BODY, "Metroon-Lock-Token", lock);
+        assertThat(root.send("PUT", "/v1/fs/logs/once", NO_BODY).statusCode()).isEqualTo(409);
+        // Sent by nobody, before there were users.
+        if (release == Release.LEVEL_1) {
+            root.require("PUT", "/v1/fs/logs/once", NO_BODY, "Idempotency-Key", "recorded");
+        }
+    }
+
+    private void requireAnswers(Release release) throws Exception {
+        for (JsonNode read : facts(release).get("answers")) {
+            String path = read.get("path").asText();
+            Gateway gateway = new Gateway(port, read.get("authorization").asText());
+            requireMembers(path, read.get("answer"), gateway.answer(path));
+        }
+    }
+
+    /** Objects may have gained members. */
+    private static void requireMembers(String where, JsonNode recorded, JsonNode now) {
+        if (recorded.isObject()) {
+            recorded.properties()
+                    .forEach(member -> requireMembers(
+                            where + " " + member.getKey(), member.getValue(), now.path(member.getKey())));
+        } else if (recorded.isArray()) {
+            assertThat(now.size()).as(where).isEqualTo(recorded.size());
+            for (int i = 0; i < recorded.size(); i++) {
+                requireMembers(where + " " + i, recorded.get(i), now.get(i));
+            }
+        } else {
+            assertThat(now.toString()).as(where).isEqualTo(recorded.toString());
+        }
+    }
+}
