@@ -34,5 +34,10 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.metroon</groupId>
+      <artifactId>metroon-testing</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -14,6 +14,11 @@
       <groupId>io.metroon</groupId>
       <artifactId>metroon-namespace</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.metroon</groupId>
+      <artifactId>metroon-testing</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
   <build>
     <plugins>

@@ -4,7 +4,9 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level %logger{20} - %msg%n</pattern>
     </encoder>
   </appender>
+  <appender name="TRACES" class="io.metroon.testing.TraceAppender"/>
   <root level="WARN">
     <appender-ref ref="STDOUT"/>
+    <appender-ref ref="TRACES"/>
   </root>
 </configuration>

@@ -3,12 +3,14 @@ package io.metroon.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.metroon.testing.StackTraces;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -156,6 +158,8 @@ final class Hosts implements AutoCloseable {
             host.process.getOutputStream().close();
             host.process.onExit().join();
         }
+        List<String> traces = StackTraces.inLogsBelow(shells.work());
         shells.close();
+        StackTraces.requireNone(traces);
     }
 }

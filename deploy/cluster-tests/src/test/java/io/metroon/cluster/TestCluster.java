@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.metroon.benchmarks.network.FaultyNetwork;
+import io.metroon.testing.StackTraces;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +31,8 @@ import org.awaitility.Awaitility;
 
 /**
  * A cluster of real processes with its own directory and ports, started by {@code metroon up}. Closing it kills every
- * process that it started, in whatever state, and deletes the directory.
+ * process that it started, in whatever state, and deletes the directory. It then fails if a node has logged an
+ * unexpected stack trace.
  */
 final class TestCluster implements AutoCloseable {
     private static final Duration SETTLE = Duration.ofMinutes(3);
@@ -390,7 +392,9 @@ final class TestCluster implements AutoCloseable {
                 .filter(TestCluster::isOurs)
                 .forEach(ProcessHandle::destroyForcibly);
         Awaitility.await().atMost(SETTLE).until(() -> pids.stream().noneMatch(TestCluster::isAlive));
+        List<String> traces = StackTraces.inLogsBelow(directory);
         delete(Objects.requireNonNull(directory.getParent()));
+        StackTraces.requireNone(traces);
     }
 
     private static boolean isAlive(long pid) {

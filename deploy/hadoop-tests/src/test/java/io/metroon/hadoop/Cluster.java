@@ -2,6 +2,7 @@ package io.metroon.hadoop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.metroon.testing.StackTraces;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -123,8 +124,11 @@ final class Cluster implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        metroon("down");
+        List<String> traces = StackTraces.inLogsBelow(data());
         metroon("down", "--purge");
         Files.deleteIfExists(home);
+        StackTraces.requireNone(traces);
     }
 
     Path data() {
