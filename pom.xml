@@ -87,6 +87,7 @@
     <awssdk.version>2.57.8</awssdk.version>
     <s3proxy.version>3.1.0</s3proxy.version>
     <progressbar.version>0.10.1</progressbar.version>
+    <jna.version>5.17.0</jna.version>
     <commons-statistics.version>1.1</commons-statistics.version>
     <uplot.version>1.6.30</uplot.version>
   </properties>
@@ -393,6 +394,11 @@
         <groupId>me.tongfei</groupId>
         <artifactId>progressbar</artifactId>
         <version>${progressbar.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>net.java.dev.jna</groupId>
+        <artifactId>jna</artifactId>
+        <version>${jna.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

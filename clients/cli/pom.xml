@@ -33,6 +33,11 @@
       <groupId>me.tongfei</groupId>
       <artifactId>progressbar</artifactId>
     </dependency>
+    <!-- Java can't read or write access control lists on Linux. -->
+    <dependency>
+      <groupId>net.java.dev.jna</groupId>
+      <artifactId>jna</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.metroon</groupId>
       <artifactId>metroon-client</artifactId>

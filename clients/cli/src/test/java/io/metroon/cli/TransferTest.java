@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
@@ -248,6 +249,43 @@ class TransferTest {
         assertThat(metroon.out()).contains("2 hard links", "1 skipped", "skipped: " + source.resolve("fifo"));
         assertThat(metroon.run("ls", "/in")).isZero();
         assertThat(metroon.out()).isEqualTo("one\ntwo\n");
+    }
+
+    @Test
+    void entryNamedSnapshot_isSkipped_andTheImportEnds() throws IOException {
+        Files.createDirectories(source.resolve(".snapshot/hourly.0"));
+        Files.writeString(source.resolve("kept"), "x");
+        assertThat(metroon.run("import", source.toString(), "/in")).isZero();
+        assertThat(metroon.out()).contains("Imported 2 entries", "skipped: " + source.resolve(".snapshot"));
+    }
+
+    @Test
+    void continuedImport_bringsContentThatWasLeftOut_andALinkThatChangedWithinItsTime() throws IOException {
+        Files.write(source.resolve("big"), new byte[5_000]);
+        Files.write(source.resolve("refused"), new byte[0]);
+        linkAtTheEpoch("v1");
+        metroon.cluster().tree().deny("/in/refused", true);
+        metroon.run("import", "--content-max", "1000", source.toString(), "/in");
+        metroon.cluster().tree().deny("/in/refused", false);
+        linkAtTheEpoch("v2");
+        try (MetroonClient client = client()) {
+            assertThat(client.blocking().stat("/in").mode())
+                    .as("while unfinished")
+                    .isEqualTo(0700);
+
+            assertThat(metroon.run("import", source.toString(), "/in")).isZero();
+
+            assertThat(client.blocking().getContent("/in/big")).hasSize(5_000);
+            assertThat(client.blocking().stat("/in/link", false).target()).isEqualTo(Octets.of("v2"));
+        }
+    }
+
+    private void linkAtTheEpoch(String target) throws IOException {
+        Path link = source.resolve("link");
+        Files.deleteIfExists(link);
+        Files.createSymbolicLink(link, Path.of(target));
+        Files.getFileAttributeView(link, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+                .setTimes(FileTime.from(Instant.EPOCH), null, null);
     }
 
     @Test

@@ -44,6 +44,12 @@ public final class LocalPaths {
         return Octets.ofEncoded(uri.substring(uri.lastIndexOf('/') + 1));
     }
 
+    /** A whole path, as the system takes it. */
+    public static Octets octets(Path path) {
+        String text = path.toString();
+        return isFaithful(text) ? Octets.of(text) : Octets.ofEncoded(uri(path).substring("file://".length()));
+    }
+
     /** The entry of that name in a directory. */
     public static Path child(Path directory, Octets name) {
         String text = name.toString();

@@ -25,7 +25,9 @@ import picocli.CommandLine.Parameters;
         name = "export",
         description = {
             "Copy a directory of the namespace to this machine. PATH itself becomes DIR.",
-            "Keeps names (byte for byte), permissions, times, symbolic links and content, and owners if run by root.",
+            "Keeps names (byte for byte), permissions, access control lists, extended attributes, times, symbolic links and"
+                    + " content, and owners if run by root.",
+            "Where a group or list can't be kept, nobody gets more rights than before.",
             "Files whose content is not in the namespace are written empty, and their percent-encoded paths are listed in"
                     + " the file DIR.absent.",
             "DIR must be new, empty, or an unfinished export, which is then continued.",
@@ -44,7 +46,7 @@ public final class Export implements Callable<Integer>, Resumable {
     @Option(
             names = "--preserve-setid",
             description = {
-                "Keep the set-user-id and set-group-id bits of files.",
+                "Keep the set-user-id and set-group-id bits of files, and the attributes security.* and trusted.*.",
                 "Such programs run as their owner: use this only if you trust everyone who can write to the namespace."
             })
     private boolean setIdKept;

@@ -21,10 +21,14 @@ import picocli.CommandLine.Parameters;
         name = "import",
         description = {
             "Copy a local directory tree into the namespace. DIR itself becomes PATH.",
-            "Keeps names (byte for byte), permissions, owners, times to the nanosecond, symbolic links and content.",
+            "Keeps names (byte for byte), permissions, access control lists, extended attributes, times to the nanosecond,"
+                    + " symbolic links and content.",
+            "Only superusers keep all owners and groups. Where the group changes, group and others keep the rights that"
+                    + " both had.",
             "Of files above the size limit, only the size is kept and the content is marked as absent.",
-            "Hard links become separate files. Sockets, fifos and devices are skipped and listed.",
-            "PATH must be new, empty, or an unfinished import, which is then continued."
+            "Hard links become separate files. Sockets, fifos, devices and entries named .snapshot are skipped and listed.",
+            "PATH must be new, empty, or an unfinished import, which is then continued.",
+            "Until the import is complete, only you can enter PATH."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class Import implements Callable<Integer>, Resumable {
@@ -72,7 +76,7 @@ public final class Import implements Callable<Integer>, Resumable {
         if (tally.isComplete()) {
             return ExitCode.DONE;
         }
-        print.line("Not complete");
+        print.line("Not complete. Until it is, only you can enter " + target);
         return ExitCode.REFUSED;
     }
 }

@@ -7,6 +7,7 @@ import io.metroon.client.ContentSource;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
 import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
 import io.metroon.client.Precondition;
@@ -15,6 +16,7 @@ import io.metroon.client.UnavailableException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
@@ -54,9 +56,10 @@ final class ImportPipeline {
     /**
      * Adds an operation to the current batch.
      *
-     * @param size bytes of content in the operation
+     * @param contentBytes bytes of content in the operation
      */
-    void add(Operation operation, long size) {
+    void add(Operation operation, long contentBytes) {
+        long size = contentBytes + xattrBytes(operation);
         if (batch.size() >= OPERATIONS_MAX || bytes + size > BYTES_MAX) {
             flush();
         }
@@ -69,6 +72,23 @@ final class ImportPipeline {
         batch.add(operation);
         bytes += size;
         entries++;
+    }
+
+    private static long xattrBytes(Operation operation) {
+        Attributes attributes = Attributes.NONE;
+        if (operation instanceof Operation.Create create) {
+            attributes = create.attributes();
+        } else if (operation instanceof Operation.PutContent put) {
+            attributes = put.attributes();
+        } else if (operation instanceof Operation.SetAttributes set) {
+            attributes = set.attributes();
+        }
+        long bytes = 0;
+        for (Map.Entry<String, Attributes.Setting> xattr : attributes.xattrs().entrySet()) {
+            Octets value = xattr.getValue().value();
+            bytes += xattr.getKey().length() + (value == null ? 0L : value.toBytes().length);
+        }
+        return bytes;
     }
 
     static Operation directory(MetroonPath path) {
@@ -127,28 +147,27 @@ final class ImportPipeline {
     }
 
     /** Sends a file that is too large for a batch. Waits while too many requests are in flight. */
-    void stream(MetroonPath path, LocalEntry local) {
+    void stream(MetroonPath path, LocalEntry local, Attributes attributes) {
         places.acquireUninterruptibly();
         throwFatal();
-        Attributes attributes = local.attributes();
         client.execute(directory(path.parent()))
                 .thenCompose(parent -> client.putContent(path, ContentSource.of(local.path())))
                 .thenCompose(
                         put -> client.execute(new Operation.SetAttributes(path, false, attributes, Precondition.NONE)))
                 .whenComplete((done, failure) -> {
-                    streamed(path, local, failure);
+                    streamed(path, attributes.size(local.size()), failure);
                     progress.advance(1);
                     places.release();
                 })
                 .exceptionally(shown -> null);
     }
 
-    private void streamed(MetroonPath path, LocalEntry local, @Nullable Throwable failure) {
+    private void streamed(MetroonPath path, Attributes sized, @Nullable Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         if (cause instanceof RefusedException refused && isFull(refused)) {
             fatal.set(refused);
         } else if (cause instanceof RefusedException refused && refused.code().equals("EFBIG")) {
-            withoutContent(path, local.attributes().size(local.size()));
+            withoutContent(path, sized);
         } else if (cause instanceof RefusedException refused) {
             tally.fail(path + ": " + refused.getMessage() + " (" + refused.code() + ")");
         } else if (cause instanceof UncheckedIOException unreadable) {

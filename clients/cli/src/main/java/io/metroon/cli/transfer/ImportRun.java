@@ -24,15 +24,22 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One import. All its operations can be repeated without harm, so that a second run continues an interrupted one; an
  * extended attribute on the target marks an unfinished import. The attributes of directories are set after everything
- * below them exists, because creating entries changes a directory's times.
+ * below them exists, because creating entries changes a directory's times. Until then they allow too much, so the target
+ * is closed to others until the import is complete.
  */
 public final class ImportRun {
-    private static final String MARKER = "user.metroon.import";
+    static final String MARKER = "user.metroon.import";
+    /** The name under which every directory of a namespace shows its snapshots. */
+    private static final Octets RESERVED = Octets.of(".snapshot");
+
+    private static final int OWNER_ONLY = 0700;
+    private static final int SET_GROUP = 02000;
     private static final int DIRECTORIES_WAITING_MAX = 10_000;
     /** Larger files are streamed, each in a request of its own. */
     private static final long BATCHED_BYTES_MAX = 64 << 10;
@@ -80,54 +87,88 @@ public final class ImportRun {
      * @throws IOException if {@code source} itself can't be read; failures below it are counted
      */
     void run(Path source, MetroonPath target) throws IOException {
-        LocalEntry top = LocalEntry.read(source, owners);
+        LocalEntry top = LocalEntry.read(Files.isSymbolicLink(source) ? source.toRealPath() : source, owners);
         if (top.kind() != LocalEntry.Kind.DIRECTORY) {
             throw new IOException(source + ": not a directory");
         }
-        claim(target);
-        directory(top, target);
+        Stat claimed = claim(target);
+        Importer importer = Importer.of(client.blocking(), claimed, tally, owners);
+        Attributes attributes = importer.attributes(top);
+        entries(importer, top, target);
         finishDirectories();
         // If something failed, the marker stays, so that the same command can be run again.
-        Attributes attributes = top.attributes();
-        client.blocking().setAttributes(target, tally.isComplete() ? attributes.removeXattr(MARKER) : attributes);
+        if (tally.isComplete()) {
+            client.blocking().setAttributes(target, attributes.removeXattr(MARKER));
+        }
     }
 
     /**
-     * Marks the target as an unfinished import before anything is created in it. It must be new, empty or already
-     * marked.
+     * Marks the target as an unfinished import before anything is created in it, and closes it. It must be new, empty or
+     * already marked.
      */
-    private void claim(MetroonPath target) {
+    private Stat claim(MetroonPath target) {
         Attributes marked = Attributes.NONE.xattr(MARKER, Octets.of("unfinished"));
         Operation.Create create =
                 Operation.Create.directory(target).withParents().orExisting();
         boolean created = client.blocking().execute(create.with(marked)).created();
-        if (created) {
-            return;
-        }
-        resumed = client.blocking().stat(target).xattrs().containsKey(MARKER);
-        boolean empty = client.blocking()
-                .list(target, Listing.FIRST.withLimit(1))
-                .entries()
-                .isEmpty();
-        if (!resumed && !empty) {
+        Stat found = client.blocking().stat(target);
+        resumed = !created && found.xattrs().containsKey(MARKER);
+        if (!created && !resumed && !isEmpty(target)) {
             throw new RefusedException(
                     "ENOTEMPTY", 409, target, target + " must be new, empty or an unfinished import");
         }
-        client.blocking().setAttributes(target, marked);
+        try {
+            return client.blocking().setAttributes(target, closed(found, marked));
+        } catch (RefusedException refused) {
+            throw refused.code().equals("EPERM")
+                    ? new RefusedException("EPERM", 403, target, target + " is not yours: import into a new directory")
+                    : refused;
+        }
     }
 
-    private void directory(LocalEntry local, MetroonPath path) {
+    private boolean isEmpty(MetroonPath directory) {
+        return client.blocking()
+                .list(directory, Listing.FIRST.withLimit(1))
+                .entries()
+                .isEmpty();
+    }
+
+    /** Lets only the owner into a directory. Without a default list, its new entries allow what their originals allow. */
+    private static Attributes closed(Stat directory, Attributes more) {
+        return more.mode(OWNER_ONLY | (directory.mode() & SET_GROUP))
+                .removeXattr(PosixAcl.Use.ACCESS.inNamespace)
+                .removeXattr(PosixAcl.Use.DEFAULT.inNamespace);
+    }
+
+    private void directory(Importer importer, LocalEntry local, MetroonPath path, @Nullable Stat there)
+            throws IOException {
+        Attributes attributes = importer.attributes(local);
+        if (there == null) {
+            pipeline.add(ImportPipeline.directory(path), 0);
+        } else if ((there.mode() & OWNER_ONLY) != OWNER_ONLY || !there.xattrs().isEmpty()) {
+            // The earlier run has finished it.
+            for (String name : client.blocking()
+                    .setAttributes(path, closed(there, Attributes.NONE))
+                    .xattrs()
+                    .keySet()) {
+                attributes = attributes.xattrs().containsKey(name) ? attributes : attributes.removeXattr(name);
+            }
+        }
+        entries(importer, local, path);
+        finish(new Operation.SetAttributes(path, false, attributes, Precondition.NONE));
+    }
+
+    private void entries(Importer importer, LocalEntry local, MetroonPath path) {
         tally.one(Count.DIRECTORIES);
         Map<Octets, Stat> there = resumed ? alreadyThere(path) : new HashMap<>();
         try (DirectoryStream<Path> children = Files.newDirectoryStream(local.path())) {
             for (Path child : children) {
-                entry(child, path, there);
+                entry(importer, child, path, there);
             }
         } catch (IOException | DirectoryIteratorException unreadable) {
             tally.fail(ErrorReporter.sentence(unreadable));
         }
         there.values().forEach(stat -> tally.leaveOver(stat.path().toString()));
-        finish(new Operation.SetAttributes(path, false, local.attributes(), Precondition.NONE));
     }
 
     private Map<Octets, Stat> alreadyThere(MetroonPath path) {
@@ -140,18 +181,19 @@ public final class ImportRun {
         return there;
     }
 
-    private void entry(Path child, MetroonPath parent, Map<Octets, Stat> there) {
+    private void entry(Importer importer, Path child, MetroonPath parent, Map<Octets, Stat> there) {
+        if (LocalPaths.name(child).equals(RESERVED)) {
+            tally.skip(child.toString());
+            return;
+        }
         try {
             LocalEntry local = LocalEntry.read(child, owners, LinkOption.NOFOLLOW_LINKS);
             MetroonPath path = parent.resolve(LocalPaths.name(child));
             switch (local.kind()) {
-                case DIRECTORY -> {
-                    earlier(there, path, EntryType.DIRECTORY);
-                    pipeline.add(ImportPipeline.directory(path), 0);
-                    directory(local, path);
-                }
-                case FILE -> file(local, path, earlier(there, path, EntryType.FILE));
-                case SYMLINK -> symlink(local, path, earlier(there, path, EntryType.SYMLINK));
+                case DIRECTORY -> directory(importer, local, path, earlier(there, path, EntryType.DIRECTORY));
+                case FILE -> file(local, importer.attributes(local), path, earlier(there, path, EntryType.FILE));
+                case SYMLINK ->
+                    symlink(local, importer.attributes(local), path, earlier(there, path, EntryType.SYMLINK));
                 case SPECIAL -> tally.skip(child.toString());
             }
         } catch (IOException | RefusedException refused) {
@@ -169,62 +211,72 @@ public final class ImportRun {
         return null;
     }
 
-    private void file(LocalEntry local, MetroonPath path, @Nullable Stat there) throws IOException {
+    private void file(LocalEntry local, Attributes attributes, MetroonPath path, @Nullable Stat there)
+            throws IOException {
         boolean kept = local.size() <= contentBytesMax;
         boolean inline = kept && local.size() <= BATCHED_BYTES_MAX;
-        byte[] content = inline && !isSame(local, there) ? Files.readAllBytes(local.path()) : new byte[0];
+        boolean same = there != null && isSame(local, attributes, there) && !(kept && there.contentAbsent());
+        byte[] content = inline && !same ? Files.readAllBytes(local.path()) : new byte[0];
         tally.one(Count.FILES);
         tally.add(Count.BYTES, kept ? local.size() : 0);
         tally.add(Count.WITHOUT_CONTENT, kept ? 0 : 1);
         tally.add(Count.HARD_LINKS, local.links() > 1 ? 1 : 0);
-        if (isSame(local, there)) {
-            resumed(path, local.attributes());
-        } else if (inline) {
-            pipeline.add(
-                    new Operation.PutContent(path, Octets.of(content), local.attributes(), Precondition.NONE),
-                    content.length);
-        } else if (kept) {
-            pipeline.stream(path, local);
-        } else {
-            replace(path, there);
-            Attributes sized = local.attributes().size(local.size());
-            pipeline.add(Operation.Create.file(path).orExisting().with(sized), 0);
-        }
-    }
-
-    private void symlink(LocalEntry local, MetroonPath path, @Nullable Stat there) throws IOException {
-        tally.one(Count.SYMLINKS);
-        if (isSame(local, there)) {
-            resumed(path, withoutMode(local.attributes()));
+        if (same) {
+            Attributes.Setting none = new Attributes.Setting(null);
+            String acl = PosixAcl.Use.ACCESS.inNamespace;
+            resumed(path, attributes, Map.of(acl, attributes.xattrs().getOrDefault(acl, none)));
             return;
         }
         replace(path, there);
+        if (inline) {
+            pipeline.add(
+                    new Operation.PutContent(path, Octets.of(content), attributes, Precondition.NONE), content.length);
+        } else if (kept) {
+            pipeline.stream(path, local, attributes);
+        } else {
+            pipeline.add(Operation.Create.file(path).orExisting().with(attributes.size(local.size())), 0);
+        }
+    }
+
+    private void symlink(LocalEntry local, Attributes attributes, MetroonPath path, @Nullable Stat there)
+            throws IOException {
+        tally.one(Count.SYMLINKS);
         Octets target = LocalPaths.linkTarget(local.path());
-        pipeline.add(Operation.Create.symlink(path, target).orExisting().with(withoutMode(local.attributes())), 0);
+        if (there != null && isSame(local, attributes, there) && Objects.equals(target, there.target())) {
+            resumed(path, attributes, Map.of());
+            return;
+        }
+        replace(path, there);
+        pipeline.add(Operation.Create.symlink(path, target).orExisting().with(attributes), 0);
     }
 
-    /** Keeps the content from the earlier run, and sets the attributes, which may have changed. */
-    private void resumed(MetroonPath path, Attributes attributes) {
+    /**
+     * Keeps an entry from the earlier run, and sets what may have changed without a change of its time.
+     *
+     * @param acl the only extended attribute to set: the others are the same, and setting them needs the right to write
+     */
+    private void resumed(MetroonPath path, Attributes all, Map<String, Attributes.Setting> acl) {
         tally.one(Count.RESUMED);
-        pipeline.add(new Operation.SetAttributes(path, false, attributes, Precondition.NONE), 0);
+        Attributes set =
+                new Attributes(all.mode(), all.owner(), all.group(), all.atime(), all.mtime(), null, acl, null);
+        pipeline.add(new Operation.SetAttributes(path, false, set, Precondition.NONE), 0);
     }
 
-    /** Deletes an outdated entry, because a create would leave it unchanged. */
+    /** Deletes an outdated entry: a create would leave it unchanged, and a write would keep its attributes. */
     private void replace(MetroonPath path, @Nullable Stat there) {
         if (there != null) {
             client.blocking().delete(path);
         }
     }
 
-    /** The permissions of a symlink are always 0777. */
-    private static Attributes withoutMode(Attributes all) {
-        return new Attributes(null, all.owner(), all.group(), all.atime(), all.mtime(), null, Map.of(), null);
-    }
-
-    private static boolean isSame(LocalEntry local, @Nullable Stat there) {
-        return there != null
-                && there.size() == local.size()
-                && there.mtime().equals(local.attributes().mtime());
+    /** Whether size, time and extended attributes are the same, apart from the access control list. */
+    private static boolean isSame(LocalEntry local, Attributes wanted, Stat there) {
+        Map<String, Attributes.Setting> found = new HashMap<>();
+        there.xattrs().forEach((name, value) -> found.put(name, new Attributes.Setting(value)));
+        Map<String, Attributes.Setting> expected = new HashMap<>(wanted.xattrs());
+        found.remove(PosixAcl.Use.ACCESS.inNamespace);
+        expected.remove(PosixAcl.Use.ACCESS.inNamespace);
+        return there.size() == local.size() && there.mtime().equals(wanted.mtime()) && found.equals(expected);
     }
 
     private void finish(Operation.SetAttributes attributes) {

@@ -2,12 +2,15 @@ package io.metroon.cli.transfer;
 
 import io.metroon.cli.console.LocalPaths;
 import io.metroon.cli.console.LocalTrees;
+import io.metroon.cli.transfer.PosixAcl.Use;
 import io.metroon.cli.transfer.TransferStats.Count;
+import io.metroon.client.EntryType;
 import io.metroon.client.Octets;
 import io.metroon.client.Stat;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -20,6 +23,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.nio.file.attribute.UserPrincipalLookupService;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -29,6 +33,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Creates local copies of entries in the namespace. Until its attributes are set, only the current user can access a
  * copy. Only root can set owners; an owner that this machine doesn't know is reported, and the copy belongs to root.
+ * A copy that can't have the group or the access control list of its original allows nobody more than the original.
  * JDK 17 sets the times of symlinks to the microsecond, later versions to the nanosecond. Thread-safe.
  */
 final class LocalWriter {
@@ -48,12 +53,13 @@ final class LocalWriter {
      *
      * @param tally counts what is left out
      * @param root whether to set owners
-     * @param setIdKept whether to set the set-user-id and set-group-id bits of files
+     * @param setIdKept whether to set what gives programs privileges: set-id bits, {@code security.*} and {@code trusted.*}
      */
     LocalWriter(TransferStats tally, boolean root, boolean setIdKept) {
         this.tally = tally;
         this.root = root;
         this.setIdKept = setIdKept;
+        LibC.missing().ifPresent(tally::withoutXattrs);
     }
 
     /** A writer with the rights of this process. */
@@ -89,11 +95,19 @@ final class LocalWriter {
         LocalPaths.createLink(path, target);
     }
 
-    /** Sets owner, mode and times, in this order: a change of owner clears the set-user-id bit. */
+    /**
+     * Sets owner, extended attributes, rights and times, in this order: a change of owner clears the set-user-id bit and
+     * capabilities, and the rights may forbid to write attributes.
+     */
     void attributes(Path path, Stat stat) throws IOException {
-        boolean owned = !root || owner(path, stat);
+        boolean owned = root && owner(path, stat);
+        boolean grouped = group(path, stat);
+        if (LibC.missing().isEmpty()) {
+            xattrs(path, stat);
+        }
         if (!stat.isSymlink()) {
-            Files.setAttribute(path, "unix:mode", mode(stat, owned));
+            int rights = rights(path, stat, grouped);
+            Files.setAttribute(path, "unix:mode", (mode(stat, !root || (owned && grouped)) & ~0777) | rights);
         }
         Files.getFileAttributeView(path, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
                 .setTimes(FileTime.from(stat.mtime()), FileTime.from(stat.atime()), null);
@@ -107,23 +121,95 @@ final class LocalWriter {
         return stat.mode() & ~SET_ID;
     }
 
-    /** Sets owner and group. Returns whether this machine knows both. */
+    /** Sets the extended attributes apart from the lists. Removes those of an earlier run, and lists that were inherited. */
+    private void xattrs(Path path, Stat stat) throws IOException {
+        List<Octets> old = LibC.xattrNames(path);
+        if (stat.type() == EntryType.FILE && !(old.isEmpty() && stat.xattrs().isEmpty())) {
+            Files.setAttribute(path, "unix:mode", 0600); // an earlier run may have made it read-only
+        }
+        for (Octets name : old) {
+            if (name.toString().startsWith("user.") || name.toString().startsWith("system.posix_acl_")) {
+                LibC.removeXattr(path, name);
+            }
+        }
+        stat.xattrs().forEach((name, value) -> {
+            boolean privileged = name.startsWith("security.") || name.startsWith("trusted.");
+            if (name.startsWith("user.") || (privileged && setIdKept)) {
+                boolean unused = set(path, stat, name, value.toBytes());
+            } else if (!name.equals(Use.ACCESS.inNamespace) && !name.equals(Use.DEFAULT.inNamespace)) {
+                tally.leaveOutXattr(stat.path() + ": " + name);
+            }
+        });
+    }
+
+    /** Sets an extended attribute, or reports it: file systems differ in what they hold. */
+    private boolean set(Path path, Stat stat, String name, byte[] value) {
+        try {
+            LibC.setXattr(path, Octets.of(name), value);
+            return true;
+        } catch (IOException refused) {
+            tally.leaveOutXattr(stat.path() + ": " + name);
+            return false;
+        }
+    }
+
+    /** Sets the access control lists, and returns the permission bits that go with them. */
+    private int rights(Path path, Stat stat, boolean grouped) {
+        PosixAcl original = acl(stat, Use.ACCESS).orElseGet(() -> PosixAcl.ofMode(stat.mode()));
+        PosixAcl kept = grouped ? original : original.forAnotherGroup();
+        if (!kept.isMinimal() && !set(path, stat, Use.ACCESS, kept)) {
+            kept = kept.withoutNames();
+        }
+        tally.add(Count.WITH_FEWER_RIGHTS, kept.equals(original) ? 0 : 1);
+        acl(stat, Use.DEFAULT).ifPresent(list -> set(path, stat, Use.DEFAULT, grouped ? list : list.forAnotherGroup()));
+        // The mode has the last word, as in the namespace.
+        return kept.mode() & stat.mode();
+    }
+
+    private boolean set(Path path, Stat stat, Use use, PosixAcl list) {
+        return LibC.missing().isEmpty() && set(path, stat, use.inLinux, list.linux(tally::unknownOwner));
+    }
+
+    private static Optional<PosixAcl> acl(Stat stat, Use use) {
+        return Optional.ofNullable(stat.xattrs().get(use.inNamespace)).flatMap(PosixAcl::ofText);
+    }
+
+    /** Sets the owner. Returns whether this machine knows that user. */
     private boolean owner(Path path, Stat stat) throws IOException {
         UserPrincipalLookupService names = path.getFileSystem().getUserPrincipalLookupService();
-        PosixFileAttributeView view =
-                Files.getFileAttributeView(path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
         Optional<UserPrincipal> user = known(users, stat.owner(), names::lookupPrincipalByName);
-        Optional<GroupPrincipal> group = known(groups, stat.group(), names::lookupPrincipalByGroupName);
         if (user.isPresent()) {
-            view.setOwner(user.get());
+            posix(path).setOwner(user.get());
+        } else {
+            tally.unknownOwner("user " + stat.owner());
         }
-        if (group.isPresent()) {
-            view.setGroup(group.get());
+        return user.isPresent();
+    }
+
+    /** Sets the group. Returns whether this machine knows it, and this user is root or a member. */
+    private boolean group(Path path, Stat stat) throws IOException {
+        UserPrincipalLookupService names = path.getFileSystem().getUserPrincipalLookupService();
+        Optional<GroupPrincipal> group = known(groups, stat.group(), names::lookupPrincipalByGroupName);
+        if (group.isEmpty()) {
+            // An entry counts once.
+            if (root && known(users, stat.owner(), names::lookupPrincipalByName).isPresent()) {
+                tally.unknownOwner("group " + stat.group());
+            }
+            return false;
         }
-        if (user.isEmpty() || group.isEmpty()) {
-            tally.unknownOwner(user.isEmpty() ? "user " + stat.owner() : "group " + stat.group());
+        try {
+            posix(path).setGroup(group.get());
+            return true;
+        } catch (FileSystemException noMember) {
+            if (root) {
+                throw noMember;
+            }
+            return false;
         }
-        return user.isPresent() && group.isPresent();
+    }
+
+    private static PosixFileAttributeView posix(Path path) {
+        return Files.getFileAttributeView(path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
     }
 
     /** A lookup of users or groups by name. */

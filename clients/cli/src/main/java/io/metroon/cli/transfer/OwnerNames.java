@@ -31,6 +31,11 @@ final class OwnerNames {
         return known;
     }
 
+    /** The name of a user or group that an access control list has. */
+    String inAcl(boolean user, int id) {
+        return (user ? users : groups).computeIfAbsent(id, unknown -> LibC.name(user, id));
+    }
+
     private static PosixFileAttributes posix(Path example) throws IOException {
         return Files.readAttributes(example, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
     }

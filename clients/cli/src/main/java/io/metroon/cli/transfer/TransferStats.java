@@ -19,6 +19,7 @@ final class TransferStats {
     private final List<String> skipped = new ArrayList<>();
     private final List<String> leftOver = new ArrayList<>();
     private final List<String> unknownOwners = new ArrayList<>();
+    private final List<String> xattrsLeftOut = new ArrayList<>();
     private final List<String> failed = new ArrayList<>();
 
     /** The things that are counted. Their names are also field names in the JSON output. */
@@ -41,9 +42,15 @@ final class TransferStats {
         WITHOUT_SET_ID,
         /** Entries whose owner or group doesn't exist on this machine. */
         OF_UNKNOWN_OWNERS,
+        /** Entries whose owner or group the importing user can't give them. */
+        OWNER_OR_GROUP_NOT_KEPT,
+        /** Entries that allow less than the original, because its group or access control list could not be kept. */
+        WITH_FEWER_RIGHTS,
+        /** Extended attributes that could not be kept. */
+        XATTRS_LEFT_OUT,
         /** Entries from an earlier run that are no longer in the source. */
         LEFT_OVER,
-        /** Sockets, fifos and devices. */
+        /** Sockets, fifos, devices, and entries named {@code .snapshot}. */
         SKIPPED,
         /** Entries that failed. */
         FAILED;
@@ -79,6 +86,17 @@ final class TransferStats {
         if (!unknownOwners.contains(owner)) {
             remember(unknownOwners, owner);
         }
+    }
+
+    /** Counts an extended attribute that the copy doesn't have. */
+    synchronized void leaveOutXattr(String which) {
+        one(Count.XATTRS_LEFT_OUT);
+        remember(xattrsLeftOut, which);
+    }
+
+    /** Notes why this machine's extended attributes can't be used at all. */
+    synchronized void withoutXattrs(String reason) {
+        remember(xattrsLeftOut, "all, and access control lists: " + reason);
     }
 
     /** Counts an entry that failed. */
@@ -129,6 +147,7 @@ final class TransferStats {
         examples(print, "skipped", skipped);
         examples(print, "no longer in the source, not deleted", leftOver);
         examples(print, "unknown on this machine", unknownOwners);
+        examples(print, "extended attribute left out", xattrsLeftOut);
         examples(print, "failed", failed);
     }
 
@@ -140,6 +159,7 @@ final class TransferStats {
         skipped.forEach(json.putArray("skippedNames")::add);
         leftOver.forEach(json.putArray("leftOverNames")::add);
         unknownOwners.forEach(json.putArray("unknownOwners")::add);
+        xattrsLeftOut.forEach(json.putArray("leftOutXattrs")::add);
         failed.forEach(json.putArray("failures")::add);
     }
 

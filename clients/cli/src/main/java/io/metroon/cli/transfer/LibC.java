@@ -1,0 +1,144 @@
+package io.metroon.cli.transfer;
+
+import com.sun.jna.Native;
+import com.sun.jna.NativeLong;
+import com.sun.jna.Platform;
+import com.sun.jna.Pointer;
+import io.metroon.cli.console.LocalPaths;
+import io.metroon.client.Octets;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What Linux' C library has and Java lacks: extended attributes outside {@code user.}, which hold access control lists,
+ * and the names of ids that own no file. Symlinks are not followed. Ask {@link #missing} before anything else. Thread-safe.
+ */
+final class LibC {
+    /** The most that Linux stores in a value, and returns as a list of names. */
+    private static final int BYTES_MAX = 64 << 10;
+
+    private static final Optional<String> MISSING = load();
+
+    private LibC() {}
+
+    private static Optional<String> load() {
+        if (!isLinux()) {
+            return Optional.of("this is not Linux");
+        }
+        try {
+            Native.register(LibC.class, Platform.C_LIBRARY_NAME);
+            return Optional.empty();
+        } catch (LinkageError unloadable) {
+            return Optional.of("native code can't be loaded; name a directory that allows it with"
+                    + " METROON_CLI_JAVA_OPTS=-Djna.tmpdir=DIR: " + unloadable.getMessage());
+        }
+    }
+
+    static boolean isLinux() {
+        return "Linux".equals(System.getProperty("os.name"));
+    }
+
+    /** Why the other methods can't be used; empty if they can. */
+    static Optional<String> missing() {
+        return MISSING;
+    }
+
+    /** The names of an entry's extended attributes; none on a file system that has no such thing. */
+    static List<Octets> xattrNames(Path path) throws IOException {
+        byte[] file = terminated(LocalPaths.octets(path));
+        int length = llistxattr(file, null, new NativeLong(0)).intValue();
+        if (length == 0 || (length < 0 && isUnsupported())) {
+            return List.of();
+        }
+        byte[] all = new byte[BYTES_MAX];
+        length = checked(llistxattr(file, all, new NativeLong(all.length)).intValue(), path, "list");
+        List<Octets> names = new ArrayList<>();
+        int start = 0;
+        for (int end = 0; end < length; end++) {
+            if (all[end] == 0) {
+                names.add(Octets.of(Arrays.copyOfRange(all, start, end)));
+                start = end + 1;
+            }
+        }
+        return names;
+    }
+
+    /** EOPNOTSUPP, by its text, since its number depends on the processor. */
+    private static boolean isUnsupported() {
+        return strerror(Native.getLastError()).endsWith("not supported");
+    }
+
+    static byte[] xattr(Path path, Octets name) throws IOException {
+        byte[] value = new byte[BYTES_MAX];
+        NativeLong length =
+                lgetxattr(terminated(LocalPaths.octets(path)), terminated(name), value, new NativeLong(value.length));
+        return Arrays.copyOf(value, checked(length.intValue(), path, "read"));
+    }
+
+    static void setXattr(Path path, Octets name, byte[] value) throws IOException {
+        byte[] file = terminated(LocalPaths.octets(path));
+        checked(lsetxattr(file, terminated(name), value, new NativeLong(value.length), 0), path, "write");
+    }
+
+    static void removeXattr(Path path, Octets name) throws IOException {
+        checked(lremovexattr(terminated(LocalPaths.octets(path)), terminated(name)), path, "remove");
+    }
+
+    private static int checked(int result, Path path, String verb) throws IOException {
+        if (result < 0) {
+            String reason = strerror(Native.getLastError());
+            throw new FileSystemException(path.toString(), null, "can't " + verb + " extended attributes: " + reason);
+        }
+        return result;
+    }
+
+    /** The name of a user or group; the decimal id if it has none. Synchronized: the result is in a static buffer. */
+    static synchronized String name(boolean user, int id) {
+        Pointer found = user ? getpwuid(id) : getgrgid(id);
+        return found == null
+                ? Integer.toUnsignedString(id)
+                : found.getPointer(0).getString(0, "UTF-8");
+    }
+
+    /** The id of a user or group that has this name, or that is written as a decimal id. */
+    static synchronized OptionalInt id(boolean user, String name) {
+        byte[] text = terminated(Octets.of(name));
+        Pointer found = user ? getpwnam(text) : getgrnam(text);
+        if (found != null) {
+            // Both structures begin with the name, the password and the id.
+            return OptionalInt.of(found.getInt(2L * Native.POINTER_SIZE));
+        }
+        boolean decimal = name.matches("[0-9]{1,10}") && Long.parseLong(name) < 0xFFFF_FFFFL;
+        return decimal ? OptionalInt.of(Integer.parseUnsignedInt(name)) : OptionalInt.empty();
+    }
+
+    private static byte[] terminated(Octets text) {
+        byte[] bytes = text.toBytes();
+        return Arrays.copyOf(bytes, bytes.length + 1);
+    }
+
+    private static native NativeLong llistxattr(byte[] path, byte @Nullable [] names, NativeLong size);
+
+    private static native NativeLong lgetxattr(byte[] path, byte[] name, byte[] value, NativeLong size);
+
+    private static native int lsetxattr(byte[] path, byte[] name, byte[] value, NativeLong size, int flags);
+
+    private static native int lremovexattr(byte[] path, byte[] name);
+
+    private static native @Nullable Pointer getpwuid(int id);
+
+    private static native @Nullable Pointer getgrgid(int id);
+
+    private static native @Nullable Pointer getpwnam(byte[] name);
+
+    private static native @Nullable Pointer getgrnam(byte[] name);
+
+    private static native String strerror(int error);
+}
