@@ -8,8 +8,13 @@ import io.metroon.certificates.Subject;
 import io.metroon.cli.console.ExitCode;
 import io.metroon.client.loopback.Fault;
 import io.metroon.gateway.RunningGateway;
+import io.metroon.gateway.http.Access;
+import io.metroon.gateway.http.Facade;
 import io.metroon.gateway.http.GatewayConfig;
+import io.metroon.gateway.http.HttpErrors;
+import io.metroon.gateway.http.Resource;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.ServerSSLOptions;
 import java.io.IOException;
@@ -44,7 +49,10 @@ class GatewayCommandsTest {
     @BeforeEach
     void start() {
         metroon = new CommandLineTester(home);
-        gateway = new RunningGateway(VERTX);
+        Facade cluster = () -> List.of(Resource.at(Access.USERS, "/v1/cluster").serves(HttpMethod.GET, call -> {
+            throw HttpErrors.noSuchResource();
+        }));
+        gateway = new RunningGateway(VERTX, cluster);
     }
 
     @AfterEach
@@ -136,6 +144,61 @@ class GatewayCommandsTest {
         done("mv", "/to", "/parent/from");
         done("cp", "-r", "/from", "/parent");
         assertThat(done("cat", "/parent/from/x", "/parent/from/more")).isEqualTo("x2kept");
+    }
+
+    @Test
+    void cp_letsASymlinkReplaceAFileOrSymlink_butNoDirectory() {
+        gateway.service.raiseLevel();
+        done("mkdir", "-p", "/new/app", "/live/app/directory");
+        for (String name : List.of("link", "file", "directory")) {
+            done("ln", "-s", "v2", "/new/app/" + name);
+        }
+        done("ln", "-s", "v1", "/live/app/link");
+        write("/live/app/file", "old");
+
+        refused("EEXIST", "cp", "-r", "-n", "/new/app/link", "/live/app");
+        assertThat(done("ls", "-l", "/live/app")).contains("link -> v1");
+
+        refused("EEXIST", "cp", "-r", "/new/app", "/live");
+        assertThat(metroon.err()).hasLineCount(1);
+        assertThat(done("ls", "-l", "/live/app"))
+                .contains("link -> v2", "file -> v2")
+                .doesNotContain("directory ->");
+    }
+
+    @Test
+    void killedLock_stopsTheCommand_andAChildWhoseParentHasEnded() throws Exception {
+        String script =
+                "cd " + home + "; (sleep 100 & echo $! > orphan); echo $$ > command; kill -9 $PPID; exec sleep 100";
+
+        Process lock = process(environment(), "lock", "/job", "sh", "-c", script);
+
+        assertThat(lock.waitFor(1, TimeUnit.MINUTES)).isTrue();
+        await().atMost(Duration.ofMinutes(1)).until(() -> !runs("command") && !runs("orphan"));
+    }
+
+    @Tag("full")
+    @Test
+    void commandThatIgnoresTerm_isKilled_alsoIfItsHolderHangs() throws Exception {
+        String script = "cd " + home + "; trap '' TERM; echo $$ > command; sleep 1; kill -STOP $PPID; exec sleep 100";
+        Process lock = process(environment(), "lock", "--ttl", "6s", "/job", "sh", "-c", script);
+        try {
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> Files.exists(home.resolve("command")) && !runs("command"));
+        } finally {
+            lock.destroyForcibly();
+        }
+    }
+
+    /** Whether the process runs whose id is in a file. */
+    private boolean runs(String file) throws IOException {
+        String id = Files.readString(home.resolve(file)).strip();
+        try {
+            return id.isEmpty()
+                    || !Files.readString(Path.of("/proc", id, "status")).contains("State:\tZ");
+        } catch (IOException ended) {
+            return false;
+        }
     }
 
     @Test
@@ -298,6 +361,17 @@ class GatewayCommandsTest {
 
         assertThat(asRoot("group")).isZero();
         assertThat(metroon.out()).isEqualToNormalizingWhitespace("root root staff ada,root");
+    }
+
+    @Tag("full")
+    @Test
+    void statusWithoutALogin_tellsOnlyWhetherTheNodeIsReady() {
+        gateway.service.raiseLevel();
+        metroon.input("long enough".getBytes(StandardCharsets.UTF_8));
+        done("user", "add", "root", "--password-stdin", "--timeout", "60");
+        assertThat(done("status", "--json")).isEqualTo("{\"ready\":true}\n");
+        Map<String, String> wrong = Map.of("METROON_ENDPOINTS", "127.0.0.1:" + gateway.port, "METROON_USER", "root:x");
+        assertThat(metroon.runWith(wrong, "status")).isEqualTo(ExitCode.REFUSED);
     }
 
     private int asRoot(String... args) {

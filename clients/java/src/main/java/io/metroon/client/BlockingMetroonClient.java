@@ -107,6 +107,15 @@ public final class BlockingMetroonClient extends BlockingContent implements Auto
         return new Locks(client, operations);
     }
 
+    /**
+     * Returns if a node can answer a linearizable read. Needs no login.
+     *
+     * @throws UnavailableException if none can
+     */
+    public void requireReady() {
+        var unused = operations.json("GET", "/health/ready", HttpCall.NO_BODY);
+    }
+
     /** As {@link MetroonClient#cluster()}. */
     public Cluster cluster() {
         return operations.cluster().await();

@@ -7,6 +7,7 @@ import io.metroon.cli.console.Terminal;
 import io.metroon.client.Cluster;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonException;
+import io.metroon.client.RefusedException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
@@ -18,7 +19,8 @@ import picocli.CommandLine.Option;
         name = "status",
         description = {
             "Show the nodes of a cluster: roles, revisions, lag, disk and digests.",
-            "The exit code is 3 if there is no leader."
+            "The exit code is 3 if there is no leader.",
+            "Without a login at a cluster that has users, shows only whether a node is ready, as for a health check."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class StatusVerb implements Callable<Integer> {
@@ -45,9 +47,25 @@ public final class StatusVerb implements Callable<Integer> {
                 terminal.out().flush();
                 TimeUnit.SECONDS.sleep(1);
             }
+            return showOnce(client);
+        }
+    }
+
+    private int showOnce(MetroonClient client) {
+        try {
             Cluster seen = client.blocking().cluster();
             show(seen);
             return seen.leader().isPresent() ? ExitCode.DONE : ExitCode.UNAVAILABLE;
+        } catch (RefusedException refused) {
+            if (refused.status() != 401
+                    || cluster.hasPassword()
+                    || cluster.token().isPresent()) {
+                throw refused;
+            }
+            client.blocking().requireReady();
+            print.json(json -> json.put("ready", true));
+            print.line("Ready. To see the nodes, log in with --user or --token-file");
+            return ExitCode.DONE;
         }
     }
 

@@ -6,6 +6,7 @@ import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.client.Operation;
+import io.metroon.client.Outcome;
 import io.metroon.client.Precondition;
 import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
@@ -68,7 +69,7 @@ final class CopyRun implements AutoCloseable {
         if (source.isSymlink()) {
             Octets target = Objects.requireNonNull(source.target());
             Attributes times = Attributes.NONE.atime(source.atime()).mtime(source.mtime());
-            last.add(Operation.Create.symlink(to, target).orExisting().with(times));
+            last.add(Operation.Create.symlink(to, target).with(times));
         } else {
             files.add(() -> {
                 boolean unused = orReport(() -> client.blocking().copy(source.path(), to, replacing));
@@ -155,8 +156,33 @@ final class CopyRun implements AutoCloseable {
             throw failed.getCause() instanceof RuntimeException cause ? cause : failed;
         }
         if (!last.isEmpty()) {
-            client.blocking().batch(last).forEach(outcome -> orReport(outcome::done));
+            List<Outcome> outcomes = client.blocking().batch(last);
+            for (int i = 0; i < last.size(); i++) {
+                Operation operation = last.get(i);
+                Outcome outcome = outcomes.get(i);
+                boolean unused = orReport(() -> complete(operation, outcome));
+            }
             last.clear();
+        }
+    }
+
+    /** Lets a symlink replace the file or symlink that was in its way, in one step. Throws any other refusal. */
+    private void complete(Operation operation, Outcome outcome) {
+        try {
+            outcome.done();
+        } catch (RefusedException refusal) {
+            if (!replacing || !refusal.code().equals("EEXIST")) {
+                throw refusal;
+            }
+            Stat there = client.blocking().stat(operation.path(), false);
+            if (there.isDirectory()) {
+                throw refusal;
+            }
+            client.blocking()
+                    .transaction()
+                    .add(new Operation.Delete(operation.path(), false, Precondition.NONE))
+                    .add(operation)
+                    .commit();
         }
     }
 

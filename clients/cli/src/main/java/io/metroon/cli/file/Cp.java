@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
             "Copy files and directories within the namespace.",
             "The cluster copies them itself: no content passes through this machine. Keeps permissions, times and"
                     + " extended attributes.",
-            "Replaces existing files. If the last PATH is an existing directory, copies into it.",
+            "Replaces existing files and symbolic links. If the last PATH is an existing directory, copies into it.",
             "From and to this machine: put and get, or import and export for directories."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields

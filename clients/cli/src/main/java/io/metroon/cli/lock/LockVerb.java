@@ -42,7 +42,9 @@ import picocli.CommandLine.Spec;
             "A missing PATH is created as an empty file. PATH and everything below it can only be changed by HTTP requests"
                     + " that name the lock's token, which COMMAND has in METROON_LOCK_TOKEN. The commands of metroon"
                     + " don't: for them, lock a path of its own, such as /locks/nightly.",
-            "METROON_LOCK_FENCE is greater for each later lock."
+            "METROON_LOCK_FENCE is greater for each later lock.",
+            "If the lock can't be extended, COMMAND and its children get TERM when a quarter of --ttl is left, and KILL"
+                    + " before the lock ends. They are also stopped if metroon is killed."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class LockVerb implements Callable<Integer> {
@@ -126,7 +128,7 @@ public final class LockVerb implements Callable<Integer> {
                 print.line(taken.token());
             } else {
                 print.out().flush();
-                return new LockedProcess(path, locks.hold(path, options)).run(program);
+                return new LockedProcess(path, locks.hold(path, options), life).run(program);
             }
             return ExitCode.DONE;
         }

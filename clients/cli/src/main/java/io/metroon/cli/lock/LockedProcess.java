@@ -6,36 +6,30 @@ import io.metroon.client.RefusedException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A command that runs only while a lock is held. The lock is extended in time. If that fails until the lock may have
- * ended, the command is stopped. If this process is told to stop, it first stops the command, then releases the lock.
+ * A command that runs only while a lock is held. The lock is extended in time. If that fails, the command gets TERM when
+ * a quarter of the lock's time is left, and KILL when a twelfth is left. If this process is told to stop, it first stops
+ * the command, then releases the lock. If it is killed or hangs, a {@link Watchdog} stops the command.
  */
 final class LockedProcess {
-    /** How long the command may take to stop before it is killed. */
-    private static final long STOP_SECONDS = 10;
-
-    private static final long CHECK_MILLIS = 200;
+    private static final long CHECK_MILLIS = 100;
 
     private final MetroonPath path;
     private final HeldLock lock;
-    /** The command is stopped this long before the lock may end. */
-    private final Duration margin;
+    private final Duration ttl;
+    private final CommandProcesses processes;
 
-    private @Nullable Process started;
     private boolean exiting;
 
-    /** For a lock that was just taken. */
-    LockedProcess(MetroonPath path, HeldLock lock) {
+    /** For a lock that was just taken, and that lasts for {@code ttl} after each extension. */
+    LockedProcess(MetroonPath path, HeldLock lock, Duration ttl) {
         this.path = path;
         this.lock = lock;
-        margin = lock.remaining().dividedBy(6);
+        this.ttl = ttl;
+        processes = new CommandProcesses(lock.token());
     }
 
     /**
@@ -46,10 +40,14 @@ final class LockedProcess {
      */
     int run(List<String> command) throws IOException, InterruptedException {
         Thread atExit = new Thread(this::exit);
-        try {
+        try (Watchdog watchdog = Watchdog.start(lock.token())) {
             // Before the start: a signal in between would leave the command running while nobody extends the lock.
             Runtime.getRuntime().addShutdownHook(atExit);
-            return await(start(command));
+            Process process = start(command);
+            watchdog.watch(process);
+            int code = await(process, watchdog);
+            release(); // waits until a stop has ended the children too, for which the watchdog stays
+            return code;
         } finally {
             release();
             forget(atExit);
@@ -61,18 +59,33 @@ final class LockedProcess {
             throw new InterruptedException("stopped before the command was started");
         }
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
-        builder.environment().put("METROON_LOCK_TOKEN", lock.token());
+        builder.environment().put(CommandProcesses.TOKEN, lock.token());
         builder.environment().put("METROON_LOCK_FENCE", Long.toString(lock.fence()));
-        started = builder.start();
+        restoreLocale(builder.environment());
+        Process started = builder.start();
+        processes.add(started.toHandle());
         return started;
+    }
+
+    /** Undoes what the launcher did to the locale. An empty value stands for a variable that was not set. */
+    private static void restoreLocale(Map<String, String> environment) {
+        for (String assignment : System.getProperty("metroon.locale", "").split(" ", -1)) {
+            String[] pair = assignment.split("=", 2);
+            if (pair.length == 2) {
+                environment.compute(pair[0], (name, changed) -> pair[1].isEmpty() ? null : pair[1]);
+            }
+        }
+    }
+
+    /** How long the command may still run if the lock is not extended. */
+    private Duration allowed() {
+        return lock.remaining().minus(ttl.dividedBy(12));
     }
 
     /** This process was told to stop. */
     private synchronized void exit() {
         exiting = true;
-        if (started != null) {
-            stop(started);
-        }
+        processes.stop(allowed());
         release();
     }
 
@@ -81,10 +94,15 @@ final class LockedProcess {
         lock.close();
     }
 
-    private int await(Process process) throws InterruptedException {
-        while (!process.waitFor(CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
-            if (lock.remaining().compareTo(margin) <= 0) {
-                stop(process);
+    private int await(Process process, Watchdog watchdog) throws InterruptedException {
+        boolean ended = false;
+        while (!ended) {
+            watchdog.allow(allowed());
+            ended = process.waitFor(CHECK_MILLIS, TimeUnit.MILLISECONDS);
+            boolean succeeded = ended && process.exitValue() == 0;
+            // A command that failed may have been stopped by the watchdog.
+            if (!succeeded && isLost(ended)) {
+                processes.stop(allowed());
                 throw new RefusedException(
                         "ELOCKED", 423, path, "the lock of " + path + " was lost, and the command was stopped");
             }
@@ -92,27 +110,16 @@ final class LockedProcess {
         return process.exitValue();
     }
 
+    /** Synchronized, because {@link #exit} releases the lock, which is no loss. */
+    private synchronized boolean isLost(boolean ended) {
+        return !exiting && lock.remaining().compareTo(ttl.dividedBy(ended ? 12 : 4)) <= 0;
+    }
+
     private static void forget(Thread atExit) {
         try {
             boolean unused = Runtime.getRuntime().removeShutdownHook(atExit);
         } catch (IllegalStateException stopping) {
             return; // it runs already
-        }
-    }
-
-    /** Stops the command and its children, which may outlive it. */
-    private static void stop(Process process) {
-        List<ProcessHandle> all = Stream.concat(process.descendants(), Stream.of(process.toHandle()))
-                .toList();
-        all.forEach(ProcessHandle::destroy);
-        try {
-            CompletableFuture.allOf(all.stream().map(ProcessHandle::onExit).toArray(CompletableFuture<?>[]::new))
-                    .get(STOP_SECONDS, TimeUnit.SECONDS);
-        } catch (ExecutionException | TimeoutException stillThere) {
-            all.forEach(ProcessHandle::destroyForcibly);
-        } catch (InterruptedException stopped) {
-            all.forEach(ProcessHandle::destroyForcibly);
-            Thread.currentThread().interrupt();
         }
     }
 }
