@@ -47,6 +47,11 @@ public interface ContentStore extends AutoCloseable {
      */
     Scrub scrub(int firstByte, Holdings holdings, Pace pace) throws IOException;
 
+    /** What the operator has to know about the store, a sentence each. Never blocks. */
+    default java.util.List<String> alarms() {
+        return java.util.List.of();
+    }
+
     /** Ends all requests in flight. */
     @Override
     void close();

@@ -3,6 +3,7 @@ package io.metroon.node.content;
 import io.metroon.content.ContentStore;
 import io.metroon.content.ContentStore.Scrub;
 import io.metroon.content.ContentStore.Sweep;
+import io.metroon.content.ContentStoreException;
 import io.metroon.node.config.ContentSettings;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -92,6 +93,10 @@ public final class ContentMaintenance implements AutoCloseable {
             try {
                 sweepOnce();
                 look();
+            } catch (ContentStoreException e) {
+                if (closing.getCount() > 0 && store.alarms().isEmpty()) {
+                    LOG.warn("a sweep of the content store failed and will be repeated: {}", e.getMessage());
+                }
             } catch (IOException | RuntimeException e) {
                 if (closing.getCount() > 0) {
                     LOG.warn("a sweep of the content store failed and will be repeated", e);
@@ -147,6 +152,8 @@ public final class ContentMaintenance implements AutoCloseable {
         while (!closing.await(settings.sweepMillis(), TimeUnit.MILLISECONDS)) {
             try {
                 scrubOnce();
+            } catch (ContentStoreException e) {
+                LOG.warn("a scrub of the content store failed and will be repeated: {}", e.getMessage());
             } catch (IOException | RuntimeException e) {
                 LOG.warn("a scrub of the content store failed and will be repeated", e);
             }
@@ -178,6 +185,7 @@ public final class ContentMaintenance implements AutoCloseable {
     /** Alarms for the operator, a sentence each. */
     List<String> alarms() {
         List<String> alarms = new ArrayList<>(holders.alarms());
+        alarms.addAll(store.alarms());
         if (missing > 0) {
             alarms.add(missing + " chunks of files are on no node");
         }

@@ -132,11 +132,18 @@ final class Bucket implements AutoCloseable {
 
     /** Deletes an object, if it exists. */
     void delete(String name) throws ContentStoreException {
-        call(
-                "delete",
-                name,
-                () -> client.deleteObject(
-                        request -> request.bucket(settings.bucket()).key(settings.prefix() + name)));
+        try {
+            call(
+                    "delete",
+                    name,
+                    () -> client.deleteObject(
+                            request -> request.bucket(settings.bucket()).key(settings.prefix() + name)));
+        } catch (ContentStoreException e) {
+            // AWS reports success for a missing object, Google Cloud Storage NoSuchKey.
+            if (e.kind() != ContentStoreException.Kind.MISSING) {
+                throw e;
+            }
+        }
     }
 
     /** The objects whose names start with a text, in order of their keys. Requests pages of a thousand. */

@@ -2,7 +2,6 @@ package io.metroon.content.s3;
 
 import io.metroon.content.ContentStoreException;
 import io.metroon.content.ContentStoreException.Kind;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -22,7 +21,7 @@ final class BucketOwnership {
     }
 
     /** Claims the prefix for this cluster, if no cluster owns it. */
-    void take() throws IOException {
+    void take() throws ContentStoreException {
         try {
             check();
         } catch (ContentStoreException e) {

@@ -1,15 +1,19 @@
 package io.metroon.content.s3;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.EnvironmentVariableCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.profiles.ProfileFile;
 
-/** Reads the credentials from a file or the environment. Never logs them or puts them into messages. */
+/** Reads the credentials from a file or the environment. A file is read again when it changes. Never logs them or puts them into messages. */
 final class Credentials {
     private Credentials() {}
 
@@ -22,7 +26,45 @@ final class Credentials {
      * @throws IllegalArgumentException if there are none, with what to do
      */
     static AwsCredentialsProvider from(String source, @Nullable String file) {
-        return file == null ? environment(source) : file(source, Path.of(file));
+        return file == null ? environment(source) : new Renewed(source, Path.of(file));
+    }
+
+    /** The credentials in a file that may be replaced. While it can't be used, as when it is half written, the last ones count. */
+    private static final class Renewed implements AwsCredentialsProvider {
+        private final String source;
+        private final Path file;
+        private String text;
+        private AwsCredentialsProvider current;
+
+        Renewed(String source, Path file) {
+            this.source = source;
+            this.file = file;
+            text = text(file);
+            current = file(source, file);
+        }
+
+        /** Reads the file for each request, which costs far more. Its time of modification would miss some changes. */
+        @Override
+        public synchronized AwsCredentials resolveCredentials() {
+            String now = text(file);
+            if (!now.equals(text)) {
+                text = now;
+                try {
+                    current = file(source, file);
+                } catch (IllegalArgumentException | UncheckedIOException unusable) {
+                    return current.resolveCredentials();
+                }
+            }
+            return current.resolveCredentials();
+        }
+
+        private static String text(Path file) {
+            try {
+                return Files.readString(file, StandardCharsets.ISO_8859_1);
+            } catch (IOException unreadable) {
+                return "";
+            }
+        }
     }
 
     private static AwsCredentialsProvider environment(String source) {

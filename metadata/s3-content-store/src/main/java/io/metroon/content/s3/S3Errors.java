@@ -2,9 +2,17 @@ package io.metroon.content.s3;
 
 import io.metroon.content.ContentStoreException;
 import io.metroon.content.ContentStoreException.Kind;
+import java.io.IOException;
+import java.security.cert.CertificateException;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.exception.ApiCallAttemptTimeoutException;
+import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 import software.amazon.awssdk.core.exception.SdkException;
 
 /** Converts errors of the S3 client into {@link ContentStoreException}s with advice for the operator. */
@@ -21,7 +29,31 @@ final class S3Errors {
             "AuthorizationHeaderMalformed", "; correct %sregion",
             "RequestTimeTooSkewed", "; correct the clock of this machine");
 
+    /** Refusals that end when new credentials arrive, or when the clock is set. */
+    private static final Set<String> PASSING = Set.of("ExpiredToken", "RequestTimeTooSkewed", "RequestTimeout");
+
     private S3Errors() {}
+
+    /** Whether the same request may succeed later without an operator: the store is away, starts, or is overloaded. */
+    static boolean isTemporary(ContentStoreException failure) {
+        if (failure.getCause() instanceof AwsServiceException answer) {
+            int status = answer.statusCode();
+            return failure.kind() == Kind.UNAVAILABLE
+                    && ((status >= 500 && status != 501) || status == 429 || PASSING.contains(code(answer)));
+        }
+        List<Throwable> causes = Stream.iterate(failure.getCause(), Objects::nonNull, Throwable::getCause)
+                .toList();
+        return causes.stream().anyMatch(S3Errors::isSilence)
+                && causes.stream()
+                        .noneMatch(cause ->
+                                cause instanceof CertificateException || cause instanceof SSLPeerUnverifiedException);
+    }
+
+    private static boolean isSilence(Throwable cause) {
+        return cause instanceof IOException
+                || cause instanceof ApiCallTimeoutException
+                || cause instanceof ApiCallAttemptTimeoutException;
+    }
 
     static ContentStoreException of(S3Settings settings, String verb, String name, SdkException failure) {
         String what = settings.place() + ": can't " + verb + " \"" + settings.prefix() + name + "\": ";

@@ -14,9 +14,12 @@ import io.metroon.content.ContentStoreProvider;
 import io.metroon.namespace.Chunk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
@@ -155,6 +158,8 @@ class S3ContentStoreTest extends ContentStoreContract {
         await(store.put(chunk, bytes(100)));
         holdings().hold(chunk);
         int port = server.port();
+        store.close();
+        store = new S3ContentStoreProvider(Duration.ZERO).open(server.settings());
         server.stop();
 
         assertThat(failure(store.read(chunk, 0, 100))).isEqualTo(Kind.UNAVAILABLE);
@@ -164,7 +169,11 @@ class S3ContentStoreTest extends ContentStoreContract {
         assertThatExceptionOfType(ContentStoreException.class)
                 .isThrownBy(() -> store.scrub(chunk.hash()[0] & 0xFF, holdings(), bytes -> {}));
 
+        assertThat(store.alarms()).singleElement().asString().contains("can't be read or written", "127.0.0.1");
+
         server.restart(port);
+        store.sweep(0, holdings());
+        assertThat(store.alarms()).isEmpty();
         assertThat(await(store.read(chunk, 0, 100))).isEqualTo(bytes(100));
         assertThat(store.sweep(chunk.hash()[0] & 0xFF, holdings())).isEqualTo(Sweep.KEPT);
     }
@@ -192,5 +201,41 @@ class S3ContentStoreTest extends ContentStoreContract {
 
         assertThat(failure(store.put(chunk, bytes(10)))).isEqualTo(Kind.UNAVAILABLE);
         assertThat(failure(store.read(chunk, 0, 10))).isEqualTo(Kind.UNAVAILABLE);
+    }
+
+    @Test
+    void aStoreThatComesUpAfterTheNode_isWaitedFor() throws Exception {
+        store.close();
+        Map<String, String> settings = server.settings();
+        settings.put("prefix", "late");
+        int port = server.port();
+        server.stop();
+
+        store = provider().open(settings);
+        Chunk chunk = chunk(bytes(100));
+        CompletionStage<Void> put = store.put(chunk, bytes(100));
+        String first = store.alarms().get(0);
+        assertThat(first).contains("http://127.0.0.1:" + port);
+
+        server.restart(port);
+        await(put);
+        assertThat(server.read("late/cluster")).asString().isEqualTo("c1");
+        assertThat(store.alarms()).isEmpty();
+    }
+
+    @Test
+    void aReplacedCredentialsFile_isUsed_andWrongCredentialsRaiseAnAlarm() throws Exception {
+        Path file = Path.of(String.valueOf(server.settings().get("credentialsFile")));
+        String right = Files.readString(file);
+        Chunk chunk = chunk(bytes(100));
+
+        Files.writeString(file, right.replace(LoopbackS3.SECRET, "ended"));
+        assertThat(failure(store.put(chunk, bytes(100)))).isEqualTo(Kind.UNAVAILABLE);
+        assertThat(store.alarms()).singleElement().asString().contains("correct the credentials");
+
+        Files.writeString(file, right);
+        await(store.put(chunk, bytes(100)));
+        Files.writeString(file, "[default]\naws_acc");
+        assertThat(await(store.read(chunk, 0, 100))).isEqualTo(bytes(100));
     }
 }

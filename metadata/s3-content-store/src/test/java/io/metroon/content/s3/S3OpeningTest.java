@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import com.sun.net.httpserver.HttpServer;
 import io.metroon.content.ContentStoreException;
 import io.metroon.content.ContentStoreException.Kind;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -92,11 +96,23 @@ class S3OpeningTest {
     }
 
     @Test
-    void anUnreachableServer_isNamed() throws Exception {
-        Map<String, String> settings = server.settings();
-        server.stop();
-
-        isUnavailable(settings, "http://127.0.0.1:");
+    void deletingAMissingObject_succeeds_alsoWhereTheStoreRefusesIt() throws Exception {
+        HttpServer google = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        google.createContext("/", exchange -> {
+            String code = exchange.getRequestURI().getPath().endsWith("gone") ? "NoSuchKey" : "NoSuchBucket";
+            byte[] error = ("<Error><Code>" + code + "</Code></Error>").getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(404, error.length);
+            exchange.getResponseBody().write(error);
+            exchange.close();
+        });
+        google.start();
+        String endpoint = "http://127.0.0.1:" + google.getAddress().getPort();
+        try (Bucket bucket = Bucket.open(S3Settings.of("", with("endpoint", endpoint)))) {
+            bucket.delete("gone");
+            assertThatExceptionOfType(ContentStoreException.class).isThrownBy(() -> bucket.delete("other"));
+        } finally {
+            google.stop(0);
+        }
     }
 
     @Test
