@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param addUsers whether unknown users are added when they first log in; false
  * @param clockSkewSeconds how much the clocks of provider and node may differ, 0 to 300; 30
  * @param authority who signs the provider's certificate; those that the JVM trusts
+ * @param keysTokenFile file with a bearer token for fetching the keys, as a Kubernetes API server requires; none
+ * @param clearAbsentGroups whether a token without the claim {@code groups} removes the user's groups; false
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record IdentitySettings(
@@ -30,7 +32,9 @@ public record IdentitySettings(
         @Nullable String groups,
         @Nullable Boolean addUsers,
         @Nullable Integer clockSkewSeconds,
-        @Nullable Path authority) {
+        @Nullable Path authority,
+        @Nullable Path keysTokenFile,
+        @Nullable Boolean clearAbsentGroups) {
     private static final int SKEW_SECONDS = 30;
     private static final int SKEW_SECONDS_MAX = 300;
 
@@ -59,6 +63,20 @@ public record IdentitySettings(
             throw new IllegalArgumentException(
                     "clockSkewSeconds is 0 to " + SKEW_SECONDS_MAX + ", not " + clockSkewSeconds);
         }
+    }
+
+    /** With the defaults for {@code keysTokenFile} and {@code clearAbsentGroups}. */
+    public IdentitySettings(
+            String issuer,
+            String audience,
+            @Nullable String keysUrl,
+            @Nullable Path keysFile,
+            @Nullable String user,
+            @Nullable String groups,
+            @Nullable Boolean addUsers,
+            @Nullable Integer clockSkewSeconds,
+            @Nullable Path authority) {
+        this(issuer, audience, keysUrl, keysFile, user, groups, addUsers, clockSkewSeconds, authority, null, null);
     }
 
     /**

@@ -6,7 +6,6 @@ import io.metroon.node.config.IdentitySettings;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.auth.JWTOptions;
 import io.vertx.ext.auth.NoSuchKeyIdException;
@@ -14,7 +13,6 @@ import io.vertx.ext.auth.authentication.TokenCredentials;
 import io.vertx.ext.auth.jwt.JWTAuth;
 import io.vertx.ext.auth.jwt.JWTAuthOptions;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -81,7 +79,7 @@ public final class OpenIdProvider implements IdentityProvider {
                 .recover(failure -> failure instanceof NoSuchKeyIdException
                         ? verifier(true).compose(newer -> claims(newer, token))
                         : Future.failedFuture(failure))
-                .map(this::identity)
+                .map(claims -> new Claims(claims, settings).identity())
                 .recover(failure -> Future.failedFuture(
                         failure instanceof KeysException
                                 ? HttpErrors.unavailable("tokens can't be checked now: " + failure.getMessage())
@@ -150,10 +148,7 @@ public final class OpenIdProvider implements IdentityProvider {
             throw new IllegalStateException("the identity provider has no public key for signatures that is supported");
         }
         JWTAuthOptions options = new JWTAuthOptions()
-                .setJWTOptions(new JWTOptions()
-                        .setIssuer(settings.issuer())
-                        .addAudience(settings.audience())
-                        .setLeeway(settings.skewSeconds()));
+                .setJWTOptions(new JWTOptions().setIssuer(settings.issuer()).setLeeway(settings.skewSeconds()));
         supported.forEach(options::addJwk);
         return JWTAuth.create(vertx, options);
     }
@@ -170,33 +165,5 @@ public final class OpenIdProvider implements IdentityProvider {
     private static Future<JsonObject> claims(JWTAuth verifier, String token) {
         return verifier.authenticate(new TokenCredentials(token))
                 .map(user -> user.attributes().getJsonObject("accessToken"));
-    }
-
-    private Identity identity(JsonObject claims) {
-        if (!(claims.getValue("exp") instanceof Number)) {
-            throw new IllegalStateException("it has no end (exp)");
-        }
-        String claim = settings.userClaim();
-        if (!(claims.getValue(claim) instanceof String user)) {
-            throw new IllegalStateException("it has no user (" + claim + ")");
-        }
-        if (claim.equals("email") && Boolean.FALSE.equals(claims.getValue("email_verified"))) {
-            throw new IllegalStateException("its email address is not verified");
-        }
-        long issued = claims.getValue("iat") instanceof Number time ? time.longValue() : 0;
-        return new Identity(
-                user, settings.groups() == null ? null : groups(claims.getValue(settings.groups())), issued);
-    }
-
-    private static List<String> groups(@Nullable Object value) {
-        List<String> groups = new ArrayList<>();
-        if (value instanceof String one) {
-            groups.add(one);
-        } else if (value instanceof JsonArray several) {
-            several.forEach(each -> groups.add(String.valueOf(each)));
-        } else if (value != null) {
-            throw new IllegalStateException("its groups are no list of names");
-        }
-        return groups;
     }
 }

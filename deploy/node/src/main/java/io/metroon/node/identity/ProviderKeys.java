@@ -4,6 +4,7 @@ import io.metroon.node.config.IdentitySettings;
 import io.metroon.node.runtime.Responses;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.RequestOptions;
@@ -32,11 +33,14 @@ final class ProviderKeys {
 
     private final Vertx vertx;
     private final IdentitySettings settings;
-    private final HttpClient client;
 
     ProviderKeys(Vertx vertx, IdentitySettings settings) {
         this.vertx = vertx;
         this.settings = settings;
+    }
+
+    /** A client for one request, so that it trusts what the file of the authority has now. */
+    private HttpClient client() {
         HttpClientOptions options = new HttpClientOptions()
                 .setConnectTimeout(TIMEOUT_MILLIS)
                 .setIdleTimeoutUnit(TimeUnit.MILLISECONDS)
@@ -45,7 +49,7 @@ final class ProviderKeys {
             options.setTrustOptions(
                     new PemTrustOptions().addCertPath(settings.authority().toString()));
         }
-        client = vertx.createHttpClient(options);
+        return vertx.createHttpClient(options);
     }
 
     /** The keys for signatures, which may be none; fails with a sentence that says why there is no answer. */
@@ -73,16 +77,36 @@ final class ProviderKeys {
     }
 
     private Future<JsonObject> get(String url) {
-        return client.request(new RequestOptions().setAbsoluteURI(url).putHeader("Accept", "application/json"))
+        return options(url)
+                .compose(this::body)
+                .map(JsonObject::new)
+                .recover(failure -> Future.failedFuture(
+                        new IllegalStateException("can't read " + url + ": " + failure.getMessage(), failure)));
+    }
+
+    private Future<Buffer> body(RequestOptions options) {
+        HttpClient client = client();
+        return client.request(options)
                 // Nested, so that the body is awaited on the event loop, before it can arrive.
                 .compose(request -> request.send()
                         .compose(response -> response.statusCode() == OK
                                 ? Responses.body(response, BYTES_MAX)
                                 : Future.failedFuture("it answered " + response.statusCode())))
                 .timeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-                .map(JsonObject::new)
-                .recover(failure -> Future.failedFuture(
-                        new IllegalStateException("can't read " + url + ": " + failure.getMessage(), failure)));
+                .andThen(done -> client.close());
+    }
+
+    private Future<RequestOptions> options(String url) {
+        // A Kubernetes API server has its keys only as the second type, and renews the token in its file.
+        RequestOptions options = new RequestOptions()
+                .setAbsoluteURI(url)
+                .putHeader("Accept", "application/json, application/jwk-set+json");
+        return settings.keysTokenFile() == null
+                ? Future.succeededFuture(options)
+                : vertx.fileSystem()
+                        .readFile(settings.keysTokenFile().toString())
+                        .map(token -> options.putHeader(
+                                "Authorization", "Bearer " + token.toString().strip()));
     }
 
     private static List<JsonObject> usable(JsonObject document) {
@@ -92,6 +116,10 @@ final class ProviderKeys {
                 if (each instanceof JsonObject key && "sig".equals(key.getValue("use", "sig"))) {
                     JsonObject named = key.copy();
                     named.put("alg", key.getValue("alg", usualAlgorithm(key)));
+                    // Only the key counts. The library refuses it when the certificate that comes with it has run out.
+                    if (key.containsKey("n") || key.containsKey("x")) {
+                        named.remove("x5c");
+                    }
                     keys.add(named);
                 }
             }

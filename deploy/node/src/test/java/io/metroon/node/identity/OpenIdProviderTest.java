@@ -96,7 +96,70 @@ class OpenIdProviderTest {
                 .containsExactly("staff");
         assertThat(verify(token(claims -> claims.put("aud", new JsonArray(List.of("x", AUDIENCE)))))
                         .groups())
-                .isEmpty();
+                .isNull();
+    }
+
+    @Test
+    void namesOfProviders_becomeLegalOnes_thatStayDistinct() throws Exception {
+        List<String> groups = List.of("/staff", "/staff/berlin", "acme:admins", "acme%3Aadmins", "100%", "staff");
+
+        Identity named = verify(token(
+                claims -> claims.put("sub", "system:serviceaccount:jobs:spark").put("groups", new JsonArray(groups))));
+
+        assertThat(named.user()).isEqualTo("system%3Aserviceaccount%3Ajobs%3Aspark");
+        assertThat(named.groups())
+                .containsExactly("staff", "staff%2Fberlin", "acme%3Aadmins", "acme%253Aadmins", "100%");
+    }
+
+    private OpenIdProvider verifier(String groups, @Nullable Path tokenFile) {
+        IdentitySettings settings = new IdentitySettings(
+                provider.issuer(), AUDIENCE, null, null, null, groups, null, null, null, tokenFile, true);
+        return new OpenIdProvider(vertx, settings, clockNanos::get);
+    }
+
+    @Test
+    void absentGroups_areClearedOnRequest_butNotIfTheyAreTooManyForTheToken() throws Exception {
+        verifier = verifier("groups", null);
+
+        assertThat(verify(token(claims -> {})).groups()).isEmpty();
+        assertThat(verify(token(claims -> claims.put("_claim_names", JsonObject.of("groups", "src1"))))
+                        .groups())
+                .isNull();
+        assertThat(verify(token(claims -> claims.put("hasgroups", true))).groups())
+                .isNull();
+    }
+
+    @Test
+    void groups_mayBeInAnObject() throws Exception {
+        verifier = verifier("realm_access.roles", null);
+        JsonObject roles = JsonObject.of("roles", JsonArray.of("staff"));
+
+        assertThat(verify(token(claims -> claims.put("realm_access", roles))).groups())
+                .containsExactly("staff");
+    }
+
+    @Test
+    void anAccessTokenOfCognito_namesItsAudienceAsTheClient() throws Exception {
+        Consumer<JsonObject> cognito =
+                claims -> claims.put("token_use", "access").remove("aud");
+
+        assertThat(verify(token(cognito.andThen(claims -> claims.put("client_id", AUDIENCE))))
+                        .user())
+                .isEqualTo("ada");
+        assertRefused(token(cognito.andThen(claims -> claims.put("client_id", "mail"))), "audience");
+        assertRefused(
+                token(claims ->
+                        claims.put("aud", "mail").put("token_use", "access").put("client_id", AUDIENCE)),
+                "audience");
+    }
+
+    @Test
+    void keys_areFetchedWithTheTokenInAFile_andTheirCertificateIsIgnored(@TempDir Path directory) throws Exception {
+        provider.requireToken("of the pod");
+        provider.publish(SmallProvider.describe("1", key).put("x5c", JsonArray.of("AAAA")));
+        verifier = verifier("groups", Files.writeString(directory.resolve("token"), "of the pod\n"));
+
+        assertThat(verify(token(claims -> {})).user()).isEqualTo("ada");
     }
 
     @Test
@@ -227,6 +290,8 @@ class OpenIdProviderTest {
                 .isEqualTo("ada@example.org");
         assertRefused(
                 token(claims -> claims.put("email", "ada@example.org").put("email_verified", false)), "not verified");
+        assertRefused(
+                token(claims -> claims.put("email", "ada@example.org").put("email_verified", "false")), "not verified");
     }
 
     @Test

@@ -102,7 +102,8 @@ class SingleSignOnTest {
         assertThat(groups("ada", 10, "staff", "wheel")).isEqualTo("[\"staff\",\"wheel\"]");
         assertThat(groups("ada", 15, "staff", "root")).isEqualTo("[\"staff\",\"wheel\"]");
         assertThat(groups("ada", 0)).isEqualTo("[\"ada\"]");
-        assertThat(send("a/b", 0).problem()).isEqualTo("401 EAUTH");
+        assertThat(groups("a/b", 0, "/staff")).isEqualTo("[\"staff\"]");
+        assertThat(send("a\nb", 0).problem()).isEqualTo("401 EAUTH");
     }
 
     @Test

@@ -21,6 +21,7 @@ public final class SmallProvider implements AutoCloseable {
     private final AtomicInteger fetches = new AtomicInteger();
     private volatile JsonArray keys = new JsonArray();
     private volatile boolean down;
+    private volatile String requiredToken = "";
 
     public SmallProvider(Vertx vertx) {
         server = vertx.createHttpServer()
@@ -32,6 +33,12 @@ public final class SmallProvider implements AutoCloseable {
     private void answer(HttpServerRequest request) {
         if (down) {
             request.response().setStatusCode(503).end();
+        } else if (!requiredToken.isEmpty()
+                && !("Bearer " + requiredToken).equals(request.getHeader("Authorization"))) {
+            request.response().setStatusCode(403).end();
+        } else if (request.path().equals("/keys")
+                && !request.getHeader("Accept").contains("application/jwk-set+json")) {
+            request.response().setStatusCode(406).end(); // as a Kubernetes API server
         } else if (request.path().equals("/keys")) {
             fetches.incrementAndGet();
             request.response().end(new JsonObject().put("keys", keys).encode());
@@ -49,6 +56,10 @@ public final class SmallProvider implements AutoCloseable {
     /** How often the keys were fetched. */
     int fetches() {
         return fetches.get();
+    }
+
+    void requireToken(String token) {
+        requiredToken = token;
     }
 
     void setDown(boolean isDown) {
