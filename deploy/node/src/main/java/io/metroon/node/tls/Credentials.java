@@ -3,29 +3,35 @@ package io.metroon.node.tls;
 import io.metroon.node.config.TlsFiles;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
 import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.Signature;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
+import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.X509KeyManager;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What {@link TlsFiles} contained at one moment. Checked and used as read, since the files may change in between.
@@ -38,25 +44,81 @@ import org.jspecify.annotations.Nullable;
  */
 record Credentials(TlsFiles files, Buffer certificate, Buffer key, Buffer authority, Buffer revoked) {
     private static final Duration NOTICE = Duration.ofDays(30);
+    private static final String CERTIFICATE = "CERTIFICATE";
+    private static final String NO_KEY = "is not a key in PEM format without password";
+    private static final String NO_AUTHORITY = "contains no certificate in PEM format";
+    private static final String NO_LIST = "contains no list of revoked certificates in PEM format";
     private static final byte[] SAMPLE = {1};
     /** The type of a host name among the subject alternative names (RFC 5280, section 4.2.1.6). */
     private static final int DNS_NAME = 2;
 
     static Credentials read(TlsFiles files) throws IOException {
+        List<Pem> chain = Pem.read(files.certificate(), CERTIFICATE, "is not a certificate in PEM format");
+        Pem key = Pem.read(files.key(), "PRIVATE KEY", NO_KEY).get(0);
+        if (key.isEncrypted()) {
+            throw new IOException(
+                    files.key() + " " + NO_KEY + ": it has a password. Remove that with \"openssl pkey\"");
+        }
+        Path authority = files.authority();
+        Path revoked = files.revoked();
         return new Credentials(
-                files, read(files.certificate()), read(files.key()), read(files.authority()), read(files.revoked()));
+                files,
+                Pem.text(ownFirst(files.certificate(), chain)),
+                Pem.text(List.of(key)),
+                Pem.text(authority == null ? List.of() : Pem.read(authority, CERTIFICATE, NO_AUTHORITY)),
+                revoked == null ? Buffer.buffer() : revoked(revoked));
     }
 
-    private static Buffer read(@Nullable Path file) throws IOException {
+    /** Lists of revoked certificates are often binary, which Java reads as well. */
+    private static Buffer revoked(Path file) throws IOException {
         try {
-            return file == null ? Buffer.buffer() : Buffer.buffer(Files.readAllBytes(file));
-        } catch (NoSuchFileException e) {
-            throw new IOException(file + ": there is no such file", e);
+            return Pem.text(Pem.read(file, "CRL", NO_LIST));
+        } catch (IOException noPem) {
+            if (!Files.isReadable(file)) {
+                throw noPem;
+            }
+            return Buffer.buffer(Files.readAllBytes(file));
         }
     }
 
-    PemKeyCertOptions keyCertificate() {
-        return new PemKeyCertOptions().setCertValue(certificate).setKeyValue(key);
+    /** Some authorities deliver a chain from the root down. TLS needs it the other way. */
+    private static List<Pem> ownFirst(Path file, List<Pem> chain) throws IOException {
+        List<X509Certificate> parsed = new ArrayList<>();
+        for (Pem block : chain) {
+            parsed.add(certificate(file, Pem.text(List.of(block))));
+        }
+        List<Pem> ordered = new ArrayList<>(chain);
+        if (parsed.size() > 1
+                && parsed.get(0).getBasicConstraints() >= 0
+                && parsed.get(parsed.size() - 1).getBasicConstraints() < 0) {
+            Collections.reverse(ordered);
+        }
+        return ordered;
+    }
+
+    /** Vert.x reads keys for RSA and elliptic curves, but not for EdDSA. */
+    KeyCertOptions keyCertificate() {
+        try {
+            if (!own().getPublicKey().getAlgorithm().startsWith("Ed")) {
+                return new PemKeyCertOptions().setCertValue(certificate).setKeyValue(key);
+            }
+            byte[] encoded = Base64.getMimeDecoder().decode(key.toString().replaceAll("-----.*-----", ""));
+            Certificate[] chain = CertificateFactory.getInstance("X.509")
+                    .generateCertificates(new ByteArrayInputStream(certificate.getBytes()))
+                    .toArray(Certificate[]::new);
+            KeyStore store = KeyStore.getInstance("JKS");
+            store.load(null, null);
+            store.setKeyEntry(
+                    "own",
+                    KeyFactory.getInstance("EdDSA").generatePrivate(new PKCS8EncodedKeySpec(encoded)),
+                    new char[0],
+                    chain);
+            KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+            keys.init(store, new char[0]);
+            return KeyCertOptions.wrap(keys);
+        } catch (IOException | GeneralSecurityException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
     }
 
     /**
@@ -67,26 +129,28 @@ record Credentials(TlsFiles files, Buffer certificate, Buffer key, Buffer author
     void check(Vertx vertx) throws IOException {
         X509Certificate own = own();
         try {
-            KeyStore store = keyCertificate().loadKeyStore(vertx);
             X509KeyManager keys = (X509KeyManager)
                     keyCertificate().getKeyManagerFactory(vertx).getKeyManagers()[0];
-            PrivateKey found = keys.getPrivateKey(store.aliases().nextElement());
-            if (found != null && !isPair(found, own)) {
+            String[] aliases = keys.getServerAliases(own.getPublicKey().getAlgorithm(), null);
+            if (aliases == null || !isPair(keys.getPrivateKey(aliases[0]), own)) {
                 throw new IOException(files.key() + " is not the key of " + files.certificate());
             }
         } catch (IOException e) {
             throw e;
         } catch (Exception e) {
-            throw new IOException(files.key() + " is not a key in PEM format without password: " + e.getMessage(), e);
+            throw new IOException(
+                    files.key() + " is not the key of " + files.certificate() + ", which needs one for "
+                            + own.getPublicKey().getAlgorithm() + ", or it is damaged",
+                    e);
         }
         if (files.revoked() != null && revocations() == 0) {
-            throw new IOException(files.revoked() + " contains no list of revoked certificates in PEM format");
+            throw new IOException(files.revoked() + " " + NO_LIST);
         }
         if (files.authority() != null) {
             try {
                 new PemTrustOptions().addCertValue(authority).getTrustManagerFactory(vertx);
             } catch (Exception e) {
-                throw new IOException(files.authority() + " contains no certificate in PEM format", e);
+                throw new IOException(files.authority() + " has a damaged certificate", e);
             }
         }
     }
@@ -144,11 +208,15 @@ record Credentials(TlsFiles files, Buffer certificate, Buffer key, Buffer author
     }
 
     private X509Certificate own() throws IOException {
+        return certificate(files.certificate(), certificate);
+    }
+
+    private static X509Certificate certificate(Path file, Buffer certificate) throws IOException {
         try {
             return (X509Certificate) CertificateFactory.getInstance("X.509")
                     .generateCertificate(new ByteArrayInputStream(certificate.getBytes()));
         } catch (GeneralSecurityException e) {
-            throw new IOException(files.certificate() + " is not a certificate in PEM format", e);
+            throw new IOException(file + " has a damaged certificate", e);
         }
     }
 }

@@ -18,10 +18,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
@@ -47,6 +49,7 @@ public final class NodeCertificates implements PeerTls {
     /** Absent if no certificate can name a user. */
     private volatile @Nullable UserCertificates users;
 
+    private final Set<String> hosts = ConcurrentHashMap.newKeySet();
     private volatile String refusal = "";
 
     /**
@@ -66,6 +69,7 @@ public final class NodeCertificates implements PeerTls {
         check(loaded);
         toGateways = toGateways(loaded);
         users = users(loaded);
+        hosts.addAll(loaded.clients.hosts());
     }
 
     /**
@@ -131,6 +135,9 @@ public final class NodeCertificates implements PeerTls {
             if (found.expiry.isBefore(Instant.now()) && found.expiry.isBefore(loaded.expiry)) {
                 throw new IOException("the new certificate ran out on " + day(found.expiry));
             }
+            Set<String> names = found.clients.hosts();
+            hosts.addAll(names);
+            hosts.retainAll(names);
             loaded = found;
             toGateways = toGateways(found);
             users = named;
@@ -183,9 +190,9 @@ public final class NodeCertificates implements PeerTls {
                         .map(CertifiedUser::name);
     }
 
-    /** The host names for which the certificate for clients is valid, in lower case. */
-    public Set<String> hosts() throws IOException {
-        return loaded.clients.hosts();
+    /** The host names for which the certificate for clients is valid, in lower case. The set follows renewals. */
+    public Set<String> hosts() {
+        return Collections.unmodifiableSet(hosts);
     }
 
     private boolean requiresCertificate() {

@@ -1,0 +1,160 @@
+package io.metroon.node.tls;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import io.metroon.certificates.Authority;
+import io.metroon.certificates.Authority.Life;
+import io.metroon.certificates.Subject;
+import io.metroon.node.config.Address;
+import io.metroon.node.config.NodeConfig;
+import io.metroon.node.config.TlsFiles;
+import io.vertx.core.Vertx;
+import io.vertx.core.net.ConnectOptions;
+import io.vertx.core.net.NetServer;
+import io.vertx.core.net.NetServerOptions;
+import io.vertx.junit5.VertxExtension;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.util.Base64;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Certificates and keys in the forms that people have. */
+@ExtendWith(VertxExtension.class)
+class NodeCertificatesTest {
+    @TempDir
+    private Path directory;
+
+    private Vertx vertx;
+    private Authority authority;
+    private String certificate;
+    private String key;
+
+    @BeforeEach
+    void issue(Vertx injected) throws IOException {
+        vertx = injected;
+        authority = new Authority(directory.resolve("authority"));
+        authority.create(Life.OF_AUTHORITY);
+        issue("old.example");
+    }
+
+    private void issue(String host) throws IOException {
+        Authority.Issued issued =
+                authority.issue(host, Subject.server("node", "metroon:node", List.of(host)), Life.OF_CERTIFICATE);
+        certificate = Files.readString(issued.certificate());
+        key = Files.readString(issued.key());
+    }
+
+    private TlsFiles write(byte[] certificateFile, byte[] keyFile) throws IOException {
+        return new TlsFiles(
+                Files.write(directory.resolve("crt"), certificateFile),
+                Files.write(directory.resolve("key"), keyFile),
+                authority.certificate());
+    }
+
+    private NodeCertificates load(byte[] certificateFile, byte[] keyFile) throws IOException {
+        NodeConfig.Addresses own = new NodeConfig.Addresses(1, Address.loopback(0), Address.loopback(0));
+        return NodeCertificates.of(
+                vertx, new NodeConfig(1, directory, List.of(own)).with(write(certificateFile, keyFile)));
+    }
+
+    private NodeCertificates load(String certificateFile, String keyFile) throws IOException {
+        return load(certificateFile.getBytes(UTF_8), keyFile.getBytes(UTF_8));
+    }
+
+    @Test
+    void whatSurroundsTheBlocks_andTheirOrder_doNotMatter() throws IOException {
+        String root = Files.readString(authority.certificate());
+        for (NodeCertificates loaded : List.of(
+                load("\uFEFF" + certificate, "\uFEFF" + key),
+                load(key + certificate, certificate + key),
+                load(root + certificate, key),
+                load(certificate.indent(4).replace("\n", "\r\n"), key.replace('\n', ' ')),
+                load(certificate.getBytes(UTF_16), key.getBytes(UTF_16)))) {
+            assertThat(loaded.hosts()).containsExactly("old.example");
+        }
+    }
+
+    @Test
+    void aRefusal_saysWhatTheFileHasInstead() {
+        assertThatIOException().isThrownBy(() -> load(key, key)).withMessageEndingWith("only PRIVATE KEY");
+        assertThatIOException()
+                .isThrownBy(() -> load(certificate, key.replace("PRIVATE", "ENCRYPTED PRIVATE")))
+                .withMessageContaining("it has a password");
+        assertThatIOException()
+                .isThrownBy(() -> load(certificate.substring(0, 200), key))
+                .withMessageContaining("no line that ends it");
+        byte[] der = Base64.getMimeDecoder().decode(certificate.replaceAll("-----.*-----", ""));
+        assertThatIOException().isThrownBy(() -> load(der, key.getBytes(UTF_8))).withMessageContaining("it is binary");
+    }
+
+    @Test
+    void hostNames_followARenewal() throws IOException {
+        NodeCertificates loaded = load(certificate, key);
+        Set<String> hosts = loaded.hosts();
+
+        issue("new.example");
+        write(certificate.getBytes(UTF_8), key.getBytes(UTF_8));
+
+        assertThat(loaded.reload()).isTrue();
+        assertThat(hosts).containsExactly("new.example");
+    }
+
+    @Tag("full")
+    @Test
+    void aKeyForEd25519_servesConnections() throws Exception {
+        Path file = directory.resolve("ed.p12");
+        String keytool =
+                Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
+        Process making = new ProcessBuilder(
+                        keytool,
+                        "-genkeypair",
+                        "-keyalg",
+                        "Ed25519",
+                        "-dname",
+                        "CN=files",
+                        "-storepass",
+                        "secret",
+                        "-keystore",
+                        file.toString())
+                .start();
+        assertThat(making.waitFor()).isZero();
+        KeyStore store = KeyStore.getInstance(file.toFile(), "secret".toCharArray());
+        String own = pem("CERTIFICATE", store.getCertificate("mykey").getEncoded());
+        Files.writeString(authority.certificate(), own);
+
+        NodeCertificates loaded = load(
+                own,
+                pem("PRIVATE KEY", store.getKey("mykey", "secret".toCharArray()).getEncoded()));
+
+        NetServer server = vertx.createNetServer(new NetServerOptions()
+                        .setSsl(true)
+                        .setKeyCertOptions(loaded.forClients().getKeyCertOptions()))
+                .connectHandler(socket -> {})
+                .listen(0, "127.0.0.1")
+                .await();
+        ConnectOptions to = new ConnectOptions()
+                .setHost("127.0.0.1")
+                .setPort(server.actualPort())
+                .setSsl(true)
+                .setSslOptions(loaded.outgoing());
+        assertThat(vertx.createNetClient().connect(to).await().peerCertificates())
+                .containsExactly(store.getCertificate("mykey"));
+        assertThatIOException().isThrownBy(() -> load(own, key)).withMessageContaining("is not the key of");
+    }
+
+    private static String pem(String label, byte[] bytes) {
+        return Pem.text(List.of(new Pem(label, Base64.getEncoder().encodeToString(bytes))))
+                .toString();
+    }
+}
