@@ -89,7 +89,7 @@ public record ContentSettings(
 
         @Override
         public ContentSettings deserialize(JsonParser parser, DeserializationContext context) throws IOException {
-            JsonNode tree = context.readTree(parser);
+            JsonNode tree = section("content", context.readTree(parser), context);
             Map<String, JsonNode> values = new TreeMap<>();
             tree.properties().forEach(field -> values.put(field.getKey(), field.getValue()));
             ContentSettings read = read(values, context);
@@ -109,7 +109,8 @@ public record ContentSettings(
             Map<String, String> settings = new TreeMap<>();
             JsonNode given = values.remove("settings");
             if (given != null) {
-                given.properties()
+                section("content.settings", given, context)
+                        .properties()
                         .forEach(field ->
                                 settings.put(field.getKey(), field.getValue().asText()));
             }
@@ -123,6 +124,16 @@ public record ContentSettings(
                     number(values, "scrubBytesPerSecond", DEFAULT.scrubBytesPerSecond, context));
         }
 
+        private static JsonNode section(String name, JsonNode value, DeserializationContext context)
+                throws IOException {
+            if (!value.isObject() && !value.isNull()) {
+                throw context.instantiationException(
+                        ContentSettings.class,
+                        new IllegalArgumentException(name + " is a section with keys, not " + value));
+            }
+            return value;
+        }
+
         private static long number(
                 Map<String, JsonNode> values, String name, long byDefault, DeserializationContext context)
                 throws IOException {
@@ -130,9 +141,10 @@ public record ContentSettings(
             if (value == null) {
                 return byDefault;
             }
-            if (!value.canConvertToLong() || !value.isIntegralNumber()) {
+            if (!value.asText().matches("-?[0-9]{1,18}")) {
                 throw context.instantiationException(
-                        ContentSettings.class, new IllegalArgumentException("content." + name + " is a number"));
+                        ContentSettings.class,
+                        new IllegalArgumentException("content." + name + " is a whole number, not " + value));
             }
             return value.asLong();
         }

@@ -1,18 +1,17 @@
 package io.metroon.node.config;
 
-import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.cfg.CoercionAction;
+import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
 import com.fasterxml.jackson.databind.deser.std.FromStringDeserializer;
-import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import com.fasterxml.jackson.databind.type.LogicalType;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
@@ -21,15 +20,12 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * Reads and writes {@link NodeConfig} as YAML. Strict, since a setting must not be ignored silently: unknown, duplicate
- * and missing keys are refused, and values of the wrong type. Relative paths begin at the directory of the file.
+ * and missing keys are refused, and values of the wrong type. Numbers may be quoted, as templates write them. Relative paths begin at the directory of the file.
  */
 public final class NodeConfigFile {
     /** The attribute with the file that is read, absolute. */
@@ -39,7 +35,10 @@ public final class NodeConfigFile {
             .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
             .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
+            .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+            .enable(DeserializationFeature.ACCEPT_SINGLE_VALUE_AS_ARRAY)
+            .withCoercionConfig(
+                    LogicalType.Boolean, from -> from.setCoercion(CoercionInputShape.Integer, CoercionAction.Fail))
             .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)
             .enable(YAMLGenerator.Feature.MINIMIZE_QUOTES)
             .enable(YAMLGenerator.Feature.ALWAYS_QUOTE_NUMBERS_AS_STRINGS)
@@ -90,14 +89,20 @@ public final class NodeConfigFile {
         } catch (JsonProcessingException e) {
             String sources =
                     others.stream().map(NodeSettings.Given::source).distinct().collect(Collectors.joining(", "));
-            throw ConfigException.of(
-                    file + (Files.exists(file) ? "" : ", which is missing,") + " with " + sources + ": " + reason(e));
+            YamlError error = new YamlError(e);
+            boolean replaced = others.stream()
+                    .map(other -> other.setting().name())
+                    .anyMatch(name ->
+                            error.key().startsWith(name) || error.reason().contains(name + " is"));
+            int line = Files.exists(file) && !replaced ? error.line(YamlText.read(file)) : 0;
+            String place = Files.exists(file) ? (line > 0 ? ", line " + line + "," : "") : ", which is missing,";
+            throw ConfigException.of(file + place + " with " + sources + ": " + error.reason());
         }
     }
 
     /** The keys and values of a file, with other settings in place of some of its own. */
     static ObjectNode tree(Path file, Collection<NodeSettings.Given> others) throws ConfigException, IOException {
-        String text = Files.exists(file) ? Files.readString(file) : "";
+        String text = Files.exists(file) ? YamlText.read(file) : "";
         try {
             ObjectNode tree = parse(text) instanceof ObjectNode keys ? keys : YAML.createObjectNode();
             for (NodeSettings.Given other : others) {
@@ -105,7 +110,7 @@ public final class NodeConfigFile {
             }
             return tree;
         } catch (JsonProcessingException e) {
-            throw ConfigException.at(file, lineOf(e, text), reason(e), e);
+            throw refused(file, text, e);
         }
     }
 
@@ -116,7 +121,7 @@ public final class NodeConfigFile {
     static <T> T read(Path file, Class<T> type) throws ConfigException, IOException {
         String text = "";
         try {
-            text = Files.readString(file);
+            text = YamlText.read(file);
             T read = YAML.readerFor(type)
                     .withAttribute(FILE, file.toAbsolutePath())
                     .readValue(text);
@@ -127,7 +132,7 @@ public final class NodeConfigFile {
         } catch (NoSuchFileException e) {
             throw ConfigException.at(file, 0, "there is no such file", e);
         } catch (JsonProcessingException e) {
-            throw ConfigException.at(file, lineOf(e, text), reason(e), e);
+            throw refused(file, text, e);
         }
     }
 
@@ -218,53 +223,8 @@ public final class NodeConfigFile {
         return tree;
     }
 
-    private static int lineOf(JsonProcessingException e, String text) {
-        if (e instanceof UnrecognizedPropertyException unknown) {
-            return lineOfKey(unknown.getPropertyName(), text);
-        }
-        JsonLocation location = e.getLocation();
-        return location == null ? 0 : location.getLineNr();
-    }
-
-    // Jackson reports an unknown key only after it has read the whole record, with the position of the record's end.
-    private static int lineOfKey(String key, String text) {
-        Pattern form = Pattern.compile("(^|[\\s{,-])[\"']?" + Pattern.quote(key) + "[\"']?\\s*:");
-        List<String> lines = text.lines().toList();
-        return IntStream.range(0, lines.size())
-                        .filter(line -> form.matcher(lines.get(line)).find())
-                        .findFirst()
-                        .orElse(-1)
-                + 1;
-    }
-
-    private static String reason(JsonProcessingException e) {
-        if (e instanceof UnrecognizedPropertyException unknown) {
-            List<String> known = unknown.getKnownPropertyIds().stream()
-                    .map(String::valueOf)
-                    .sorted()
-                    .toList();
-            return "unknown key \"" + unknown.getPropertyName() + "\"; known here: " + String.join(", ", known)
-                    + SimilarKey.among(known, unknown.getPropertyName())
-                            .map(key -> ". Is \"" + key + "\" meant?")
-                            .orElse("");
-        }
-        String where = e instanceof JsonMappingException mapping ? path(mapping.getPath()) : "";
-        // Jackson appends the position after the first line.
-        String message = e.getCause() instanceof IllegalArgumentException cause
-                ? String.valueOf(cause.getMessage())
-                : e.getOriginalMessage().lines().findFirst().orElse("it can't be read");
-        return where.isEmpty() ? message : where + ": " + message;
-    }
-
-    private static String path(List<JsonMappingException.Reference> references) {
-        StringBuilder path = new StringBuilder();
-        for (JsonMappingException.Reference reference : references) {
-            if (reference.getFieldName() == null) {
-                path.append('[').append(reference.getIndex() + 1).append(']');
-            } else {
-                path.append(path.isEmpty() ? "" : ".").append(reference.getFieldName());
-            }
-        }
-        return path.toString();
+    private static ConfigException refused(Path file, String text, JsonProcessingException failure) {
+        YamlError error = new YamlError(failure);
+        return ConfigException.at(file, error.line(text), error.reason(), failure);
     }
 }

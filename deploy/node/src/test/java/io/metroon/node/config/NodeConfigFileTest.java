@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -158,9 +159,9 @@ class NodeConfigFileTest {
                         + " insecureAllowAnyone, lease, members, node, tls",
                 "node: 1,            | node: 1, htp: x,       | line 4: unknown key \"htp\"; known here: http, node,"
                         + " peer",
-                "node: 1\\n          | node: 1\\nnode: 2\\n   | line 2: Duplicate field 'node'",
-                "node: 1\\n          | node: one\\n           | node:",
-                "node: 1\\n          |                        | Missing required creator property 'node'",
+                "node: 1\\n          | node: 1\\nnode: 2\\n   | line 2: the key \"node\" is there twice",
+                "node: 1\\n          | node: one\\n           | line 1: node: it must be a whole number, not \"one\"",
+                "node: 1\\n          |                        | the key \"node\" is missing",
                 "node: 1\\n          | node: 2\\n             | node 2 is not among the members",
                 "data: .*\\n          | data:\\n                | data is empty",
                 "127.0.0.1:8420      | 127.0.0.1              | \"127.0.0.1\" is not host:port",
@@ -204,6 +205,43 @@ class NodeConfigFileTest {
                     .isThrownBy(() -> read(yaml))
                     .withMessageContaining(refusal);
         }
+    }
+
+    @Test
+    void read_whatHasOnlyOneMeaning_isTaken() throws Exception {
+        NodeConfig plain = read(GOOD + "content: {sweepMillis: 500}\nhttp: {publicUrls: [https://a.example]}");
+        String typed =
+                GOOD.replace("node: 1\n", "node:\t\"1\"\t# it's \u0007\n\t\n").replace("data: ", "data:\u00A0")
+                        + "insecureAllowAnyone: 'false'\ncontent: {sweepMillis: '500'}\nhttp: {publicUrls: https://a.example}";
+
+        assertThat(read("\uFEFF" + typed.replace("\n", "\r\n"))).isEqualTo(plain);
+        Path wide = Files.writeString(directory.resolve("node.yaml"), typed, StandardCharsets.UTF_16);
+        assertThat(NodeConfigFile.read(wide)).isEqualTo(plain);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+                http:~<TAB>idleSeconds: 90              | line 6: it is indented with a tab
+                http:~  idleSeconds: 90~ requestsMax: 1 | line 7: the indentation
+                http:~  requestsMax: 9~  idleSeconds: 1 | line 7: http: http.idleSeconds is 61 or more
+                http:~  idleSeconds: 90s                | line 6: http.idleSeconds: it must be a whole number, not "90s"
+                http:~  idleSeconds:90                  | line 5: http: it must be a section
+                http: {idleSeconds: 90~                 | line 5: a { or [ is not closed
+                diskHeadroomMib: 1.5                    | line 5: diskHeadroomMib: it must be a whole number
+                diskHeadroomMib: 99999999999            | line 5: diskHeadroomMib: the number is too large
+                diskHeadroomMib = 5                     | line 5: a line must be like "key: value"
+                insecureAllowAnyone: 2                  | line 5: insecureAllowAnyone: it must be true or false
+                content: s3                             | line 5: content: content is a section with keys
+                tls: {key: /k}                          | line 5: the key "tls.certificate" is missing
+                tls:~  key: "/k~  certificate: /c       | line 6: a quotation mark is not closed
+                tls:~  key: \u201C/k\u201D              | line 6: \u201C is a typographic quotation mark
+                tls:~  key: @k                          | line 6: a value that begins with this character
+                ---~node: 2                             | line 6: a second document
+                """)
+    void read_aMistake_isNamedWithItsLine(String more, String message) {
+        assertThatExceptionOfType(ConfigException.class)
+                .isThrownBy(() -> read(GOOD + more.replace('~', '\n').replace("<TAB>", "\t")))
+                .withMessageContaining(message);
     }
 
     @Test

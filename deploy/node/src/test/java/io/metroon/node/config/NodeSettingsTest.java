@@ -81,7 +81,7 @@ class NodeSettingsTest {
         refuses(
                 Map.of(),
                 Map.of("METROON_NODE", "1"),
-                "node.yaml, which is missing, with METROON_NODE: data: Missing required");
+                "node.yaml, which is missing, with METROON_NODE: the key \"data\" is missing");
     }
 
     @Test
