@@ -8,6 +8,7 @@ import io.metroon.gateway.http.GatewayConfig.Bounds;
 import io.metroon.gateway.http.GatewayConfig.Shares;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.FeatureLevel;
+import io.metroon.namespace.ServiceException;
 import io.metroon.namespace.ServiceException.Kind;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
@@ -143,6 +144,28 @@ final class WatchTest {
             assertThat(metroon.send("GET", "/v1/watch/", "Last-Event-ID", "-1").problem())
                     .isEqualTo("400 EINVAL");
             assertThat(metroon.send("GET", "/v1/watch/?since=1").problem()).isEqualTo("400 EINVAL");
+        }
+    }
+
+    @Test
+    void anEventSource_getsAnEmptyStreamFromANodeThatCannotAnswer_soThatItConnectsAgain(Vertx vertx) {
+        try (RunningGateway metroon = new RunningGateway(vertx)) {
+            String[] source = {"Accept", "text/event-stream"};
+            for (ServiceException.Kind kind :
+                    List.of(ServiceException.Kind.UNAVAILABLE, ServiceException.Kind.OVERLOADED)) {
+                metroon.service.fail(kind);
+
+                Answer answer = metroon.send("GET", "/v1/watch/", source);
+
+                assertThat(answer.status()).isEqualTo(200);
+                assertThat(answer.header("content-type")).isEqualTo("text/event-stream");
+                assertThat(answer.text()).matches(": .*\nretry: 1000\n\n");
+                assertThat(metroon.send("GET", "/v1/watch/").status()).isEqualTo(503);
+                assertThat(metroon.send("GET", "/v1/watch/?live=false", source).status())
+                        .isEqualTo(503);
+            }
+            assertThat(metroon.send("GET", "/v1/watch/?after=x", source).status())
+                    .isEqualTo(400);
         }
     }
 

@@ -138,4 +138,19 @@ final class WebHdfsErrorsTest {
         assertThat(answer.status()).isEqualTo(405);
         assertThat(answer.header("allow")).contains("GET", "PUT", "POST", "DELETE");
     }
+
+    @Test
+    void whatClientsAskOnTheirWay_isAnsweredAsByHdfs() {
+        metroon.send("PUT", "/v1/fs/job.jar");
+
+        assertThat(remote(hdfs("GET", "/new", "op=LISTSTATUS")).path("message").asText())
+                .contains("does not exist", "/new");
+        assertThat(remote(hdfs("PUT", "/job.jar", "op=MKDIRS")).path("message").asText())
+                .contains("already exists");
+        assertThat(hdfs("GET", "/", "op=GETDELEGATIONTOKEN").text()).isEqualTo("{\"Token\":null}");
+        assertThat(hdfs("PUT", "/job.jar", "op=SETREPLICATION&replication=10").text())
+                .isEqualTo("{\"boolean\":true}");
+        assertThat(hdfs("PUT", "/", "op=SETREPLICATION").text()).isEqualTo("{\"boolean\":false}");
+        assertThat(hdfs("PUT", "/new", "op=SETREPLICATION").text()).isEqualTo("{\"boolean\":false}");
+    }
 }

@@ -101,7 +101,8 @@ public final class Dispatcher {
         place.onTransfer(turn::end);
         request.response().closeHandler(gone -> end.run());
         answer(request, sender, place, turn, facade, resource)
-                .otherwise(failure -> facade.error(HttpErrors.of(failure)).at(HttpErrors.revisionOf(failure)))
+                .otherwise(failure ->
+                        resource.error(request, HttpErrors.of(failure), facade).at(HttpErrors.revisionOf(failure)))
                 // Refusals have their turns too: they would keep the event loop busy for a client that ignores them.
                 .compose(response -> turn.isTaken()
                         ? Future.succeededFuture(response)

@@ -3,9 +3,12 @@ package io.metroon.gateway.http;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +25,7 @@ public final class Resource {
     private boolean urgent;
     private Set<HttpMethod> pastReads = Set.of();
     private @Nullable Admission admission;
+    private BiFunction<HttpServerRequest, Problem, Optional<Response>> refusal = (request, problem) -> Optional.empty();
     private @Nullable String otherThanJson;
     private volatile Choice recent = new Choice("*/*", Json.MEDIA_TYPE);
 
@@ -135,6 +139,16 @@ public final class Resource {
     /** Who may use it. */
     public Access access() {
         return access;
+    }
+
+    /** Answers some failures in its own way, instead of with the error of its façade. */
+    public Resource refusing(BiFunction<HttpServerRequest, Problem, Optional<Response>> own) {
+        refusal = own;
+        return this;
+    }
+
+    Response error(HttpServerRequest request, Problem problem, Facade facade) {
+        return refusal.apply(request, problem).orElseGet(() -> facade.error(problem));
     }
 
     Admission admissionOr(Admission usual) {

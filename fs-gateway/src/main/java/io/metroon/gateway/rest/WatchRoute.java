@@ -5,6 +5,7 @@ import io.metroon.gateway.http.Exchange;
 import io.metroon.gateway.http.HeaderNames;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.PathDecoder;
+import io.metroon.gateway.http.Problem;
 import io.metroon.gateway.http.QueryParameters;
 import io.metroon.gateway.http.Resource;
 import io.metroon.gateway.http.Response;
@@ -12,8 +13,11 @@ import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +36,23 @@ final class WatchRoute {
     Resource resource() {
         return Resource.under(Access.USERS, "/v1/watch")
                 .reads(HttpMethod.GET, ChangeEvents.MEDIA_TYPE, this::watch)
-                .limitedBy(streams.admission());
+                .limitedBy(streams.admission())
+                .refusing(WatchRoute::endedStream);
+    }
+
+    /**
+     * {@code EventSource} connects again after a stream has ended, but never after a status other than 200. So what may
+     * work later is an empty stream for it. It is recognized by what it accepts.
+     */
+    private static Optional<Response> endedStream(HttpServerRequest request, Problem problem) {
+        if (problem.retry() == Problem.Retry.NO
+                || !ChangeEvents.MEDIA_TYPE.equals(request.getHeader(HttpHeaders.ACCEPT))
+                || String.valueOf(request.query()).contains("live=false")) {
+            return Optional.empty();
+        }
+        Buffer stream = Buffer.buffer(": " + problem.detail().replaceAll("\\R", " ") + "\nretry: 1000\n\n");
+        return Optional.of(Response.whole(Response.OK, ChangeEvents.MEDIA_TYPE, stream)
+                .with(HttpHeaders.CACHE_CONTROL, "no-store"));
     }
 
     private Future<Response> watch(Exchange call) {

@@ -81,7 +81,7 @@ final class RemoteExceptions {
             json.writeObjectFieldStart("RemoteException");
             json.writeStringField("exception", thrown.simpleName());
             json.writeStringField("javaClassName", thrown.name());
-            json.writeStringField("message", problem.detail());
+            json.writeStringField("message", message(problem));
             json.writeEndObject();
             json.writeEndObject();
         }));
@@ -89,6 +89,16 @@ final class RemoteExceptions {
             response = response.with(header.name(), header.value());
         }
         return response;
+    }
+
+    /** Clients such as hdfscli tell these errors by the words of HDFS. */
+    private static String message(Problem problem) {
+        if (problem.code().equals(ErrorCode.ENOENT.name())) {
+            return "File does not exist: " + problem.detail();
+        }
+        boolean unsaid = problem.code().equals(ErrorCode.EEXIST.name())
+                && !problem.detail().contains("already exists");
+        return unsaid ? "File already exists: " + problem.detail() : problem.detail();
     }
 
     private static JavaClass classOf(Problem problem) {

@@ -4,7 +4,10 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.NodeInfo;
 import io.metroon.gateway.http.Response;
+import io.metroon.namespace.EntryType;
+import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.Query;
+import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.Stat;
 import io.vertx.core.Future;
@@ -39,6 +42,18 @@ final class StorageOperations {
             json.writeStringField("keyProviderUri", "");
             json.writeNumberField("defaultStoragePolicyId", 0);
         }));
+    }
+
+    /** Changes nothing, since the cluster decides how many copies there are. MapReduce asks for it with each job. True for a file. */
+    static Future<Response> setReplication(HdfsRequest request) {
+        return request.call()
+                .query(new Query.GetStat(request.path(), true, false))
+                .map(answer -> {
+                    boolean missing = answer.reply() instanceof Refusal refusal && refusal.code() == ErrorCode.ENOENT;
+                    return HdfsResponses.bool(
+                                    !missing && HdfsResponses.stat(answer).type() == EntryType.FILE)
+                            .at(answer.revision());
+                });
     }
 
     /** Free space on this node's disk, and the size of all files. */

@@ -50,4 +50,9 @@ final class TokenEcho {
             json.writeEndObject();
         });
     }
+
+    /** As HDFS without Kerberos. A client that has Kerberos for other clusters asks before each first request, and fails on an error. */
+    static Future<Response> noDelegationToken(HdfsRequest request) {
+        return Future.succeededFuture(HdfsResponses.document(json -> json.writeNullField("Token")));
+    }
 }
