@@ -14,5 +14,6 @@ EXPOSE 8420 8520
 
 ENTRYPOINT ["metroon"]
 CMD ["node"]
+# Healthy while the node has a quorum. It needs no login.
 HEALTHCHECK --start-period=60s --interval=60s --timeout=15s \
     CMD ["metroon", "status"]

@@ -3,8 +3,8 @@ name: metroon
 
 x-node: &node
   image: metroon
-  # A node that refuses to start would do so again.
-  restart: on-failure:5
+  # With on-failure, a node would stay down after a reboot.
+  restart: unless-stopped
   stop_grace_period: 35s
   read_only: true
   tmpfs:

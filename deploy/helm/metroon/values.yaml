@@ -25,3 +25,12 @@ resources:
 
 # Environment variables of all nodes. They replace settings of node.yaml, for example METROON_DISK_HEADROOM_MIB: "1024".
 env: {}
+
+# Secrets and config maps whose keys become environment variables, for example [{secretRef: {name: s3}}].
+envFrom: []
+
+# Further volumes, as in a pod, for credentials and certificates. Nodes notice when these change, unless a mount has a subPath.
+#   extraVolumes: [{name: s3, secret: {secretName: s3}}]
+#   extraVolumeMounts: [{name: s3, mountPath: /etc/s3, readOnly: true}]
+extraVolumes: []
+extraVolumeMounts: []

@@ -3,14 +3,23 @@ app.kubernetes.io/name: metroon
 app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end }}
 
-{{- define "metroon.container" -}}
+{{- define "metroon.image" -}}
 image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
 imagePullPolicy: {{ .Values.image.pullPolicy }}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities:
+    drop: [ALL]
 env:
   - name: NODE
     valueFrom:
       fieldRef:
         fieldPath: metadata.labels['apps.kubernetes.io/pod-index']
+{{- end }}
+
+{{- define "metroon.container" -}}
+{{ include "metroon.image" . }}
   - name: METROON_ENDPOINTS
     value: https://{{ .Release.Name }}.{{ .Release.Namespace }}.svc:8420
   - name: METROON_CA
@@ -27,19 +36,20 @@ env:
   - name: {{ $name }}
     value: {{ $value | quote }}
   {{- end }}
-securityContext:
-  allowPrivilegeEscalation: false
-  readOnlyRootFilesystem: true
-  capabilities:
-    drop: [ALL]
+{{- with .Values.envFrom }}
+envFrom:
+  {{- toYaml . | nindent 2 }}
+{{- end }}
 volumeMounts:
   - name: data
     mountPath: /var/lib/metroon
   # Only the node's own key.
   - name: settings
     mountPath: /etc/metroon
-    subPathExpr: node-$(NODE)
     readOnly: true
   - name: tmp
     mountPath: /tmp
+  {{- with .Values.extraVolumeMounts }}
+  {{- toYaml . | nindent 2 }}
+  {{- end }}
 {{- end }}

@@ -44,6 +44,21 @@ spec:
                 matchLabels:
                   {{- include "metroon.labels" . | nindent 18 }}
       initContainers:
+        # Runs beside the node, and copies its files whenever they change. A mount with subPathExpr would be empty after that.
+        - name: settings
+          restartPolicy: Always
+          command: [sh, -c, {{ .Files.Get "files/copy-settings.sh" | quote }}, copy-settings, /secrets/node-$(NODE), /etc/metroon]
+          {{- include "metroon.image" . | nindent 10 }}
+          resources:
+            requests: {cpu: 1m, memory: 8Mi}
+            limits: {memory: 32Mi}
+          startupProbe:
+            exec: {command: [test, -e, /etc/metroon/.copied]}
+            periodSeconds: 1
+            failureThreshold: 60
+          volumeMounts:
+            - {name: secrets, mountPath: /secrets, readOnly: true}
+            - {name: settings, mountPath: /etc/metroon}
         - name: format
           args: {{ get $starts .Values.start | required "start is init, add or replace" | toJson }}
           {{- include "metroon.container" . | nindent 10 }}
@@ -78,7 +93,12 @@ spec:
       volumes:
         - name: tmp
           emptyDir: {}
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
         - name: settings
+          emptyDir: {medium: Memory, sizeLimit: 4Mi}
+        - name: secrets
           projected:
             defaultMode: 0440
             sources:

@@ -6,6 +6,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.dns.AddressResolverOptions;
 import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
@@ -17,10 +18,15 @@ import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.ClientSSLOptions;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -62,7 +68,10 @@ final class VertxTransport implements Transport {
         this.tls = options(tls);
         FileSystemOptions noFileCache =
                 new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false);
+        List<String> domains = searchDomains(Path.of("/etc/resolv.conf"));
         vertx = Vertx.vertx(new VertxOptions()
+                .setAddressResolverOptions(
+                        new AddressResolverOptions().setSearchDomains(domains.isEmpty() ? null : domains))
                 .setEventLoopPoolSize(1)
                 .setWorkerPoolSize(1)
                 .setInternalBlockingPoolSize(1)
@@ -71,6 +80,24 @@ final class VertxTransport implements Transport {
         context = vertx.getOrCreateContext();
         http = client(new PoolOptions().setHttp1MaxSize(connectionsMax).setMaxWaitQueueSize(WAITING_MAX));
         streams = client(new PoolOptions().setHttp1MaxSize(STREAMS_MAX));
+    }
+
+    /** The search domains of this machine. Unless it is given them, Vert.x ignores the option {@code ndots}. */
+    private static List<String> searchDomains(Path resolvConf) {
+        try {
+            return Files.readAllLines(resolvConf, StandardCharsets.ISO_8859_1).stream()
+                    .map(line -> List.of(line.replaceFirst("[#;].*", "").strip().split("\\s+", -1)))
+                    .filter(words ->
+                            words.get(0).equals("search") || words.get(0).equals("domain"))
+                    .reduce((earlier, last) -> last)
+                    .map(words -> words.stream()
+                            .skip(1)
+                            .filter(domain -> !domain.equals("."))
+                            .toList())
+                    .orElse(List.of());
+        } catch (IOException none) {
+            return List.of();
+        }
     }
 
     private HttpClient client(PoolOptions pool) {

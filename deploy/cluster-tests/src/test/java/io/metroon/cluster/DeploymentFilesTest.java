@@ -33,7 +33,27 @@ class DeploymentFilesTest {
             assertThat(run(template + values + " | node schemas.mjs").lines())
                     .contains("StatefulSet", "Service", "PodDisruptionBudget");
         }
+        String secrets = "'extraVolumes[0].name=s3,extraVolumes[0].secret.secretName=s3,extraVolumeMounts[0].name=s3,"
+                + "extraVolumeMounts[0].mountPath=/etc/s3,envFrom[0].secretRef.name=keys'";
+        assertThat(run(template + secrets + " | tee objects | node schemas.mjs; cat objects"))
+                .contains("secretName: s3", "mountPath: /etc/s3", "name: keys")
+                .doesNotContain("subPathExpr:");
         assertThat(run("! " + template + "nodes=three | node schemas.mjs")).contains("replicas must be integer");
+    }
+
+    @Test
+    void theSidecarOfTheChart_followsASecretThatKubernetesReplaces() throws Exception {
+        run("""
+            mkdir -p secrets/first/node-1 secrets/second/node-1 own
+            echo old >secrets/first/node-1/node.crt; echo new >secrets/second/node-1/node.crt
+            ln -s first secrets/..data; ln -s ..data/node-1 secrets/node-1
+            timeout 100 sh -c "$(sed 's/sleep 10/sleep 0.1/' "$DEPLOY/helm/metroon/files/copy-settings.sh")" copy secrets/node-1 own &
+            await() { timeout 60 sh -c "until grep -qs $1 own/node.crt && test -e own/.copied; do sleep 0.1; done"; }
+            await old
+            ln -s second secrets/next; mv -T secrets/next secrets/..data
+            await new
+            kill $!
+            """);
     }
 
     @Test

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 public final class FirstStart {
     /** In the root of a file system of its own. */
     private static final String LOST_AND_FOUND = "lost+found";
+
+    /** What a start leaves in a directory that it refuses, if it is embedded or of an earlier release. */
+    private static final Set<String> OF_A_REFUSED_START = Set.of("lock", "place");
 
     private final NodeConfig config;
     private final Path foundingFile;
@@ -188,13 +192,14 @@ public final class FirstStart {
                     .orElse("of a node, but it can't be read");
             throw LocalClusterException.refused("EEXIST", data + " has the data " + whose + ". Nothing was changed");
         }
-        if (!entries().isEmpty()) {
+        if (!entries().stream().allMatch(entry -> OF_A_REFUSED_START.contains(String.valueOf(entry.getFileName())))) {
             throw LocalClusterException.refused(
                     "ENOTEMPTY",
                     data + " is not empty, but says nowhere whose data it has. Nothing was changed. Empty it if no node"
                             + " ever ran there");
         }
         store.requireOwner();
+        clear();
     }
 
     private void clear() throws IOException {

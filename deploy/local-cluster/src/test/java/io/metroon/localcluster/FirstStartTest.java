@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.metroon.consensus.epoch.EpochConfig;
+import io.metroon.node.NodeExit;
+import io.metroon.node.NodeRun;
 import io.metroon.node.config.Founding;
 import io.metroon.node.config.NodeConfig;
 import io.metroon.node.config.NodeConfigFile;
@@ -87,6 +89,21 @@ class FirstStartTest {
         assertThat(meta(1).current().engine()).isEqualTo(EpochConfig.Engine.RAFT);
         assertThat(meta(2).current().lists(2, meta(2).identity().store())).isTrue();
         assertThat(data(1).resolve("secret")).hasSameTextualContentAs(data(2).resolve("secret"));
+    }
+
+    @Test
+    void init_afterARefusedStartOnTheEmptyDisk_formatsIt() throws Exception {
+        FirstStart start = copied(1);
+        Files.createDirectories(data(1).resolve("lost+found"));
+        Path settings = machine.resolve("etc-1/node.yaml");
+        assertThat(new NodeRun(() -> NodeSettings.read(settings), true).untilStopped())
+                .isEqualTo(NodeExit.REFUSED);
+        assertThat(data(1).toFile().list()).containsExactly("lost+found");
+
+        Files.createFile(data(1).resolve("lock"));
+        Files.createFile(data(1).resolve("place"));
+        start.init();
+        assertThat(start.isDone()).isTrue();
     }
 
     @Test

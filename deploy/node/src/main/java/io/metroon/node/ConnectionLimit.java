@@ -15,10 +15,15 @@ import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.impl.transports.NioTransport;
 import io.vertx.core.net.TcpConfig;
 import io.vertx.core.transport.Transport;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -80,7 +85,9 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
     /** A Vert.x whose listening sockets are bounded as this configuration says. */
     static Vertx vertx(NodeConfig config) {
         // Members may move: names are resolved with each connection, also those of /etc/hosts.
+        List<String> domains = searchDomains(Path.of("/etc/resolv.conf"));
         AddressResolverOptions names = new AddressResolverOptions()
+                .setSearchDomains(domains.isEmpty() ? null : domains)
                 .setHostsRefreshPeriod(HOSTS_MILLIS)
                 .setHostsRefreshPeriodUnit(TimeUnit.MILLISECONDS);
         // Vert.x would make a temporary directory for its cache, which a killed node leaves behind.
@@ -93,6 +100,24 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
                         .setBlockedThreadCheckInterval(BLOCKED_CHECK_MILLIS))
                 .withTransport(transport(config))
                 .build();
+    }
+
+    /** The search domains of this machine. Unless it is given them, Vert.x ignores the option {@code ndots}. */
+    static List<String> searchDomains(Path resolvConf) {
+        try {
+            return Files.readAllLines(resolvConf, StandardCharsets.ISO_8859_1).stream()
+                    .map(line -> List.of(line.replaceFirst("[#;].*", "").strip().split("\\s+", -1)))
+                    .filter(words ->
+                            words.get(0).equals("search") || words.get(0).equals("domain"))
+                    .reduce((earlier, last) -> last)
+                    .map(words -> words.stream()
+                            .skip(1)
+                            .filter(domain -> !domain.equals("."))
+                            .toList())
+                    .orElse(List.of());
+        } catch (IOException none) {
+            return List.of();
+        }
     }
 
     private static Transport transport(NodeConfig config) {

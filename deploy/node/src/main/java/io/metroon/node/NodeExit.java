@@ -22,7 +22,18 @@ public final class NodeExit {
     /** It had to stop: a disk failed, or an invariant was violated. Nothing was written after that. */
     public static final int FAILED = 70;
 
+    /** It could not start because this machine doesn't have its address, as while the network comes up. */
+    public static final int NOT_YET = 75;
+
     private NodeExit() {}
+
+    /** The code for a failure; {@code otherwise} if it is no refusal. */
+    static int of(Throwable failure, int otherwise) {
+        boolean early = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .anyMatch(cause -> cause instanceof BindException
+                        && String.valueOf(cause.getMessage()).contains("assign requested address"));
+        return early ? NOT_YET : isRefusal(failure) ? REFUSED : otherwise;
+    }
 
     /** Whether the node can't run as it is configured: its directory belongs to another node, or a port is taken. */
     static boolean isRefusal(Throwable failure) {

@@ -5,8 +5,11 @@ import io.metroon.node.config.DirectoryMark;
 import io.metroon.node.config.NodeConfig;
 import io.metroon.node.config.NodeDirectory;
 import io.metroon.node.config.NodeSettings;
+import io.metroon.replica.disk.RealDisk;
+import io.metroon.replica.log.MetaFile;
 import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
@@ -52,6 +55,12 @@ public final class NodeRun {
             settings.ignored()
                     .forEach(name -> log.warn("the environment variable {} is no setting, and is ignored", name));
             NodeConfig config = settings.config();
+            // Before anything is written: the directory may be a new disk, or the place where the disk is not mounted
+            // yet.
+            if (!Files.isDirectory(config.data()) || !MetaFile.isFormatted(new RealDisk(config.data()))) {
+                throw new IOException("the node can't start: this data directory is not formatted: " + config.data()
+                        + " has neither meta.a nor meta.b. Mount its disk, or see \"metroon node --help\"");
+            }
             NodeLog.audit(config.data());
             if (moved) {
                 new DirectoryMark(new NodeDirectory(config.data())).write();
@@ -67,6 +76,7 @@ public final class NodeRun {
             log.error(
                     "the node can't start: {}",
                     String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
+            return NodeExit.of(e, NodeExit.REFUSED);
         } catch (InterruptedException e) {
             log.error("the node's main thread was interrupted");
         }
@@ -89,6 +99,6 @@ public final class NodeRun {
 
     // Not System.exit: a clean close would write a state that can't be trusted, or to a failed disk.
     private static void fail(String reason, Throwable cause) {
-        Runtime.getRuntime().halt(NodeExit.isRefusal(cause) ? NodeExit.REFUSED : NodeExit.FAILED);
+        Runtime.getRuntime().halt(NodeExit.of(cause, NodeExit.FAILED));
     }
 }

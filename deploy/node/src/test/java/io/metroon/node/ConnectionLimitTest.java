@@ -13,6 +13,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,5 +81,14 @@ final class ConnectionLimitTest {
         } catch (SocketException closed) {
             return "";
         }
+    }
+
+    @Test
+    void searchDomains_areThoseOfTheLastLineThatHasAny(@TempDir Path directory) throws Exception {
+        Path file = directory.resolve("resolv.conf");
+        assertThat(ConnectionLimit.searchDomains(file)).isEmpty();
+        Files.writeString(
+                file, "domain old\nsearch default.svc.cluster.local\tcluster.local . # pod\noptions ndots:5\n");
+        assertThat(ConnectionLimit.searchDomains(file)).containsExactly("default.svc.cluster.local", "cluster.local");
     }
 }

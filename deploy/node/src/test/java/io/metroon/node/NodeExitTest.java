@@ -17,4 +17,12 @@ class NodeExitTest {
                 .isTrue();
         assertThat(NodeExit.isRefusal(new IOException("I/O error"))).isFalse();
     }
+
+    @Test
+    void anAddressThatTheMachineLacks_isWorthAnotherStart_butATakenPortIsNot() {
+        Throwable early = new IllegalStateException(new BindException("Cannot assign requested address"));
+        assertThat(NodeExit.of(early, NodeExit.FAILED)).isEqualTo(NodeExit.NOT_YET);
+        assertThat(NodeExit.of(new BindException("Address already in use"), NodeExit.FAILED))
+                .isEqualTo(NodeExit.REFUSED);
+    }
 }

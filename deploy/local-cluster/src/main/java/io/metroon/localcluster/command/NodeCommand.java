@@ -33,7 +33,8 @@ import picocli.CommandLine.ScopeType;
             NodeExit.REFUSED + ":not allowed to start, or unable to: see the last line of the log",
             NodeExit.USAGE + ":the command line is invalid",
             NodeExit.OUT_OF_MEMORY + ":out of memory: set a larger -Xmx in METROON_JAVA_OPTS",
-            NodeExit.FAILED + ":had to stop: a disk failed, or an invariant was violated"
+            NodeExit.FAILED + ":had to stop: a disk failed, or an invariant was violated",
+            NodeExit.NOT_YET + ":this machine doesn't have the node's address, perhaps not yet"
         },
         subcommands = {NodeCommand.Init.class, NodeCommand.Join.class})
 public final class NodeCommand implements Callable<Integer>, MetroonCommand {

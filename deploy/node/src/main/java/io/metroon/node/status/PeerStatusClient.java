@@ -26,6 +26,10 @@ public final class PeerStatusClient {
     /** Where a node tells other nodes its status. */
     public static final String PATH = "/peer/v1/status";
 
+    /** Where a node of the first release tells it. Its cluster has no users. */
+    private static final String PATH_OF_LEVEL_1 = "/v1/cluster?self";
+
+    private static final int NOT_FOUND = 404;
     private static final int TIMEOUT_MILLIS = 1_000;
     private static final int CONNECTIONS_MAX = 2;
     private static final int OK = 200;
@@ -41,6 +45,9 @@ public final class PeerStatusClient {
     /** The status of a node; fails when it doesn't answer. */
     public Future<ClusterStatus.Node> of(Peer peer) {
         return client.send(peer, HttpMethod.GET, PATH, Map.of(), Buffer.buffer())
+                .compose(reply -> reply.statusCode() == NOT_FOUND
+                        ? client.send(peer, HttpMethod.GET, PATH_OF_LEVEL_1, Map.of(), Buffer.buffer())
+                        : Future.succeededFuture(reply))
                 .compose(reply -> reply.statusCode() == OK
                         ? Future.succeededFuture(parse(reply.body()))
                         : Future.failedFuture("status " + reply.statusCode()))
