@@ -264,8 +264,9 @@ paths:
     get:
       operationId: listLocks
       tags: [namespace]
-      summary: The locks that cover the entry, and those below it
+      summary: The locks that cover the entry, and those below it that the caller could find by listing
       parameters:
+        - $ref: "#/components/parameters/PageCursor"
         - $ref: "#/components/parameters/Read"
         - $ref: "#/components/parameters/At"
         - $ref: "#/components/parameters/Prefer"
@@ -640,7 +641,7 @@ paths:
       tags: [namespace]
       summary: Run up to 1,000 operations in order, each independent of the others
       description: |
-        A batch that contains a change is one log entry, at one revision. A batch of reads needs no entry: it honours
+        A batch that contains a change is one log entry, or several if it needs much work. A batch of reads needs no entry: it honours
         `Metroon-Read`, and `revision` is that of the state they all see. A batch can list at most 10,000 entries and read at
         most 100 contents.
       parameters:
@@ -776,6 +777,8 @@ paths:
       operationId: listUsers
       tags: [operations]
       summary: All users for a superuser, otherwise oneself
+      parameters:
+        - $ref: "#/components/parameters/PageCursor"
       responses:
         "200":
           description: The users by name
@@ -837,6 +840,8 @@ paths:
       operationId: listTokens
       tags: [operations]
       summary: All valid tokens for a superuser, otherwise one's own
+      parameters:
+        - $ref: "#/components/parameters/PageCursor"
       responses:
         "200":
           description: The tokens, oldest first, without their secrets
@@ -1147,6 +1152,11 @@ components:
     password: {type: http, scheme: basic, description: A token can take the place of the password}
     token: {type: http, scheme: bearer, description: A token of Metroon, or one of the configured identity provider}
   parameters:
+    PageCursor:
+      name: cursor
+      in: query
+      description: From the previous page. A page ends after some megabytes, so most of these listings have only one.
+      schema: {type: string}
     Path:
       name: path
       in: path
@@ -1368,6 +1378,7 @@ components:
       required: [users]
       additionalProperties: false
       properties:
+        cursor: {type: string, description: For the next page; absent on the last}
         users:
           type: array
           items:
@@ -1400,6 +1411,7 @@ components:
       required: [tokens]
       additionalProperties: false
       properties:
+        cursor: {type: string, description: For the next page; absent on the last}
         tokens:
           type: array
           items:
@@ -1469,8 +1481,8 @@ components:
     Restoring:
       type: integer
       description: |
-        Present while a large restore of the directory is being written: the entries written so far. Nothing has to wait for it,
-        but restored entries have provisional inode numbers. `GET /v1/snapshots/PATH` tells when it is over.
+        Present while a large restore of the directory is being written: the entries written so far. Nothing has to wait for it.
+        `GET /v1/snapshots/PATH` tells when it is over.
     Undelete:
       type: object
       additionalProperties: false
@@ -1628,6 +1640,7 @@ components:
       additionalProperties: false
       required: [covering, below]
       properties:
+        cursor: {type: string, description: For the next page; absent on the last}
         path: {type: string}
         pathBytes: {$ref: "#/components/schemas/EncodedOctets"}
         covering: {type: array, items: {$ref: "#/components/schemas/Lock"}}

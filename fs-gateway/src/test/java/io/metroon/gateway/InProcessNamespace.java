@@ -11,6 +11,7 @@ import io.metroon.namespace.Query;
 import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.ServiceException;
+import io.metroon.namespace.SplitBatch;
 import io.metroon.namespace.codec.CommandCodec;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.tree.Namespace;
@@ -95,6 +96,11 @@ public final class InProcessNamespace implements NamespaceService, AutoCloseable
 
     @Override
     public CompletionStage<RevisionedReply> execute(Command command, @Nullable IdempotencyKey key, Duration wait) {
+        return SplitBatch.execute(this, this::append, command, key, wait);
+    }
+
+    /** Executes a command as one log entry. */
+    CompletionStage<RevisionedReply> append(Command command, @Nullable IdempotencyKey key, Duration wait) {
         lastKey.set(key);
         commands.incrementAndGet();
         Command earlier = interloper.getAndSet(null);

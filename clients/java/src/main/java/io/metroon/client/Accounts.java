@@ -70,12 +70,18 @@ public final class Accounts {
     /** The users by name. */
     public List<User> users() {
         List<User> users = new ArrayList<>();
-        for (JsonNode user : operations.json("GET", USERS, HttpCall.NO_BODY).path("users")) {
+        for (JsonNode user : listed(USERS, "users")) {
             List<String> groups = new ArrayList<>();
             user.path("groups").forEach(group -> groups.add(group.asText()));
             users.add(new User(user.path("name").asText(), groups));
         }
         return users;
+    }
+
+    private List<JsonNode> listed(String target, String member) {
+        List<JsonNode> items = new ArrayList<>();
+        operations.pages(target).forEach(page -> page.path(member).forEach(items::add));
+        return items;
     }
 
     /**
@@ -126,7 +132,7 @@ public final class Accounts {
     /** The tokens that can still be used, oldest first. */
     public List<Token> tokens() {
         List<Token> tokens = new ArrayList<>();
-        for (JsonNode token : operations.json("GET", TOKENS, HttpCall.NO_BODY).path("tokens")) {
+        for (JsonNode token : listed(TOKENS, "tokens")) {
             JsonNode left = token.path("secondsLeft");
             tokens.add(new Token(
                     token.path("id").asLong(),

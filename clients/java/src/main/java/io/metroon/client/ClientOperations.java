@@ -5,6 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -340,6 +341,18 @@ final class ClientOperations {
                         ? Pending.<HttpReply, JsonNode>ofRead(reply, read)
                         : Pending.<HttpReply, JsonNode>ofChange(reply, () -> key, read))
                 .await();
+    }
+
+    /** All pages of a listing, whose target has no query. Blocks. */
+    List<JsonNode> pages(String target) {
+        List<JsonNode> pages = new ArrayList<>();
+        String query = "";
+        do {
+            JsonNode page = json("GET", target + query, HttpCall.NO_BODY);
+            pages.add(page);
+            query = page.hasNonNull("cursor") ? "?cursor=" + page.path("cursor").asText() : "";
+        } while (!query.isEmpty());
+        return pages;
     }
 
     Pending<Backup> backup(OutputStream out, boolean withContent) {

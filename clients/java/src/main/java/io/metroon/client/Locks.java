@@ -103,10 +103,10 @@ public final class Locks {
 
     /** The locks that cover an entry, then those below it. */
     public List<Lock> list(MetroonPath path) {
-        JsonNode found = operations.json("GET", "/v1/locks" + path.encoded(), HttpCall.NO_BODY);
+        List<JsonNode> pages = operations.pages("/v1/locks" + path.encoded());
         List<Lock> locks = new ArrayList<>();
-        found.path("covering").forEach(lock -> locks.add(read(lock)));
-        found.path("below").forEach(lock -> locks.add(read(lock)));
+        pages.forEach(page -> page.path("covering").forEach(lock -> locks.add(read(lock))));
+        pages.forEach(page -> page.path("below").forEach(lock -> locks.add(read(lock))));
         return locks;
     }
 

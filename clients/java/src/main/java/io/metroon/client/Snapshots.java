@@ -175,7 +175,7 @@ public final class Snapshots {
 
     /**
      * How many entries of a large restore of this directory the cluster has stored; empty once it has all. Nothing has to wait for
-     * that, but the inode numbers of restored entries are final only then.
+     * that.
      */
     public OptionalLong restoring(MetroonPath directory) {
         JsonNode entries = operations.document(target(directory)).get("restoring");

@@ -132,7 +132,8 @@ final class Applier<R> {
     }
 
     private void markState() {
-        if (slot % StateChecksum.EVERY_SLOTS != 0 || machine.appliedSlot() != slot) {
+        boolean due = slot % StateChecksum.EVERY_SLOTS == 0 || slot == machine.failedSlot();
+        if (!due || machine.appliedSlot() != slot) {
             return;
         }
         Hash128 digest = machine.digest();

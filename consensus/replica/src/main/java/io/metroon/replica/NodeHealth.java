@@ -14,7 +14,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 
 /**
@@ -36,6 +39,7 @@ final class NodeHealth<R> {
     private final WaitingReason waitingReason;
     private final DiskSpaceMonitor watch;
     private final StateRebuilder<R> rebuild;
+    private final NavigableMap<Long, CompletableFuture<Void>> agreements = new TreeMap<>();
     private volatile DiskSpace room = DiskSpace.AMPLE;
     private volatile String quarantined = "";
     private volatile List<String> alarms = List.of();
@@ -219,10 +223,31 @@ final class NodeHealth<R> {
     /** Takes checksums of this node's state. */
     void passed(List<StateChecksum> marks) {
         int self = loop.meta().identity().node();
+        boolean urgent = !marks.isEmpty() && !agreements.isEmpty();
         marks.forEach(mark -> {
             reports.mark(mark);
             compare(self, mark);
         });
+        if (urgent) {
+            tellOthers();
+        }
+    }
+
+    /** See {@link Replica#agreement}. */
+    void awaitAgreement(long slot, CompletableFuture<Void> agreed) {
+        agreements.put(slot, agreed);
+        settleAgreements();
+    }
+
+    private void settleAgreements() {
+        while (!agreements.isEmpty() && (!quarantined.isEmpty() || agreements.firstKey() <= comparison.agreedSlot())) {
+            CompletableFuture<Void> agreed = agreements.pollFirstEntry().getValue();
+            if (quarantined.isEmpty()) {
+                agreed.complete(null);
+            } else {
+                agreed.completeExceptionally(new ReplicaException(ReplicaException.Kind.UNAVAILABLE, quarantined));
+            }
+        }
     }
 
     void heard(int from, HealthReport report) {
@@ -234,6 +259,7 @@ final class NodeHealth<R> {
 
     private void compare(int node, StateChecksum mark) {
         comparison.add(node, mark, members()).ifPresent(this::differs);
+        settleAgreements();
         updateAlarms();
     }
 
@@ -259,6 +285,7 @@ final class NodeHealth<R> {
 
     private void enter(String why) {
         quarantined = why;
+        settleAgreements();
         updateAlarms();
         reports.quarantined(true);
         observer.onQuarantine(why);

@@ -225,6 +225,17 @@ public final class Replica<R> {
         return loop.isQuarantined();
     }
 
+    /**
+     * Completes once a majority of the members has had the state of this node at a slot or later, and fails if this node's is found to be
+     * wrong. States are compared at {@link StateMachine#failedSlot} and every few slots, so it may take further entries. Call it once for
+     * a slot, on any thread.
+     */
+    public CompletableFuture<Void> agreement(long slot) {
+        CompletableFuture<Void> agreed = new CompletableFuture<>();
+        loop.post(() -> loop.health().awaitAgreement(slot, agreed));
+        return agreed;
+    }
+
     /** What the state machines of the other nodes reported within the last two seconds. */
     public Map<Integer, MachineReport> machines() {
         return loop.health().machines();

@@ -45,6 +45,14 @@ public interface StateMachine<R> {
     }
 
     /**
+     * The last slot whose command failed unexpectedly, and was refused; 0 for none. Replicas compare their states there at once: see
+     * {@link Replica#agreement}.
+     */
+    default long failedSlot() {
+        return 0;
+    }
+
+    /**
      * A report for the other nodes. Called several times a second, on any lane.
      *
      * @return {@link MachineReport#NONE} if there is nothing to report

@@ -11,6 +11,7 @@ import io.metroon.namespace.Query;
 import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.ServiceException;
+import io.metroon.namespace.SplitBatch;
 import io.metroon.namespace.codec.CommandCodec;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.tree.Namespace;
@@ -51,7 +52,9 @@ final class UnreplicatedNamespace implements NamespaceService, AutoCloseable {
     }
 
     private void reclaim() {
-        if (namespace.isRestoring() || namespace.hasReclaimable(clockMillis(), RETENTION_MILLIS)) {
+        if (namespace.isRestoring()
+                || namespace.hasDueSnapshot(clockMillis(), System.currentTimeMillis())
+                || namespace.hasReclaimable(clockMillis(), RETENTION_MILLIS)) {
             apply(new Command.Reclaim(RECLAIMED_ENTRIES_MAX, RETENTION_MILLIS, true), null);
         }
     }
@@ -65,7 +68,12 @@ final class UnreplicatedNamespace implements NamespaceService, AutoCloseable {
 
     @Override
     public CompletionStage<RevisionedReply> execute(Command command, @Nullable IdempotencyKey key, Duration timeout) {
-        return CompletableFuture.supplyAsync(() -> apply(command, key), applyThread);
+        return SplitBatch.execute(
+                this,
+                (part, partKey, left) -> CompletableFuture.supplyAsync(() -> apply(part, partKey), applyThread),
+                command,
+                key,
+                timeout);
     }
 
     @Override

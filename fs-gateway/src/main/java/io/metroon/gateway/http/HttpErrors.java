@@ -160,7 +160,8 @@ public final class HttpErrors {
             case EFBIG, E2BIG -> 413;
             case EKEYREUSED -> 422;
             case ELOCKED -> 423;
-            case EKEYSFULL -> 503;
+            case EIO -> 500;
+            case EKEYSFULL, EAGAIN -> 503;
             case ENOSPC -> 507;
         };
     }

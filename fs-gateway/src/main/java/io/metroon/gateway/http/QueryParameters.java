@@ -114,6 +114,15 @@ public final class QueryParameters {
         return value;
     }
 
+    /** The parameter {@code cursor} of a listing that is ordered by a number; 0 for the first page. */
+    public long numericCursor() {
+        String cursor = text("cursor");
+        if (cursor != null && !cursor.matches("[0-9]{1,18}")) {
+            throw HttpErrors.invalid("invalid cursor; list again without one");
+        }
+        return cursor == null ? 0 : Long.parseLong(cursor);
+    }
+
     /** The value as an entry type; a file if the parameter is missing. */
     public EntryType entryType(String name) {
         String text = text(name);

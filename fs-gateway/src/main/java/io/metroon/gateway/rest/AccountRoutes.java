@@ -29,6 +29,7 @@ import io.vertx.core.http.HttpMethod;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +68,8 @@ final class AccountRoutes {
     }
 
     private static Future<Response> users(Exchange call) {
-        return visible(call, (json, accounts) -> {
+        byte[] cursor = call.parameters().only(Set.of("cursor")).bytes("cursor");
+        return visible(call, new AccountQuery.Visible(cursor == null ? "" : nameIn(cursor), 0), (json, accounts) -> {
             json.writeArrayFieldStart("users");
             for (User user : accounts.users()) {
                 json.writeStartObject();
@@ -80,11 +82,25 @@ final class AccountRoutes {
                 json.writeEndObject();
             }
             json.writeEndArray();
+            if (accounts.moreUsers()) {
+                String last = accounts.users().get(accounts.users().size() - 1).name();
+                json.writeStringField("cursor", HexFormat.of().formatHex(last.getBytes(StandardCharsets.UTF_8)));
+            }
         });
     }
 
+    private static String nameIn(byte[] cursor) {
+        try {
+            return new String(
+                    HexFormat.of().parseHex(new String(cursor, StandardCharsets.US_ASCII)), StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException e) {
+            throw HttpErrors.invalid("invalid cursor; list again without one");
+        }
+    }
+
     private static Future<Response> tokens(Exchange call) {
-        return visible(call, (json, accounts) -> {
+        long after = call.parameters().only(Set.of("cursor")).numericCursor();
+        return visible(call, new AccountQuery.Visible("", after), (json, accounts) -> {
             json.writeArrayFieldStart("tokens");
             for (Token token : accounts.tokens()) {
                 if (!token.isExpired(accounts.clockMillis())) {
@@ -92,6 +108,13 @@ final class AccountRoutes {
                 }
             }
             json.writeEndArray();
+            if (accounts.moreTokens()) {
+                json.writeStringField(
+                        "cursor",
+                        Long.toString(accounts.tokens()
+                                .get(accounts.tokens().size() - 1)
+                                .number()));
+            }
         });
     }
 
@@ -113,9 +136,8 @@ final class AccountRoutes {
         void write(JsonGenerator json, Reply.Accounts accounts) throws IOException;
     }
 
-    private static Future<Response> visible(Exchange call, Members members) {
-        call.parameters().only(Set.of());
-        return call.query(new Query.Account(new AccountQuery.Visible())).map(answer -> {
+    private static Future<Response> visible(Exchange call, AccountQuery.Visible page, Members members) {
+        return call.query(new Query.Account(page)).map(answer -> {
             Reply.Accounts accounts = (Reply.Accounts) RestResponses.accepted(answer);
             return Response.whole(Response.OK, Json.MEDIA_TYPE, Json.document(json -> {
                         json.writeStartObject();

@@ -54,14 +54,18 @@ final class LockRoutes {
     }
 
     private Future<Response> list(Exchange call) {
-        FilePath path = path(call);
-        return call.query(new Query.GetLocks(path)).map(answer -> {
+        long after = call.parameters().only(Set.of("cursor")).numericCursor();
+        FilePath path = PathDecoder.decode(call.tail()).path();
+        return call.query(new Query.GetLocks(path, after)).map(answer -> {
             Reply.Locks locks = (Reply.Locks) RestResponses.accepted(answer);
             return Response.whole(Response.OK, Json.MEDIA_TYPE, Json.document(json -> {
                         json.writeStartObject();
                         Json.writePath(json, "path", path);
                         write(json, "covering", locks.covering());
                         write(json, "below", locks.below());
+                        if (locks.end() != null) {
+                            json.writeStringField("cursor", locks.end().toString());
+                        }
                         json.writeEndObject();
                     }))
                     .at(answer.revision());

@@ -13,6 +13,7 @@ import io.metroon.namespace.Guard.Term;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.Reply;
+import io.metroon.namespace.RevisionedReply;
 import io.vertx.core.Future;
 import java.util.Iterator;
 import java.util.List;
@@ -57,7 +58,8 @@ final class IfCheck {
 
     private Future<Boolean> holds(Alternative list) {
         return ask(new Query.GetStat(list.path(), true, false))
-                .compose(entry -> ask(new Query.GetLocks(list.path()))
+                .compose(entry -> LockDiscovery.read(call, list.path(), freshness, false)
+                        .map(RevisionedReply::reply)
                         .map(locks ->
                                 list.allOf().stream().allMatch(term -> isTrue(term, entry, locks) != term.negated())));
     }

@@ -49,7 +49,7 @@ final class PropfindMethod {
         return call.query(new Query.GetStat(target.path(), true, target.mustBeDirectory()))
                 .compose(answer -> {
                     Stat stat = DavRefusals.stat(answer);
-                    Future<Reply.Locks> locks = locks(call, target.path(), requested, answer.revision());
+                    Future<Reply.Locks> locks = locks(call, target.path(), depth, requested, answer.revision());
                     Future<DavEntry.Quota> quota = quota(call, requested, answer.revision());
                     return Future.all(locks, quota).map(both -> {
                         Run run = new Run(
@@ -61,11 +61,11 @@ final class PropfindMethod {
     }
 
     private static Future<Reply.Locks> locks(
-            Exchange call, FilePath path, RequestedProperties requested, long revision) {
+            Exchange call, FilePath path, Depth depth, RequestedProperties requested, long revision) {
         if (!requested.includes(LiveProperty.LOCKDISCOVERY)) {
             return Future.succeededFuture(new Reply.Locks(List.of(), List.of()));
         }
-        return call.query(new Query.GetLocks(path), new ReadMode.AtLeast(revision), call.timeout())
+        return LockDiscovery.read(call, path, new ReadMode.AtLeast(revision), depth != Depth.ZERO)
                 .map(answer -> (Reply.Locks) DavRefusals.found(answer));
     }
 

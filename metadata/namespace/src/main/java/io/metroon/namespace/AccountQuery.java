@@ -3,8 +3,18 @@ package io.metroon.namespace;
 /** A question about users and tokens, for {@link Query.Account}. */
 public sealed interface AccountQuery {
 
-    /** All users and tokens for a superuser, otherwise the caller and the caller's tokens. Without secrets. */
-    record Visible() implements AccountQuery {}
+    /**
+     * A page of all users and one of all tokens for a superuser, otherwise of the caller and the caller's tokens. Without secrets.
+     *
+     * @param afterUser the last name of the previous page; empty for the first
+     * @param afterToken the last number of the previous page; 0 for the first
+     */
+    record Visible(String afterUser, long afterToken) implements AccountQuery {
+        /** The first pages. */
+        public Visible() {
+            this("", 0);
+        }
+    }
 
     /**
      * One user and one token with the hashes of their secrets, to check credentials. Only for the system. Expired tokens

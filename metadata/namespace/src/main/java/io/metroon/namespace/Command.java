@@ -202,7 +202,8 @@ public sealed interface Command {
     }
 
     /**
-     * Up to 1,000 operations, decided in order and separately, at one revision.
+     * Up to 1,000 operations, decided in order and separately: at one revision, unless they need more work than one log entry may do
+     * ({@link SplitBatch}).
      *
      * @param items the operations with their idempotency keys
      */

@@ -49,7 +49,11 @@ public enum ErrorCode {
     /** The entry is locked, and the request doesn't name the lock. */
     ELOCKED("locked"),
     /** A counter or the disk is full. */
-    ENOSPC("no space left");
+    ENOSPC("no space left"),
+    /** The log entry of a batch has used up its budget before this operation. {@link SplitBatch} sends the rest again. */
+    EAGAIN("not executed yet"),
+    /** The nodes failed to apply the command, which is a bug. Nothing has changed. */
+    EIO("internal error");
 
     private final String words;
 

@@ -43,7 +43,10 @@ public final class FeatureLevel {
     /** Nothing waits for a large restore: its rows are written with the revision of its command, and there can be several. */
     public static final int TENTH = 10;
 
-    /** One log entry has a budget of rows and bytes. */
+    /**
+     * Each log entry has a budget of rows and bytes. Directories with snapshots, users and tokens are indexed. Entries of a large restore
+     * keep their inode numbers. Schedules follow the wall clock. No restore widens rights.
+     */
     public static final int ELEVENTH = 11;
 
     /** The highest level that this release supports. */

@@ -15,6 +15,9 @@ public record FilePath(List<Name> names) {
     public static final int BYTES_MAX = 4096;
     /** The deepest path, in names. */
     public static final int DEPTH_MAX = 1024;
+
+    private static final int NAME_HEAP_BYTES = 40;
+
     /** The path with no names. */
     public static final FilePath ROOT = new FilePath(List.of());
 
@@ -76,6 +79,11 @@ public record FilePath(List<Name> names) {
     /** Length in bytes, with one separator before each name. */
     public int bytes() {
         return bytes(names);
+    }
+
+    /** Heap that it takes, approximately. */
+    public int heapBytes() {
+        return bytes() + NAME_HEAP_BYTES * names.size();
     }
 
     private static int bytes(List<Name> names) {

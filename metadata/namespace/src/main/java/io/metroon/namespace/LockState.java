@@ -30,4 +30,17 @@ public record LockState(
     public static final long TIMEOUT_MILLIS_MAX = 7L * 24 * 3_600 * 1_000;
     /** The shortest timeout: a second. */
     public static final long TIMEOUT_MILLIS_MIN = 1_000;
+
+    private static final int HEAP_BYTES = 150;
+
+    /** Heap that it takes, approximately. */
+    public int heapBytes() {
+        return HEAP_BYTES + token.length() + owner.length + path.heapBytes();
+    }
+
+    /** The same lock without the text about its owner. */
+    public LockState anonymous() {
+        return new LockState(
+                path, inode, token, exclusive, infinite, new byte[0], timeoutMillis, remainingMillis, fence);
+    }
 }

@@ -144,11 +144,17 @@ public sealed interface Query {
     }
 
     /**
-     * The locks that cover an entry, and those below it.
+     * A page of the locks that cover an entry, and of those below it.
      *
      * @param path the entry; symlinks are followed
+     * @param after from the previous page; 0 for the first
      */
-    record GetLocks(FilePath path) implements Query {
+    record GetLocks(FilePath path, long after) implements Query {
+        /** The first page. */
+        public GetLocks(FilePath path) {
+            this(path, 0);
+        }
+
         @Override
         public <R> R dispatch(Handler<R> handler) {
             return handler.handle(this);

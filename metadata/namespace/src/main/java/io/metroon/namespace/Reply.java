@@ -132,8 +132,17 @@ public sealed interface Reply
      * @param covering locks that a change of the entry must name: on the entry, and on directories above it with
      *     infinite depth
      * @param below locks on entries below it
+     * @param end the last fencing token of this page, after which the next one begins; absent on the last
      */
-    record Locks(List<LockState> covering, List<LockState> below) implements Reply {}
+    record Locks(
+            List<LockState> covering,
+            List<LockState> below,
+            @Nullable Long end) implements Reply {
+        /** A last page. */
+        public Locks(List<LockState> covering, List<LockState> below) {
+            this(covering, below, null);
+        }
+    }
 
     /**
      * Usage counts.
@@ -192,8 +201,11 @@ public sealed interface Reply
      * Users by name and tokens by number.
      *
      * @param clockMillis the log clock, by which tokens expire
+     * @param moreUsers whether a further page has users
+     * @param moreTokens whether a further page has tokens
      */
-    record Accounts(List<User> users, List<Token> tokens, long clockMillis) implements Reply {}
+    record Accounts(List<User> users, List<Token> tokens, long clockMillis, boolean moreUsers, boolean moreTokens)
+            implements Reply {}
 
     /**
      * What has changed, as far as it fits into one reply.

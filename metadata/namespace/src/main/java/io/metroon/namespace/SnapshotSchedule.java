@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * @param name unique in the directory, up to {@link #NAME_BYTES_MAX} bytes
  * @param everyMillis time from one to the next
  * @param keep how many there are at most; those that are held don't count
- * @param dueMillis when the next one is taken, by the log clock, in milliseconds since 1970
+ * @param dueMillis when the next one is taken, by the leader's wall clock, in milliseconds since 1970
  */
 public record SnapshotSchedule(Name name, long everyMillis, int keep, long dueMillis) {
     private static final DateTimeFormatter TIME =

@@ -41,16 +41,13 @@ public record Usage(long files, long directories, long symlinks, long bytes) {
         };
     }
 
-    /**
-     * These counts with more bytes, or fewer.
-     *
-     * @throws RefusedException {@link ErrorCode#ENOSPC} if the sum exceeds 63 bits
-     */
+    /** These counts with more bytes, or fewer. The sum wraps around, so that it is right again once it fits. */
     public Usage plusBytes(long difference) {
-        long sum = bytes + difference;
-        if (difference > 0 && sum < bytes) {
-            throw new RefusedException(ErrorCode.ENOSPC, "the sizes of all files together would pass 2^63 bytes");
-        }
-        return new Usage(files, directories, symlinks, sum);
+        return new Usage(files, directories, symlinks, bytes + difference);
+    }
+
+    /** These counts for users, with the greatest number in place of a sum above 63 bits. */
+    public Usage capped() {
+        return bytes < 0 ? new Usage(files, directories, symlinks, Long.MAX_VALUE) : this;
     }
 }

@@ -2,6 +2,8 @@ package io.metroon.node.namespace;
 
 import io.metroon.consensus.CoreView;
 import io.metroon.namespace.Command;
+import io.metroon.namespace.Refusal;
+import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.TrashChange;
 import io.metroon.namespace.tree.Namespace;
@@ -10,19 +12,26 @@ import io.metroon.replica.Replica;
 import io.metroon.replica.health.DiskSpace;
 import io.metroon.replica.health.SpaceEffect;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Commands that the leader itself proposes, as ordinary log entries: {@link Command.Reclaim} while there is something
  * to reclaim, and {@link Command.RaiseLevel} once every member supports a higher feature level. One at a time, so that
  * a large delete never crowds out requests. Any node whose disk is low has the trash emptied, since such a node stops leading.
+ *
+ * <p>Writing restores and freeing take turns. If a step of one is refused, that one pauses and raises an alarm, and the other goes on.
  */
 public final class Housekeeping implements Runnable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final long RETRY_MILLIS = 15;
+    private static final Duration AFTER_REFUSAL = Duration.ofSeconds(5);
 
     private final Namespace namespace;
     private final ReplicatedNamespace service;
@@ -31,10 +40,33 @@ public final class Housekeeping implements Runnable {
     private final long retentionMillis;
     private final Executor executor;
     private final HousekeepingPace pace = new HousekeepingPace(System.nanoTime());
+    private final Duty restoring = new Duty("a large restore can't be written");
+    private final Duty freeing = new Duty("deleted data can't be freed and scheduled snapshots can't be taken");
+    private boolean restoredLast;
     private long steps;
 
     /** Also during the pause: a periodic call would otherwise begin a second series of commands. */
     private boolean underWay;
+
+    /** One kind of background work, and its last refusal. */
+    private static final class Duty {
+        private final String consequence;
+        private volatile @Nullable String alarm;
+        private volatile long refusedNanos;
+
+        Duty(String consequence) {
+            this.consequence = consequence;
+        }
+
+        void answered(Reply reply) {
+            refusedNanos = System.nanoTime();
+            alarm = reply instanceof Refusal refusal ? consequence + ": " + refusal.detail() : null;
+        }
+
+        boolean isRefusedWithin(Duration time) {
+            return alarm != null && System.nanoTime() - refusedNanos < time.toNanos();
+        }
+    }
 
     public Housekeeping(
             Namespace namespace,
@@ -53,7 +85,7 @@ public final class Housekeeping implements Runnable {
 
     /** Has the executor run this if anything may be due. Mostly not on a follower, whose threads can then sleep. Never blocks. */
     public void runIfDue() {
-        if (leads() || needsRoom() || content.waitsForClock(service.clockMillis())) {
+        if (leads() || needsRoom() || service.isInDoubt() || content.waitsForClock(service.clockMillis())) {
             try {
                 executor.execute(this);
             } catch (RejectedExecutionException overloaded) {
@@ -80,25 +112,46 @@ public final class Housekeeping implements Runnable {
         // Each log entry that is no step stands for a request, at any node.
         pace.sample(System.nanoTime(), namespace.revision() - steps + service.operationsWithoutEntries());
         int entries = pace.entries(needsRoom());
+        boolean restores =
+                leads && !needsRoom() && namespace.isRestoring() && !restoring.isRefusedWithin(AFTER_REFUSAL);
         // A refused or lost proposal is repeated at the next call.
         if (leads && service.commonFeatureLevel() > namespace.featureLevel()) {
-            propose(new Command.RaiseLevel(service.commonFeatureLevel()));
+            propose(new Command.RaiseLevel(service.commonFeatureLevel()), false, reply -> {});
+        } else if (service.isInDoubt()) {
+            // It changes nothing, but brings the next slot closer at which states are compared.
+            propose(new Command.RaiseLevel(namespace.featureLevel()), false, reply -> {});
         } else if (needsRoom() && namespace.retained().trashItems() > 0) {
-            propose(new Command.Trash(new TrashChange.MakeRoom()));
-        } else if (leads && !needsRoom() && namespace.isRestoring()) {
-            propose(new Command.Reclaim(entries, retentionMillis, true));
-        } else if (hasReclaimable(leads) || content.waitsForClock(service.clockMillis())) {
-            propose(new Command.Reclaim(entries, retentionMillis, false));
+            propose(new Command.Trash(new TrashChange.MakeRoom()), false, reply -> {});
+        } else if ((restoredLast || !restores) && hasReclaimable(leads)) {
+            restoredLast = false;
+            propose(new Command.Reclaim(entries, retentionMillis, false), restores, freeing::answered);
+        } else if (restores) {
+            restoredLast = true;
+            propose(new Command.Reclaim(entries, retentionMillis, true), true, restoring::answered);
         }
     }
 
     private boolean hasReclaimable(boolean leads) {
-        return leads && namespace.hasReclaimable(service.clockMillis(), retentionMillis);
+        long now = service.clockMillis();
+        return !freeing.isRefusedWithin(AFTER_REFUSAL)
+                && (content.waitsForClock(now)
+                        || (leads
+                                && (namespace.hasReclaimable(now, retentionMillis)
+                                        || namespace.hasDueSnapshot(now, System.currentTimeMillis()))));
     }
 
-    private void propose(Command command) {
-        long pause = pace.pauseMillis(command instanceof Command.Reclaim reclaim && reclaim.restores());
+    /** Alarms for the operator, a sentence each. One ends when its work succeeds, or is no longer tried here. */
+    public List<String> alarms() {
+        return Stream.of(restoring, freeing)
+                .filter(duty -> duty.isRefusedWithin(AFTER_REFUSAL.multipliedBy(3)))
+                .flatMap(duty -> Stream.ofNullable(duty.alarm))
+                .toList();
+    }
+
+    private void propose(Command command, boolean awaited, Consumer<Reply> onReply) {
+        long pause = pace.pauseMillis(awaited);
         CompletableFuture<?> unused = replica.propose(service.encode(command, null), SpaceEffect.SHRINKS, TIMEOUT)
+                .thenAccept(committed -> onReply.accept(committed.reply().reply()))
                 .whenComplete((done, failure) -> resumeAfter(failure == null ? pause : RETRY_MILLIS));
         steps++;
         underWay = true;

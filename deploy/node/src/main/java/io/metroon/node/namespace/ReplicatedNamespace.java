@@ -5,6 +5,7 @@ import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.namespace.AccountChange;
 import io.metroon.namespace.ChangeWatch;
 import io.metroon.namespace.Command;
+import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.IdempotencyKey;
@@ -17,6 +18,7 @@ import io.metroon.namespace.Refusal;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.ServiceException;
 import io.metroon.namespace.SnapshotChange;
+import io.metroon.namespace.SplitBatch;
 import io.metroon.namespace.TrashChange;
 import io.metroon.namespace.codec.CommandCodec;
 import io.metroon.namespace.store.Digest;
@@ -49,7 +51,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Connects the gateway and the log, which don't know each other: a namespace service to the gateway, a state machine to
- * the log. Only encodes commands and translates failures.
+ * the log. Encodes commands and translates failures; {@link FailedCommands} deals with commands that throw.
  *
  * <p>Until {@link #serve}, every request is refused as unavailable, since the log is still being replayed.
  */
@@ -58,6 +60,7 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
     private final Executor readers;
     private final LongConsumer onCommitted;
     private final LongAdder withoutEntries = new LongAdder();
+    private final FailedCommands failures = new FailedCommands(System.getProperty(FailedCommands.REFUSE, ""));
     private volatile @Nullable Replica<RevisionedReply> replica;
     private @Nullable Listener listener;
 
@@ -92,13 +95,28 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
 
     /** Starts answering requests. */
     public void serve(Replica<RevisionedReply> opened) {
+        failures.serve(opened);
         replica = opened;
+    }
+
+    /** Alarms for the operator, a sentence each. */
+    public List<String> alarms() {
+        return failures.alarms();
+    }
+
+    /** Whether this node answers nothing until states are compared again, which takes further log entries. */
+    boolean isInDoubt() {
+        return failures.isInDoubt();
     }
 
     // ---- for the gateway ----
 
     @Override
     public CompletionStage<RevisionedReply> execute(Command command, @Nullable IdempotencyKey key, Duration timeout) {
+        return SplitBatch.execute(this, this::append, command, key, timeout);
+    }
+
+    private CompletionStage<RevisionedReply> append(Command command, @Nullable IdempotencyKey key, Duration timeout) {
         Replica<RevisionedReply> serving = replica;
         if (serving == null) {
             return recovering();
@@ -112,11 +130,13 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
             withoutEntries.add(batch.items().size() - 1L);
         }
         long began = System.nanoTime();
-        return translated(
-                serving.propose(encode(command, key), need(command), timeout).thenApply(committed -> {
-                    onCommitted.accept(System.nanoTime() - began);
-                    return committed.reply();
-                }));
+        Supplier<CompletableFuture<RevisionedReply>> proposal =
+                () -> serving.propose(encode(command, key), need(command), timeout)
+                        .thenApply(committed -> {
+                            onCommitted.accept(System.nanoTime() - began);
+                            return committed.reply();
+                        });
+        return translated(failures.confirmed(proposal, timeout, ServiceException.Kind.OUTCOME_UNKNOWN));
     }
 
     /** How many operations at this node had no log entry of their own: reads, and further items of batches. */
@@ -156,21 +176,24 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
 
     @Override
     public CompletionStage<RevisionedReply> query(Query query, ReadMode mode, Duration timeout) {
-        return read(() -> namespace.query(query), mode, timeout);
+        return read(() -> CompletableFuture.supplyAsync(() -> namespace.query(query), readers), mode, timeout);
     }
 
     @Override
     public CompletionStage<RevisionedReply> query(List<Query> queries, ReadMode mode, Duration timeout) {
-        return read(() -> namespace.query(queries), mode, timeout);
+        return read(() -> namespace.query(queries, readers), mode, timeout);
     }
 
-    private CompletionStage<RevisionedReply> read(Supplier<RevisionedReply> read, ReadMode mode, Duration timeout) {
+    private CompletionStage<RevisionedReply> read(
+            Supplier<CompletableFuture<RevisionedReply>> read, ReadMode mode, Duration timeout) {
         Replica<RevisionedReply> serving = replica;
         if (serving == null) {
             return recovering();
         }
         withoutEntries.increment();
-        return translated(evaluate(serving, read, level(mode), System.nanoTime() + timeout.toNanos()));
+        long deadline = System.nanoTime() + timeout.toNanos();
+        return translated(failures.confirmed(
+                () -> evaluate(serving, read, level(mode), deadline), timeout, ServiceException.Kind.UNAVAILABLE));
     }
 
     /** The replica's read level for a read mode. */
@@ -192,7 +215,10 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
      * rests on a clock may expire while the read waits for a thread or a page.
      */
     private CompletableFuture<RevisionedReply> evaluate(
-            Replica<RevisionedReply> serving, Supplier<RevisionedReply> read, ReadLevel level, long deadline) {
+            Replica<RevisionedReply> serving,
+            Supplier<CompletableFuture<RevisionedReply>> read,
+            ReadLevel level,
+            long deadline) {
         Duration left = Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
         return serving.position(level, left)
                 .thenCompose(position -> evaluate(serving, read)
@@ -202,7 +228,10 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
     }
 
     private CompletableFuture<RevisionedReply> again(
-            Replica<RevisionedReply> serving, Supplier<RevisionedReply> read, ReadLevel level, long deadline) {
+            Replica<RevisionedReply> serving,
+            Supplier<CompletableFuture<RevisionedReply>> read,
+            ReadLevel level,
+            long deadline) {
         return System.nanoTime() - deadline < 0
                 ? evaluate(serving, read, level, deadline)
                 : CompletableFuture.failedFuture(new ServiceException(
@@ -213,13 +242,13 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
 
     // On a query thread: a page fault in the store must block neither an event loop nor the apply thread.
     private CompletableFuture<RevisionedReply> evaluate(
-            Replica<RevisionedReply> serving, Supplier<RevisionedReply> read) {
+            Replica<RevisionedReply> serving, Supplier<CompletableFuture<RevisionedReply>> read) {
         if (serving.isQuarantined()) {
             return CompletableFuture.failedFuture(new ServiceException(
                     ServiceException.Kind.UNAVAILABLE, serving.status().quarantined()));
         }
         try {
-            return CompletableFuture.supplyAsync(read, readers);
+            return read.get();
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(
                     new ServiceException(ServiceException.Kind.OVERLOADED, "too many reads wait on this node"));
@@ -344,7 +373,15 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
 
     @Override
     public RevisionedReply apply(long slot, long stampMillis, byte[] command) {
-        RevisionedReply reply = namespace.apply(slot, stampMillis, command);
+        RevisionedReply reply = failures.attempt(slot, () -> namespace.apply(slot, stampMillis, command))
+                .orElse(null);
+        if (reply == null) {
+            // The listener gets no command either: a later release might apply it.
+            skip(slot, stampMillis);
+            String detail =
+                    "the command failed at revision " + slot + " and has changed nothing; see the log of a node";
+            return new RevisionedReply(slot, new Refusal(ErrorCode.EIO, detail, null), false);
+        }
         if (listener != null) {
             listener.applied(stampMillis, command, !reply.replayed() && !(reply.reply() instanceof Refusal));
         }
@@ -364,6 +401,11 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
     @Override
     public long appliedSlot() {
         return namespace.revision();
+    }
+
+    @Override
+    public long failedSlot() {
+        return failures.revision();
     }
 
     @Override

@@ -30,6 +30,9 @@ import java.util.TreeMap;
 public final class ReplyCodec {
     private static final int FORMAT = 1;
     private static final long REPLY_BYTES = 160;
+    /** What an extended attribute takes on the heap besides its name and value. */
+    private static final long XATTR_BYTES = 100;
+
     private static final int REFUSAL = 1;
     private static final int STATED = 2;
     private static final int DONE = 3;
@@ -66,15 +69,23 @@ public final class ReplyCodec {
 
     /** The approximate size of a reply, in bytes. */
     public static long bytes(Reply reply) {
+        return bytes(reply, FeatureLevel.NEWEST);
+    }
+
+    /** The size of a reply as a feature level counts it, where it decides about a refusal. */
+    public static long bytes(Reply reply, int level) {
         if (reply instanceof Reply.Stated stated) {
-            return bytes(stated.stat());
+            return bytes(stated.stat(), level);
         }
         if (reply instanceof Reply.Content content) {
-            return bytes(content.stat()) + content.bytes().length;
+            return bytes(content.stat(), level) + content.bytes().length;
+        }
+        if (reply instanceof Reply.Chunked chunked && level >= FeatureLevel.ELEVENTH) {
+            return bytes(chunked.stat(), level);
         }
         if (reply instanceof Reply.Listed listed) {
             return listed.entries().stream()
-                    .mapToLong(entry -> bytes(entry.stat()))
+                    .mapToLong(entry -> bytes(entry.stat(), level))
                     .sum();
         }
         return REPLY_BYTES;
@@ -82,12 +93,20 @@ public final class ReplyCodec {
 
     /** The approximate size of a stat, in bytes. */
     public static long bytes(Stat stat) {
+        return bytes(stat, FeatureLevel.NEWEST);
+    }
+
+    /** The size of a stat as a feature level counts it. */
+    public static long bytes(Stat stat, int level) {
         byte[] layout = stat.layout();
         byte[] target = stat.target();
         long bytes = REPLY_BYTES + stat.path().bytes();
         bytes += (layout == null ? 0 : layout.length) + (target == null ? 0 : target.length);
-        for (byte[] value : stat.xattrs().values()) {
-            bytes += value.length;
+        for (Map.Entry<String, byte[]> xattr : stat.xattrs().entrySet()) {
+            bytes += xattr.getValue().length;
+            bytes += level < FeatureLevel.ELEVENTH
+                    ? 0
+                    : XATTR_BYTES + xattr.getKey().length();
         }
         return bytes;
     }

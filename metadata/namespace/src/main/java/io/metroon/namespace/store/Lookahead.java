@@ -2,6 +2,10 @@ package io.metroon.namespace.store;
 
 import java.util.Iterator;
 import java.util.NoSuchElementException;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /** An iterator over the results of {@link #advance}, up to the first null. */
@@ -34,5 +38,10 @@ public abstract class Lookahead<T> implements Iterator<T> {
         }
         fetched = false;
         return element;
+    }
+
+    /** The remaining elements, which are read as they are needed. */
+    public final Stream<T> stream() {
+        return StreamSupport.stream(Spliterators.spliteratorUnknownSize(this, Spliterator.ORDERED), false);
     }
 }

@@ -51,8 +51,10 @@ public final class NamespaceStore implements View, AutoCloseable {
     private RecentChanges recentChanges = new RecentChanges();
     private final RowCache cache = new RowCache();
 
-    /** Since the last savepoint, oldest first. */
+    /** Since the last published state, oldest first. */
     private final List<Undo> undos = new ArrayList<>();
+
+    private int savedUndos;
 
     private EmptyRanges savedEmpty = empty;
     private List<SortedRows> files;
@@ -184,13 +186,13 @@ public final class NamespaceStore implements View, AutoCloseable {
 
     /** Starts a unit that {@link #rollback} undoes. */
     public void savepoint() {
-        undos.clear();
+        savedUndos = undos.size();
         savedEmpty = empty;
     }
 
     /** Undoes every change since the last {@link #savepoint}. */
     public void rollback() {
-        while (!undos.isEmpty()) {
+        while (undos.size() > savedUndos) {
             Undo undo = undos.remove(undos.size() - 1);
             set(undo.place(), undo.value());
             cache.remove(undo.place());
@@ -198,12 +200,23 @@ public final class NamespaceStore implements View, AutoCloseable {
         empty = savedEmpty;
     }
 
+    /** Undoes every change since the last {@link #publish}. */
+    public void discard() {
+        savedUndos = 0;
+        savedEmpty = EmptyRanges.NONE;
+        rollback();
+    }
+
     /**
      * Waits while the rows in memory can't be written because the disk is full or slow. Called before each command, so
      * memory is bounded.
      */
     public void awaitRoom() {
-        if (recent.bytes() > memoryBytes && !leaving.isEmpty()) {
+        // One large entry can make a tree several times as large as usual.
+        long bytes = leaving.isEmpty()
+                ? 0
+                : Math.max(recent.bytes(), leaving.getFirst().rows().bytes() / 2);
+        if (bytes > memoryBytes) {
             leaving.getFirst().written().join();
         }
     }
@@ -211,6 +224,7 @@ public final class NamespaceStore implements View, AutoCloseable {
     /** Ends a log entry: its changes become visible with the returned state. */
     public NamespaceState publish(StateHeader at) {
         head = at;
+        undos.clear();
         savepoint();
         if (loaded) {
             runs.commit(at, notes.get());
@@ -312,6 +326,7 @@ public final class NamespaceStore implements View, AutoCloseable {
         recent = new RowTree();
         recentChanges = new RecentChanges();
         undos.clear();
+        savedUndos = 0;
         cache.clear();
         empty = EmptyRanges.NONE;
         savedEmpty = empty;

@@ -1,7 +1,9 @@
 package io.metroon.namespace.store;
 
+import io.metroon.namespace.FeatureLevel;
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>the digest is the sum over exactly the rows in the store;
  *   <li>every value begins with the revision at which it took effect, in {@link Table#PAST} with that of the row it was;
- *   <li>after {@link #rollback} rows, digest and counters are those of the last {@link #savepoint}.
+ *   <li>after {@link #rollback} rows, digest and counters are those of the last {@link #savepoint};
+ *   <li>from the eleventh feature level on, work {@link #within} a budget reads and writes at most one row more than that.
  * </ul>
  *
  * Apply thread only. Other threads read a {@link NamespaceState}.
@@ -22,6 +25,14 @@ public final class Rows implements View {
     private Counters savedCounters = counters;
     private Digest savedDigest = Digest.ZERO;
     private long revision;
+
+    /** What the current entry has read and written, as {@link Budget} counts it. */
+    private long read;
+
+    private long written;
+    private long readMax = Long.MAX_VALUE;
+    private long writtenMax = Long.MAX_VALUE;
+    private boolean counting;
 
     public Rows(NamespaceStore store) {
         this.store = store;
@@ -38,7 +49,71 @@ public final class Rows implements View {
     /** Starts a log entry. Rows written from here on carry its revision. */
     public void begin(long entryRevision) {
         revision = entryRevision;
+        read = 0;
+        written = 0;
         savepoint();
+    }
+
+    /**
+     * Does work that may read and write so much from here on, and no more than the budget around it has left.
+     *
+     * @throws OverBudgetException from the read or write that exceeds it
+     */
+    public <T> T within(Budget budget, Supplier<T> work) {
+        long outerRead = readMax;
+        long outerWritten = writtenMax;
+        readMax = Math.min(readMax, read + budget.rows());
+        writtenMax = Math.min(writtenMax, written + budget.bytes());
+        try {
+            return counted(true, work);
+        } finally {
+            readMax = outerRead;
+            writtenMax = outerWritten;
+        }
+    }
+
+    /** Counts the rows of work that ends by itself once the entry {@link #isSpent}; or doesn't count those that depend on a cache. */
+    public <T> T counted(boolean counts, Supplier<T> work) {
+        boolean outer = counting;
+        counting = counts && counters.level() >= FeatureLevel.ELEVENTH;
+        try {
+            return work.get();
+        } finally {
+            counting = outer;
+        }
+    }
+
+    /** Whether the current entry has used up {@link Budget#STEP}. */
+    public boolean isSpent() {
+        return read > Budget.STEP.rows() || written > Budget.STEP.bytes();
+    }
+
+    /** What the current entry has used so far. */
+    public Budget spent() {
+        return new Budget(read, written);
+    }
+
+    /** The same rows for readers that are no part of the replicated state. */
+    public View uncounted() {
+        return store;
+    }
+
+    private void countRead(byte @Nullable [] value) {
+        if (counting) {
+            read += value == null ? 1 : 1 + value.length / Budget.BYTES_PER_ROW;
+            if (read > readMax) {
+                throw new OverBudgetException();
+            }
+        }
+    }
+
+    private void countWritten(int bytes) {
+        if (counting) {
+            written += bytes;
+            if (written > writtenMax) {
+                throw new OverBudgetException();
+            }
+        }
     }
 
     /** Writes rows that carry an earlier revision. */
@@ -70,17 +145,27 @@ public final class Rows implements View {
 
     @Override
     public byte @Nullable [] get(Table table, byte[] key) {
-        return store.get(table, key);
+        byte[] value = store.get(table, key);
+        countRead(value);
+        return value;
     }
 
     @Override
     public Iterator<Row> scan(Table table, byte[] from) {
-        return store.scan(table, from);
+        return scan(table, from, 0);
     }
 
     @Override
     public Lookahead<Row> scan(Table table, byte[] from, int prefixBytes) {
-        return store.scan(table, from, prefixBytes);
+        Lookahead<Row> found = store.scan(table, from, prefixBytes);
+        return new Lookahead<>() {
+            @Override
+            protected @Nullable Row advance() {
+                Row row = found.hasNext() ? found.next() : null;
+                countRead(row == null ? null : row.value());
+                return row;
+            }
+        };
     }
 
     /**
@@ -88,6 +173,7 @@ public final class Rows implements View {
      * null.
      */
     public byte @Nullable [] put(Table table, byte[] key, byte[] value) {
+        countWritten(key.length + value.length);
         byte[] before = store.put(table, key, value);
         if (!Arrays.equals(before, value)) {
             forget(table, key, before);
@@ -100,6 +186,11 @@ public final class Rows implements View {
     public byte @Nullable [] remove(Table table, byte[] key) {
         byte[] before = store.remove(table, key);
         forget(table, key, before);
+        // Whether a caller tries to remove an absent row may depend on a cache.
+        if (before != null) {
+            countWritten(key.length);
+            countRead(before);
+        }
         return before;
     }
 

@@ -76,7 +76,13 @@ public enum Table {
     /** Restores that are being written: see {@code Restores}. */
     RESTORE(53, 23),
     /** What commands have used below them: see {@code RestoreMarks}. */
-    RESTORE_MARK(54, 24);
+    RESTORE_MARK(54, 24),
+    /** Directory (8), directory in it (8) → nothing: the second has snapshots, or one below it has. */
+    SNAPSHOT_BELOW(55, 25),
+    /** Users by group, and tokens by user and by expiry: see {@code AccountIndex}. */
+    ACCOUNT_INDEX(56, 26),
+    /** Code (1) → a number: see {@code RowCounter}. */
+    COUNTER(57, 27);
 
     /** Every snapshot has the tables up to this code. Later tables are left out while they are empty. */
     private static final int FIRST_VERSION_CODES = 8;

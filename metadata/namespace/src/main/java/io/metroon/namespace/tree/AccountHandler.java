@@ -4,6 +4,7 @@ import io.metroon.namespace.AccountChange;
 import io.metroon.namespace.Caller;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.ErrorCode;
+import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.Limits;
 import io.metroon.namespace.RefusedException;
 import io.metroon.namespace.Reply;
@@ -11,6 +12,7 @@ import io.metroon.namespace.Token;
 import io.metroon.namespace.TrashChange;
 import io.metroon.namespace.User;
 import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.Rows;
 import io.metroon.namespace.store.Table;
 import java.util.HashSet;
@@ -35,6 +37,7 @@ final class AccountHandler implements AccountChange.Handler<Reply> {
     private final IdempotencyTable clock;
     private final Limits limits;
     private final Accounts accounts;
+    private final AccountIndex index;
     private volatile boolean any;
 
     /** {@code clock} has the time of the log clock. */
@@ -44,6 +47,7 @@ final class AccountHandler implements AccountChange.Handler<Reply> {
         this.clock = clock;
         this.limits = limits;
         accounts = new Accounts(rows);
+        index = new AccountIndex(rows);
     }
 
     /** To be called when the rows were replaced. */
@@ -77,9 +81,52 @@ final class AccountHandler implements AccountChange.Handler<Reply> {
                 password != null ? password : before == null ? new byte[0] : before.password(),
                 password != null || before == null ? rows.revision() : before.passwordRevision());
         requireLegal(after);
+        if (before != null) {
+            unindex(RowCounter.USERS, AccountIndex.keys(before));
+        }
+        if (after.groups().isEmpty() && (before == null || !before.groups().isEmpty())) {
+            requireOwnGroupUnused(after.name(), before);
+        }
         rows.put(Table.USER, Accounts.key(after.name()), Accounts.encode(after, rows.revision()));
+        index(RowCounter.USERS, AccountIndex.keys(after));
         any = true;
         return new Reply.Done();
+    }
+
+    /** A user without groups is in the group with that name, which must not make anybody a member by accident. As in useradd(8). */
+    private void requireOwnGroupUnused(String name, @Nullable User before) {
+        boolean member =
+                name.equals(Caller.ROOT) || (before != null && before.groups().contains(name));
+        if (isIndexed() && !member && (name.equals(tree.permissions().superusers()) || index.hasMembers(name))) {
+            throw new RefusedException(
+                    ErrorCode.EPERM,
+                    "a user without groups would be in the group " + name
+                            + ", which is in use: name the user's groups");
+        }
+    }
+
+    private boolean isIndexed() {
+        return tree.level() >= FeatureLevel.ELEVENTH;
+    }
+
+    /** Indexes the users and tokens of earlier feature levels. */
+    void buildIndex() {
+        accounts.users("").forEach(user -> index(RowCounter.USERS, AccountIndex.keys(user)));
+        accounts.tokens(0).forEach(token -> index(RowCounter.TOKENS, AccountIndex.keys(token)));
+    }
+
+    private void index(RowCounter counter, List<byte[]> keys) {
+        if (isIndexed()) {
+            keys.forEach(key -> rows.put(Table.ACCOUNT_INDEX, key, RowFormat.empty(rows.revision())));
+            counter.add(rows, 1);
+        }
+    }
+
+    private void unindex(RowCounter counter, List<byte[]> keys) {
+        if (isIndexed()) {
+            keys.forEach(key -> rows.remove(Table.ACCOUNT_INDEX, key));
+            counter.add(rows, -1);
+        }
     }
 
     private void requireMayPut(AccountChange.PutUser put, @Nullable User before) {
@@ -96,7 +143,7 @@ final class AccountHandler implements AccountChange.Handler<Reply> {
         if (!put.create() && before == null) {
             throw new RefusedException(ErrorCode.ENOENT, "there is no user " + put.name());
         }
-        if (put.create() && accounts.users().size() >= USERS_MAX) {
+        if (put.create() && index.users() >= USERS_MAX) {
             throw new RefusedException(ErrorCode.E2BIG, "there are " + USERS_MAX + " users, which is the limit");
         }
     }
@@ -124,20 +171,19 @@ final class AccountHandler implements AccountChange.Handler<Reply> {
             throw new RefusedException(
                     ErrorCode.EBUSY, Caller.ROOT + " stays: without users everybody could do everything");
         }
-        if (accounts.user(delete.name()) == null) {
+        User user = accounts.user(delete.name());
+        if (user == null) {
             throw new RefusedException(ErrorCode.ENOENT, "there is no user " + delete.name());
         }
-        rows.remove(Table.USER, Accounts.key(delete.name()));
-        for (Token token : accounts.tokens()) {
-            if (token.user().equals(delete.name())) {
-                remove(token);
-            }
-        }
+        index.tokensOf(user.name(), 0).forEach(this::remove);
+        rows.remove(Table.USER, Accounts.key(user.name()));
+        unindex(RowCounter.USERS, AccountIndex.keys(user));
         return new Reply.Done();
     }
 
     private void remove(Token token) {
         rows.remove(Table.TOKEN, ByteWriter.key(token.number()));
+        unindex(RowCounter.TOKENS, AccountIndex.keys(token));
     }
 
     @Override
@@ -166,6 +212,7 @@ final class AccountHandler implements AccountChange.Handler<Reply> {
                 create.label(),
                 parent == null ? 0 : parent.number());
         rows.put(Table.TOKEN, ByteWriter.key(token.number()), Accounts.encode(token, rows.revision()));
+        index(RowCounter.TOKENS, AccountIndex.keys(token));
         return new Reply.Done();
     }
 
@@ -185,16 +232,9 @@ final class AccountHandler implements AccountChange.Handler<Reply> {
 
     /** Removes expired tokens, and refuses one more than the limits. */
     private void makeRoom(String user) {
-        int all = 0;
-        int own = 0;
-        for (Token token : accounts.tokens()) {
-            if (token.isExpired(clock.clockMillis())) {
-                remove(token);
-            } else {
-                all++;
-                own += token.user().equals(user) ? 1 : 0;
-            }
-        }
+        index.expired(clock.clockMillis()).forEach(this::remove);
+        long all = index.tokens();
+        long own = index.tokensOf(user);
         if (all >= TOKENS_MAX || own >= TOKENS_OF_USER_MAX) {
             throw new RefusedException(
                     ErrorCode.E2BIG,
@@ -211,12 +251,12 @@ final class AccountHandler implements AccountChange.Handler<Reply> {
         }
         // Tokens are in order of creation, so each comes after the one that created it.
         Set<Long> revoked = new HashSet<>(Set.of(revoke.number()));
-        for (Token other : accounts.tokens()) {
+        index.tokensOf(token.user(), token.number() - 1).forEach(other -> {
             if (revoked.contains(other.number()) || revoked.contains(other.parent())) {
                 revoked.add(other.number());
                 remove(other);
             }
-        }
+        });
         return new Reply.Done();
     }
 }

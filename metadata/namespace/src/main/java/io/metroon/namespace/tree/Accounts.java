@@ -18,6 +18,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,11 @@ import org.jspecify.annotations.Nullable;
  * @param view rows of {@link Table#USER} and {@link Table#TOKEN}
  */
 record Accounts(View view) {
+
+    /** All 10,000 users or tokens fit into a page, unless they have many groups or long paths. */
+    private static final int PAGE_BYTES = 4 << 20;
+
+    private static final int ITEM_BYTES = 100;
 
     static byte[] key(String user) {
         return user.getBytes(StandardCharsets.UTF_8);
@@ -49,18 +56,14 @@ record Accounts(View view) {
         return value == null ? null : token(new Row(key, value));
     }
 
-    List<User> users() {
-        List<User> users = new ArrayList<>();
-        Iterator<Row> rows = view.scan(Table.USER, new byte[0]);
-        rows.forEachRemaining(row -> users.add(user(row)));
-        return users;
+    /** The users after a name. */
+    Stream<User> users(String after) {
+        return view.scan(Table.USER, key(after + '\0'), 0).stream().map(Accounts::user);
     }
 
-    List<Token> tokens() {
-        List<Token> tokens = new ArrayList<>();
-        Iterator<Row> rows = view.scan(Table.TOKEN, new byte[0]);
-        rows.forEachRemaining(row -> tokens.add(token(row)));
-        return tokens;
+    /** The tokens after a number. */
+    Stream<Token> tokens(long after) {
+        return view.scan(Table.TOKEN, ByteWriter.key(after + 1), 0).stream().map(Accounts::token);
     }
 
     static byte[] encode(User user, long revision) {
@@ -143,7 +146,9 @@ record Accounts(View view) {
             return new Reply.Accounts(
                     user == null ? List.of() : List.of(user),
                     token == null || token.isExpired(clockMillis) ? List.of() : List.of(token),
-                    clockMillis);
+                    clockMillis,
+                    false,
+                    false);
         }
         if (about instanceof AccountQuery.Operator operator) {
             permissions.requireOperator();
@@ -163,17 +168,44 @@ record Accounts(View view) {
                                     + " may read metrics",
                             null);
         }
+        AccountQuery.Visible page = (AccountQuery.Visible) about;
         boolean all = permissions.isOperator();
         String self = permissions.user();
+        Iterator<User> users = (all
+                        ? users(page.afterUser())
+                        : Stream.ofNullable(page.afterUser().isEmpty() ? user(self) : null))
+                .map(User::withoutSecret)
+                .iterator();
+        Iterator<Token> tokens = (all
+                        ? tokens(page.afterToken())
+                        : new AccountIndex(view).tokensOf(self, page.afterToken()))
+                .map(Token::withoutSecret)
+                .iterator();
         return new Reply.Accounts(
-                users().stream()
-                        .filter(user -> all || user.name().equals(self))
-                        .map(User::withoutSecret)
-                        .toList(),
-                tokens().stream()
-                        .filter(token -> all || token.user().equals(self))
-                        .map(Token::withoutSecret)
-                        .toList(),
-                clockMillis);
+                page(
+                        users,
+                        user -> user.name().length()
+                                + user.groups().stream()
+                                        .mapToInt(group -> ITEM_BYTES / 2 + group.length())
+                                        .sum()),
+                page(
+                        tokens,
+                        token -> token.user().length()
+                                + token.label().length()
+                                + token.scope().path().heapBytes()),
+                clockMillis,
+                users.hasNext(),
+                tokens.hasNext());
+    }
+
+    private static <T> List<T> page(Iterator<T> items, ToIntFunction<T> textBytes) {
+        List<T> page = new ArrayList<>();
+        long bytes = 0;
+        while (bytes < PAGE_BYTES && items.hasNext()) {
+            T item = items.next();
+            page.add(item);
+            bytes += ITEM_BYTES + textBytes.applyAsInt(item);
+        }
+        return page;
     }
 }

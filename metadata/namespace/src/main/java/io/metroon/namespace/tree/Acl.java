@@ -34,6 +34,7 @@ record Acl(SortedMap<Subject, Integer> rights) {
     static final String DEFAULT = "system.acl.default";
 
     private static final int ENTRIES_MAX = 64;
+    private static final int ENTRY_HEAP_BYTES = 110;
     private static final String LETTERS = "rwx";
 
     private static final Subject OWNER = new Subject(Kind.USER, "");
@@ -166,6 +167,13 @@ record Acl(SortedMap<Subject, Integer> rights) {
     /** Whether a mode says as much. */
     boolean isMinimal() {
         return !rights.containsKey(MASK);
+    }
+
+    /** Heap that it takes, approximately. */
+    int heapBytes() {
+        return rights.keySet().stream()
+                .mapToInt(subject -> ENTRY_HEAP_BYTES + 2 * subject.name().length())
+                .sum();
     }
 
     /** A mode with the rights of this list. */

@@ -18,8 +18,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the changes that concern a path, and leaves of them what the caller could see when they happened: the names in
- * directories that the caller could list, and those of the path itself if the caller could look them up. Used by one thread.
+ * Selects the changes that concern a path, and leaves of them what the caller could see when they happened: the names that
+ * the caller could find by listing from the path downwards, and those of the path itself if the caller could look them up. Used by one thread.
  */
 final class ChangeReader {
     /** The size of a reply as a message. It is longer only if a single revision is. */
@@ -185,10 +185,6 @@ final class ChangeReader {
 
     private boolean isKnowable(Spot spot) {
         PastDirectory directory = spot.directory();
-        if (limited == null || directory == null) {
-            return true;
-        }
-        return directory.allowed(limited, Permissions.SEARCH)
-                && (spot.depth() <= watched.size() || directory.allowed(limited, Permissions.READ));
+        return limited == null || directory == null || directory.allowed(limited, watched.size());
     }
 }

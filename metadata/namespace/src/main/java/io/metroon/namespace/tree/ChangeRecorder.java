@@ -17,13 +17,21 @@ final class ChangeRecorder {
     /** Of a log entry whose changes are longer as messages, none are kept. */
     static final int MESSAGE_BYTES_MAX = 4 << 20;
 
-    private static final int DIRECTORIES_MAX = 4_096;
+    /** The same for the heap that they take. */
+    private static final int HEAP_BYTES_MAX = 16 << 20;
+
+    /** Later changes refer to the known directories without being charged for them, so these have a bound of their own. */
+    private static final int DIRECTORY_BYTES_MAX = 2 << 20;
 
     private final TreeView tree;
     /** Those in which something has changed lately. For each, all above it are here too. */
     private final Map<Long, PastDirectory> directories = new HashMap<>();
 
     private final List<PastChange> changes = new ArrayList<>();
+    private long directoryBytes;
+    /** The last list that was read. Directories that inherit their lists have equal ones. */
+    private @Nullable Acl lastAcl;
+
     private long heapBytes;
     private long messageBytes;
     private boolean dropped;
@@ -41,8 +49,9 @@ final class ChangeRecorder {
         messageBytes = 0;
         dropped = false;
         savepoint();
-        if (directories.size() > DIRECTORIES_MAX) {
+        if (directoryBytes > DIRECTORY_BYTES_MAX) {
             directories.clear();
+            directoryBytes = 0;
         }
     }
 
@@ -125,7 +134,7 @@ final class ChangeRecorder {
     private void add(PastChange change) {
         messageBytes += change.messageBytes();
         heapBytes += change.heapBytes();
-        dropped |= messageBytes > MESSAGE_BYTES_MAX;
+        dropped |= messageBytes > MESSAGE_BYTES_MAX || heapBytes > HEAP_BYTES_MAX;
         if (dropped) {
             changes.clear();
         } else {
@@ -152,13 +161,26 @@ final class ChangeRecorder {
             return known;
         }
         Inode inode = tree.directory(entry.directory());
-        Acl acl = Permissions.effectiveAcl(tree, inode);
+        Acl acl = shared(Permissions.effectiveAcl(tree, inode));
         LookupResult itself = entry.above();
         PastDirectory found = itself == null
                 ? new PastDirectory(inode, acl)
                 : new PastDirectory(directoryOf(itself), Name.of(Checks.requireName(itself)), inode, acl);
         directories.put(inode.number(), found);
-        heapBytes += PastDirectory.HEAP_BYTES;
+        charge(found.heapBytes());
         return found;
+    }
+
+    private @Nullable Acl shared(@Nullable Acl acl) {
+        if (acl != null && !acl.equals(lastAcl)) {
+            lastAcl = acl;
+            charge(acl.heapBytes());
+        }
+        return acl == null ? null : lastAcl;
+    }
+
+    private void charge(int bytes) {
+        heapBytes += bytes;
+        directoryBytes += bytes;
     }
 }

@@ -13,6 +13,8 @@ import io.metroon.namespace.LockState;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.RefusedException;
+import io.metroon.namespace.SplitBatch;
+import io.metroon.namespace.store.Budget;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -129,7 +131,10 @@ final class Checks {
 
     static boolean matches(Tree tree, Condition.Tag tag, Inode inode) {
         long version = tag.content() ? inode.contentVersion() : inode.version();
-        return tag.version() == version && tree.unwritten().numberNow(tag.inode()) == inode.number();
+        return tag.version() == version
+                && (inode.alias() != 0
+                        ? tag.inode() == inode.alias()
+                        : tree.unwritten().numberNow(tag.inode()) == inode.number());
     }
 
     static void requireVersion(@Nullable Long version, FilePath path, @Nullable Inode inode) {
@@ -290,10 +295,19 @@ final class Checks {
     }
 
     static void requireReplyFits(long replyBytes) {
-        if (replyBytes > BatchHandler.REPLY_BYTES_MAX) {
+        if (replyBytes > SplitBatch.REPLY_BYTES_MAX) {
             throw new RefusedException(
-                    ErrorCode.E2BIG, "the replies of one transaction pass " + BatchHandler.REPLY_BYTES_MAX + " bytes");
+                    ErrorCode.E2BIG, "the replies of one transaction pass " + SplitBatch.REPLY_BYTES_MAX + " bytes");
         }
+    }
+
+    /** The refusal of a command that exceeds {@link Budget#COMMAND}. */
+    static Refusal overBudget() {
+        return new Refusal(
+                ErrorCode.E2BIG,
+                "one step reads at most " + Budget.COMMAND.rows() + " rows and writes " + (Budget.COMMAND.bytes() >> 20)
+                        + " MiB, copies for snapshots included: send this change in parts",
+                null);
     }
 
     static void requireLock(Command.Lock lock) {

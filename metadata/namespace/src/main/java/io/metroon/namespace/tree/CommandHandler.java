@@ -8,6 +8,8 @@ import io.metroon.namespace.RefusedException;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.codec.ReplyCodec;
+import io.metroon.namespace.store.Budget;
+import io.metroon.namespace.store.OverBudgetException;
 import io.metroon.namespace.store.Rows;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +42,7 @@ final class CommandHandler implements Command.Handler<Reply> {
         this.rows = rows;
         this.tree = tree;
         this.keys = keys;
-        replays = new Replays(tree, limits);
+        replays = new Replays(rows, tree, limits);
         this.limits = limits;
         accounts = new AccountHandler(rows, tree, keys, limits);
         LockTable locks = new LockTable(rows, tree, keys);
@@ -52,7 +54,7 @@ final class CommandHandler implements Command.Handler<Reply> {
         trash = new TrashHandler(rows, tree, lockRules, limits);
         delete = new DeleteHandler(tree, trash, lockRules, limits);
         rename = new RenameHandler(tree, trash, lockRules, limits);
-        batch = new BatchHandler(this, new QueryHandler(tree, locks, limits, rows::revision), limits);
+        batch = new BatchHandler(rows, this, new QueryHandler(tree, locks, limits, rows::revision), limits);
         reclaim = new ReclaimHandler(rows, tree, keys, locks, snapshots, snapshots.restores(), trash);
         lock = new LockHandler(rows, tree, locks, create, limits);
         copy = new CopyHandler(tree, attributeRules, ownerRules, lockRules, limits);
@@ -81,7 +83,8 @@ final class CommandHandler implements Command.Handler<Reply> {
             return new RevisionedReply(rows.revision(), decide(command), false);
         }
         try {
-            return replays.checked(keys.once(ofCaller(key), () -> decide(command)));
+            // Which rows the table of keys reads depends on what this replica has read before.
+            return replays.checked(rows.counted(false, () -> keys.once(ofCaller(key), () -> decide(command))));
         } catch (RefusedException e) {
             return new RevisionedReply(rows.revision(), e.refusal(), false);
         }
@@ -95,15 +98,24 @@ final class CommandHandler implements Command.Handler<Reply> {
     }
 
     private Reply decide(Command command) {
-        rows.savepoint();
-        tree.changes().savepoint();
+        tree.savepoint();
         try {
-            return command.dispatch(this);
+            return endsByItself(command)
+                    ? rows.counted(true, () -> command.dispatch(this))
+                    : rows.within(Budget.COMMAND, () -> command.dispatch(this));
         } catch (RefusedException e) {
-            rows.rollback();
-            tree.changes().rollback();
+            tree.rollback();
             return e.refusal();
+        } catch (OverBudgetException e) {
+            tree.rollback();
+            return Checks.overBudget();
         }
+    }
+
+    /** Whether a command has parts, and stops between two once its entry has done enough; or happens only once. */
+    private static boolean endsByItself(Command command) {
+        Command bare = command instanceof Command.Guarded guarded ? guarded.command() : command;
+        return bare instanceof Command.Batch || bare instanceof Command.Reclaim || bare instanceof Command.RaiseLevel;
     }
 
     @Override
@@ -163,7 +175,10 @@ final class CommandHandler implements Command.Handler<Reply> {
 
     @Override
     public Reply handle(Command.Guarded command) {
-        lockRules.hold(command.guard());
+        rows.within(Budget.COMMAND, () -> {
+            lockRules.hold(command.guard());
+            return command;
+        });
         try {
             return command.command().dispatch(this);
         } finally {
@@ -179,7 +194,7 @@ final class CommandHandler implements Command.Handler<Reply> {
         long replyBytes = 0;
         for (Command command : transaction.commands()) {
             Reply reply = command.dispatch(this);
-            replyBytes += ReplyCodec.bytes(reply);
+            replyBytes += ReplyCodec.bytes(reply, tree.level());
             Checks.requireReplyFits(replyBytes);
             results.add(new Reply.Result(reply, false));
         }
@@ -189,7 +204,12 @@ final class CommandHandler implements Command.Handler<Reply> {
     @Override
     public Reply handle(Command.RaiseLevel command) {
         int level = FeatureLevel.requireKnown(command.level());
-        rows.count(rows.counters().withLevel(Math.max(level, rows.counters().level())));
+        int before = tree.level();
+        rows.count(rows.counters().withLevel(Math.max(level, before)));
+        if (before < FeatureLevel.ELEVENTH && level >= FeatureLevel.ELEVENTH) {
+            tree.past().buildIndex();
+            accounts.buildIndex();
+        }
         return new Reply.Done();
     }
 

@@ -20,13 +20,14 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Compares two states of a directory, of which at least one is a snapshot. Reads only the directories in which something has changed:
  * {@link Past} has kept a row of each. There it looks at the rows that were kept, and at {@link NewNames}. A directory that the caller
- * may not list is left out.
+ * may not list is left out, with all below it.
  */
 final class Differences {
     /** In place of the last name of a page that ended before the first name. No name has a zero. */
@@ -34,6 +35,14 @@ final class Differences {
 
     /** Directories and names that are held in memory at once. */
     private static final int HELD_MAX = 10_000;
+
+    /** A page ends after this many bytes of paths, or this many compared directories and names. */
+    private static final int BYTES_MAX = 2 << 20;
+
+    private static final int VISITS_MAX = 100_000;
+
+    /** The fewest changed directories that are looked up at once. */
+    private static final int DIRECTORIES_MIN = 100;
 
     private final View now;
     private final FilePath path;
@@ -48,6 +57,10 @@ final class Differences {
     private final boolean rolledBack;
     private final int limit;
     private final List<Found> found = new ArrayList<>();
+    private final Paths sources;
+    private final Paths targets;
+    private long bytes;
+    private int visits;
 
     /**
      * One of the states.
@@ -72,6 +85,8 @@ final class Differences {
         this.from = from;
         this.to = to;
         this.limit = limit;
+        sources = new Paths(from.tree());
+        targets = new Paths(to.tree());
         boolean forward = from.revision() <= to.revision();
         older = forward ? from : to;
         newer = forward ? to : from;
@@ -87,7 +102,7 @@ final class Differences {
         NavigableSet<Long> directories = changedFrom(next);
         while (!directories.isEmpty()) {
             for (long directory : directories) {
-                byte[] stop = compare(directory, directory == next ? last : START);
+                byte[] stop = isFull() ? START : compare(directory, directory == next ? last : START);
                 if (stop != null) {
                     return new Reply.Differences(matched(), new Cursor(revision, directory, stop).encode());
                 }
@@ -99,35 +114,52 @@ final class Differences {
         return new Reply.Differences(matched(), null);
     }
 
-    /** The next directories in which something has changed, by number. */
+    /** The next directories in which something has changed, by number. The rows are ordered by snapshot first. */
     private NavigableSet<Long> changedFrom(long first) {
         NavigableSet<Long> changed = new TreeSet<>();
-        Iterator<Row> rows = now.scan(Table.PAST_DIRECTORY, ByteWriter.key(since));
-        while (rows.hasNext()) {
-            Row row = rows.next();
-            if (ByteWriter.int64At(row.key(), 0) >= newer.revision()) {
-                break;
-            }
-            long directory = ByteWriter.int64At(row.key(), 8);
-            Holders holders = Past.KeptDirectory.decode(row.value()).holders();
-            if (directory >= first && (rolledBack || holders.revisions().containsKey(top))) {
-                addBounded(changed, directory);
+        int most = Math.max(limit, DIRECTORIES_MIN);
+        for (long snapshot = keptFrom(since); snapshot < newer.revision(); snapshot = keptFrom(snapshot + 1)) {
+            Iterator<Row> rows = now.scan(Table.PAST_DIRECTORY, Past.directoryKey(snapshot, first), Long.BYTES);
+            while (rows.hasNext()) {
+                Row row = rows.next();
+                long directory = ByteWriter.int64At(row.key(), Long.BYTES);
+                if (changed.size() == most && directory >= changed.last()) {
+                    break;
+                }
+                if (rolledBack
+                        || Past.KeptDirectory.decode(row.value())
+                                .holders()
+                                .revisions()
+                                .containsKey(top)) {
+                    addBounded(changed, directory, most);
+                }
             }
         }
         return changed;
     }
 
-    private static <T> void addBounded(NavigableSet<T> lowest, T value) {
+    /** The first snapshot from a revision on for which rows are kept; the greatest number if there is none. */
+    private long keptFrom(long revision) {
+        Row first = now.scan(Table.PAST_DIRECTORY, ByteWriter.key(revision), 0).peek();
+        return first == null ? Long.MAX_VALUE : ByteWriter.int64At(first.key(), 0);
+    }
+
+    private boolean isFull() {
+        return found.size() >= limit || bytes >= BYTES_MAX || visits >= VISITS_MAX;
+    }
+
+    private static <T> void addBounded(NavigableSet<T> lowest, T value, int most) {
         lowest.add(value);
-        if (lowest.size() > HELD_MAX) {
+        if (lowest.size() > most) {
             lowest.pollLast();
         }
     }
 
     /** Compares the entries of a directory after a name. Returns the last name if the page is full, and null at the end. */
     private byte @Nullable [] compare(long directory, byte[] after) {
-        FilePath source = pathOf(from.tree(), directory);
-        FilePath target = pathOf(to.tree(), directory);
+        visits++;
+        Location source = sources.ofListable(directory);
+        Location target = targets.ofListable(directory);
         if (source == null || target == null) {
             // It was created, deleted or moved away with all that is in it.
             return null;
@@ -140,8 +172,9 @@ final class Differences {
         while (!names.isEmpty()) {
             for (Name name : names) {
                 last = name.bytes();
-                compare(directory, name, child(source, name), child(target, name));
-                if (found.size() >= limit) {
+                visits++;
+                compare(directory, name, new Location(source, name), new Location(target, name));
+                if (isFull()) {
                     return last;
                 }
             }
@@ -156,7 +189,7 @@ final class Differences {
         // A new name changes the version of its directory.
         if (older.tree().directory(directory).version()
                 != newer.tree().directory(directory).version()) {
-            newNames(directory, first).forEach(name -> addBounded(names, Name.of(name)));
+            newNames(directory, first).forEach(name -> addBounded(names, Name.of(name), HELD_MAX));
         }
         return names;
     }
@@ -208,7 +241,7 @@ final class Differences {
         return names;
     }
 
-    private void compareAttributes(long directory, FilePath before, FilePath after) {
+    private void compareAttributes(long directory, Location before, Location after) {
         Inode one = from.tree().directory(directory);
         Inode other = to.tree().directory(directory);
         boolean same = one.mode() == other.mode()
@@ -228,7 +261,7 @@ final class Differences {
                         .allMatch(xattr -> Arrays.equals(xattr.getValue(), after.get(xattr.getKey())));
     }
 
-    private void compare(long directory, Name name, FilePath source, FilePath target) {
+    private void compare(long directory, Name name, Location source, Location target) {
         Dentry one = from.tree().lookup(directory, name.bytes());
         Dentry other = to.tree().lookup(directory, name.bytes());
         if (one != null && other != null && one.inode() == other.inode()) {
@@ -246,12 +279,31 @@ final class Differences {
         }
     }
 
-    private static FilePath child(FilePath path, Name name) {
-        return path.hasRoomFor(name) ? path.child(name) : path;
+    private void add(Kind kind, Inode inode, @Nullable Location before, @Nullable Location after) {
+        found.add(new Found(
+                new Difference(kind, inode.type(), inode.shownNumber(), pathOf(before), pathOf(after)),
+                inode.contentVersion()));
     }
 
-    private void add(Kind kind, Inode inode, @Nullable FilePath before, @Nullable FilePath after) {
-        found.add(new Found(new Difference(kind, inode.type(), inode.number(), before, after), inode.contentVersion()));
+    private @Nullable FilePath pathOf(@Nullable Location location) {
+        if (location == null) {
+            return null;
+        }
+        Deque<Name> below = new ArrayDeque<>();
+        for (Location at = location; at.above() != null && at.name() != null; at = at.above()) {
+            below.addFirst(at.name());
+        }
+        List<Name> names = new ArrayList<>(path.names());
+        int length = path.bytes();
+        // Only a path that leads through a symlink, or is from the first feature level, can be too long.
+        for (Name name : below) {
+            if (names.size() < FilePath.DEPTH_MAX && length + name.length() < FilePath.BYTES_MAX) {
+                names.add(name);
+                length += name.length() + 1;
+            }
+        }
+        bytes += length;
+        return new FilePath(names);
     }
 
     /** The differences, with a move in place of a deletion and a creation of the same inode. */
@@ -284,29 +336,43 @@ final class Differences {
         return differences;
     }
 
-    /** Where a directory is in a state; null if it isn't below the compared one, or if the caller may not list it. */
-    private @Nullable FilePath pathOf(TreeView tree, long directory) {
-        Deque<Name> names = new ArrayDeque<>();
-        long at = directory;
-        while (at != top) {
-            Inode inode = at == TreeView.ROOT ? null : tree.find(at);
-            byte[] name = inode == null || !mayPass(tree, inode, directory) ? null : tree.nameOf(inode);
-            if (inode == null || name == null) {
-                return null;
-            }
-            names.addFirst(Name.of(name));
-            at = inode.parent();
-        }
-        FilePath found = path;
-        for (Name name : names) {
-            found = child(found, name);
-        }
-        return found;
+    /** Where an entry is. Both members are absent for the compared directory. */
+    private record Location(
+            @Nullable Location above, @Nullable Name name) {
+        static final Location TOP = new Location(null, null);
     }
 
-    private static boolean mayPass(TreeView tree, Inode inode, long listed) {
-        Permissions permissions = tree.permissions();
-        return permissions.allows(inode, Permissions.SEARCH)
-                && (inode.number() != listed || permissions.allows(inode, Permissions.READ));
+    /** Finds directories in one state. It remembers them, so a chain costs one lookup for each. */
+    private final class Paths {
+        private final TreeView tree;
+        private final Map<Long, Optional<Location>> listable = new HashMap<>();
+
+        Paths(TreeView tree) {
+            this.tree = tree;
+        }
+
+        /** Null if the directory isn't below the compared one, or if the caller may not list it or one on the way there. */
+        @Nullable Location ofListable(long directory) {
+            if (listable.size() > HELD_MAX) {
+                listable.clear();
+            }
+            return find(directory).orElse(null);
+        }
+
+        private Optional<Location> find(long directory) {
+            Optional<Location> known = directory == top ? Optional.of(Location.TOP) : listable.get(directory);
+            if (known == null) {
+                Inode inode = directory == TreeView.ROOT ? null : tree.find(directory);
+                byte[] name = inode == null ? null : tree.nameOf(inode);
+                known = inode == null || name == null
+                        ? Optional.empty()
+                        : find(inode.parent())
+                                .filter(above -> tree.permissions().allows(inode, Permissions.SEARCH)
+                                        && tree.permissions().allows(inode, Permissions.READ))
+                                .map(above -> new Location(above, Name.of(name)));
+                listable.put(directory, known);
+            }
+            return known;
+        }
     }
 }

@@ -189,7 +189,7 @@ final class IdempotencyTable {
     private static boolean isRefused(Reply reply) {
         return reply instanceof Reply.Results results
                 ? results.items().stream().allMatch(item -> isRefused(item.reply()))
-                : reply instanceof Refusal;
+                : reply instanceof Refusal refusal && refusal.code() != ErrorCode.EAGAIN;
     }
 
     private static RevisionedReply replay(IdempotencyKey key, KeyRow used) {

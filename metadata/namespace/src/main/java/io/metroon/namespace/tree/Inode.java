@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param reach how long the paths below a directory are
  * @param holders whose snapshots need what is below a directory, apart from those at and above it
  * @param name of a directory, since the fifth feature level; absent for the root
+ * @param alias the number that users see, if a large restore made the inode ({@link RestoredNumbers}); otherwise 0
  */
 record Inode(
         long number,
@@ -50,7 +51,8 @@ record Inode(
         long contentNumber,
         Reach reach,
         Holders holders,
-        byte @Nullable [] name) {
+        byte @Nullable [] name,
+        long alias) {
     private static final int ABSENT = 1;
     private static final int XATTRS = 2;
     private static final int LAYOUT = 4;
@@ -58,6 +60,25 @@ record Inode(
     private static final int REACH = 16;
     private static final int HOLDERS = 32;
     private static final int NAMED = 64;
+    private static final int ALIAS = 128;
+
+    /** What an inode takes on the heap, without its texts and holders; and what a holder takes. */
+    private static final int HEAP_BYTES = 250;
+
+    private static final int HOLDER_HEAP_BYTES = 80;
+
+    /** The inode number that users see. */
+    long shownNumber() {
+        return alias == 0 ? number : alias;
+    }
+
+    /** Heap that it takes, approximately. */
+    int heapBytes() {
+        int texts = 2 * (owner.length() + group.length())
+                + (target == null ? 0 : target.length)
+                + (name == null ? 0 : name.length);
+        return HEAP_BYTES + texts + HOLDER_HEAP_BYTES * holders.revisions().size();
+    }
 
     boolean isDirectory() {
         return type == EntryType.DIRECTORY;
@@ -91,7 +112,7 @@ record Inode(
     Stat stat(FilePath path, Map<String, byte[]> xattrs, byte @Nullable [] layout) {
         return new Stat(
                 path,
-                number,
+                shownNumber(),
                 type,
                 target != null ? target.length : size,
                 mode,
@@ -110,7 +131,7 @@ record Inode(
     }
 
     private int flags() {
-        int flags = (hasXattrs ? XATTRS : 0) | (hasLayout ? LAYOUT : 0);
+        int flags = (hasXattrs ? XATTRS : 0) | (hasLayout ? LAYOUT : 0) | (alias == 0 ? 0 : ALIAS);
         return flags | (content == ContentState.ABSENT ? ABSENT : content == ContentState.CHUNKED ? CHUNKED : 0);
     }
 
@@ -134,6 +155,9 @@ record Inode(
         }
         if (name != null) {
             bytes.int8(name.length).raw(name);
+        }
+        if (alias != 0) {
+            bytes.varint(alias);
         }
         return bytes.toBytes();
     }
@@ -164,7 +188,8 @@ record Inode(
                 (flags & CHUNKED) != 0 ? in.int64() : 0,
                 (flags & REACH) != 0 ? new Reach(in.int8(), in.int16(), in.int16()) : Reach.NONE,
                 (flags & HOLDERS) != 0 ? Holders.read(in) : Holders.NONE,
-                (flags & NAMED) != 0 ? in.raw(in.int8()) : null);
+                (flags & NAMED) != 0 ? in.raw(in.int8()) : null,
+                (flags & ALIAS) != 0 ? in.varint() : 0);
     }
 
     /**
@@ -178,6 +203,9 @@ record Inode(
         bytes.string(owner).string(group);
         if (isChunked()) {
             bytes.varint(contentNumber);
+        }
+        if (alias != 0) {
+            bytes.varint(alias);
         }
         if (target != null) {
             bytes.raw(target);
@@ -197,6 +225,7 @@ record Inode(
         String owner = sibling == null ? in.string() : in.string(sibling.owner);
         String group = sibling == null ? in.string() : in.string(sibling.group);
         long contentNumber = (flags & CHUNKED) != 0 ? in.varint() : 0;
+        long alias = (flags & ALIAS) != 0 ? in.varint() : 0;
         return new Inode(
                 number,
                 type,
@@ -219,7 +248,8 @@ record Inode(
                 contentNumber,
                 Reach.NONE,
                 Holders.NONE,
-                null);
+                null,
+                alias);
     }
 
     private static ContentState contentState(int flags) {
@@ -297,7 +327,8 @@ record Inode(
                 0,
                 Reach.NONE,
                 Holders.NONE,
-                null));
+                null,
+                0));
     }
 
     /** A mutable copy of an inode. */
@@ -323,6 +354,7 @@ record Inode(
         long contentNumber;
         Reach reach;
         Holders holders;
+        long alias;
         private byte @Nullable [] name;
 
         private Draft(Inode inode) {
@@ -348,6 +380,7 @@ record Inode(
             reach = inode.reach;
             holders = inode.holders;
             name = inode.name;
+            alias = inode.alias;
         }
 
         long number() {
@@ -383,7 +416,8 @@ record Inode(
                     contentNumber,
                     reach,
                     holders,
-                    name);
+                    name,
+                    alias);
         }
     }
 }

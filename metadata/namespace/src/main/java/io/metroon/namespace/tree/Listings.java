@@ -162,8 +162,9 @@ final class Listings {
     private static Differences.Side side(PathWalk.Found found, Name name) {
         long directory = Checks.requireDentry(found.place()).inode();
         DirectorySnapshot snapshot = Snapshots.require(found, name);
-        return new Differences.Side(
-                new SnapshotTree(found.tree(), directory, snapshot.revision()), snapshot.revision());
+        SnapshotTree then = new SnapshotTree(found.tree(), directory, snapshot.revision());
+        then.permissions().requireListable(found.place().path(), directory);
+        return new Differences.Side(then, snapshot.revision());
     }
 
     /** A later page shows an earlier state, but only to those who may list the directory now. */

@@ -55,7 +55,8 @@ final class LockHandler {
                 lock.token(),
                 lock.owner(),
                 lock.path(),
-                tree.permissions().user());
+                tree.permissions().user(),
+                inode.alias());
     }
 
     private long directory(LookupResult place) {
@@ -70,24 +71,24 @@ final class LockHandler {
     /** Two locks are compatible if both are shared or if they cover no common entry. */
     private void requireCompatible(Command.Lock lock, LookupResult place) {
         for (LockRow held : locks.covering(place)) {
-            requireBothShared(lock, held);
+            if (conflict(lock, held)) {
+                throw LockRules.refused(tree, held);
+            }
         }
         Dentry dentry = Checks.requireDentry(place);
         if (lock.infinite() && dentry.isDirectory()) {
             Iterator<LockRow> below = locks.below(dentry.inode());
             while (below.hasNext()) {
                 LockRow held = below.next();
-                if (locks.isLive(held)) {
-                    requireBothShared(lock, held);
+                if (locks.isLive(held) && conflict(lock, held)) {
+                    throw LockRules.refusedBelow(tree, held);
                 }
             }
         }
     }
 
-    private void requireBothShared(Command.Lock lock, LockRow held) {
-        if (lock.exclusive() || held.exclusive()) {
-            throw LockRules.refused(tree, held);
-        }
+    private static boolean conflict(Command.Lock lock, LockRow held) {
+        return lock.exclusive() || held.exclusive();
     }
 
     Reply handle(Command.RefreshLock refresh) {
@@ -118,7 +119,8 @@ final class LockHandler {
                 held.token(),
                 held.owner(),
                 held.path(),
-                held.user());
+                held.user(),
+                held.alias());
     }
 
     private void requireOwn(FilePath path, LockRow held) {

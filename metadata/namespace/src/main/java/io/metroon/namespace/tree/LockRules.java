@@ -1,13 +1,17 @@
 package io.metroon.namespace.tree;
 
 import io.metroon.namespace.ErrorCode;
+import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Guard;
 import io.metroon.namespace.Limits;
 import io.metroon.namespace.RefusedException;
 import io.metroon.namespace.tree.LockView.LockRow;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Enforces locks (RFC 4918, 7). A command must name a lock for every locked entry that it changes; otherwise it is
@@ -67,7 +71,10 @@ final class LockRules {
                 ? locks.below(inode.number())
                 : List.<LockRow>of().iterator();
         while (below.hasNext()) {
-            requireNamed(locks.on(below.next().inode()));
+            LockRow first = unnamed(locks.on(below.next().inode()));
+            if (first != null) {
+                throw refusedBelow(tree, first);
+            }
         }
     }
 
@@ -76,10 +83,23 @@ final class LockRules {
         locks.dropAll(inode);
     }
 
-    private void requireNamed(List<LockRow> needed) {
-        if (!needed.isEmpty() && needed.stream().noneMatch(this::isNamed)) {
-            throw refused(tree, needed.get(0));
+    private void requireNamed(Iterable<LockRow> needed) {
+        LockRow first = unnamed(needed);
+        if (first != null) {
+            throw refused(tree, first);
         }
+    }
+
+    /** The first of some locks, if the command names none of them. */
+    private @Nullable LockRow unnamed(Iterable<LockRow> needed) {
+        LockRow first = null;
+        for (LockRow held : needed) {
+            if (isNamed(held)) {
+                return null;
+            }
+            first = first == null ? held : first;
+        }
+        return first;
     }
 
     /** A token counts only from the user who took the lock. */
@@ -91,7 +111,18 @@ final class LockRules {
     static RefusedException refused(TreeView tree, LockRow held) {
         return held.directory() == 0 || tree.permissions().reaches(held.directory())
                 ? Checks.refused(ErrorCode.ELOCKED, held.path(), "locked")
-                : new RefusedException(ErrorCode.ELOCKED, "an entry below is locked");
+                : lockedBelow();
+    }
+
+    /** The same for an entry whose name the caller has not given. */
+    static RefusedException refusedBelow(TreeView tree, LockRow held) {
+        boolean secret =
+                tree.level() >= FeatureLevel.ELEVENTH && !tree.permissions().mayList(held.directory(), TreeView.ROOT);
+        return secret ? lockedBelow() : refused(tree, held);
+    }
+
+    private static RefusedException lockedBelow() {
+        return new RefusedException(ErrorCode.ELOCKED, "an entry below is locked");
     }
 
     private void requireHolds(Guard conditions) {
@@ -108,13 +139,14 @@ final class LockRules {
         } catch (RefusedException nowhere) {
             return alternative.allOf().stream().allMatch(Guard.Term::negated);
         }
-        List<LockRow> covering = locks.covering(place);
+        Set<String> covering = new HashSet<>();
+        locks.covering(place).forEach(held -> covering.add(held.token()));
         return alternative.allOf().stream().allMatch(term -> holds(term, place, covering) != term.negated());
     }
 
-    private boolean holds(Guard.Term term, LookupResult place, List<LockRow> covering) {
+    private boolean holds(Guard.Term term, LookupResult place, Set<String> covering) {
         if (term.token() != null) {
-            return covering.stream().anyMatch(held -> held.token().equals(term.token()));
+            return covering.contains(term.token());
         }
         Dentry dentry = place.dentry();
         return term.tag() != null && dentry != null && Checks.matches(tree, term.tag(), tree.inode(dentry));

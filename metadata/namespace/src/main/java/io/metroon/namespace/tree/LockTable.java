@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Apply thread only.
  */
 final class LockTable extends LockView {
-    /** About 3 MB at 300 bytes a lock. Also bounds the reply to a query for locks. */
+    /** A lock takes 300 bytes, and up to 13 KiB with the longest owner and path. */
     static final int LOCKS_MAX = 10_000;
 
     /** Bounds the cost of a change, which reads all locks on the entry. */
@@ -90,11 +90,10 @@ final class LockTable extends LockView {
         if (none()) {
             return;
         }
-        List<LockRow> dropped = new ArrayList<>(allOn(inode.number()));
+        allOn(inode.number()).forEach(this::remove);
         if (inode.isDirectory()) {
-            below(inode.number()).forEachRemaining(dropped::add);
+            below(inode.number()).forEachRemaining(this::remove);
         }
-        dropped.forEach(this::remove);
     }
 
     /** The locks on an inode itself, including expired ones. */
@@ -110,7 +109,7 @@ final class LockTable extends LockView {
         if (none()) {
             return;
         }
-        for (int i = 0; i < locksMax; i++) {
+        for (int i = 0; i < locksMax && !rows.isSpent(); i++) {
             Iterator<Row> expiries = rows.scan(Table.LOCK, new byte[] {EXPIRY});
             Row first = expiries.hasNext() ? expiries.next() : null;
             if (first == null || !isExpiry(first, clockMillis())) {

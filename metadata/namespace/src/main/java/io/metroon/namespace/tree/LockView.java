@@ -56,19 +56,29 @@ class LockView {
         return value == null ? 0 : RowFormat.payload(value).int64();
     }
 
-    /** The locks that cover an entry: those on it, and those of infinite depth above it. */
-    final List<LockRow> covering(LookupResult place) {
-        List<LockRow> found = new ArrayList<>();
+    /**
+     * The locks that cover an entry: those on it, and those of infinite depth above it. They are read one entry at a time, since all
+     * together may take 100 MiB.
+     */
+    final Iterable<LockRow> covering(LookupResult place) {
         if (none()) {
-            return found;
+            return List.of();
         }
-        if (place.dentry() != null) {
-            found.addAll(on(place.dentry().inode()));
-        }
-        for (long directory : above(place)) {
-            on(directory).stream().filter(LockRow::infinite).forEach(found::add);
-        }
-        return found;
+        List<LockRow> own =
+                place.dentry() == null ? List.of() : on(place.dentry().inode());
+        List<Long> directories = above(place);
+        return () -> new Lookahead<>() {
+            private final Iterator<Long> rest = directories.iterator();
+            private Iterator<LockRow> some = own.iterator();
+
+            @Override
+            protected @Nullable LockRow advance() {
+                while (!some.hasNext() && rest.hasNext()) {
+                    some = on(rest.next()).stream().filter(LockRow::infinite).iterator();
+                }
+                return some.hasNext() ? some.next() : null;
+            }
+        };
     }
 
     /** The directories above an entry, the root last. */
@@ -101,8 +111,14 @@ class LockView {
 
     /** The locks on entries below a directory, including expired ones, so that they can be removed. */
     final Iterator<LockRow> below(long directory) {
+        return below(directory, 0);
+    }
+
+    /** The same from a fencing token on, in the order of these. */
+    final Iterator<LockRow> below(long directory, long fromFence) {
         byte[] prefix = key(BELOW, directory);
-        Iterator<Row> rows = view.scan(Table.LOCK, prefix, prefix.length);
+        Iterator<Row> rows = view.scan(
+                Table.LOCK, new ByteWriter(17).raw(prefix).int64(fromFence).toBytes(), prefix.length);
         return new Lookahead<>() {
             @Override
             protected @Nullable LockRow advance() {
@@ -158,6 +174,7 @@ class LockView {
      * @param owner as in the lock request
      * @param path as in the lock request
      * @param user who took it; empty for the system
+     * @param alias of the locked inode; 0 if it has none
      */
     record LockRow(
             long inode,
@@ -170,7 +187,8 @@ class LockView {
             String token,
             byte[] owner,
             FilePath path,
-            String user) {
+            String user,
+            long alias) {
 
         byte[] key() {
             return new ByteWriter(17).int8(LOCK).int64(inode).int64(fence).toBytes();
@@ -190,7 +208,10 @@ class LockView {
             bytes.int64(expiryMillis).int64(timeoutMillis).bool(exclusive).bool(infinite);
             write(bytes.int64(directory).string(token).bytes(owner), path);
             // Locks of the system have the bytes that they had before there were users.
-            return user.isEmpty() ? bytes.toBytes() : bytes.string(user).toBytes();
+            if (!user.isEmpty() || alias != 0) {
+                bytes.string(user);
+            }
+            return alias == 0 ? bytes.toBytes() : bytes.int64(alias).toBytes();
         }
 
         static LockRow decode(Row row) {
@@ -206,7 +227,8 @@ class LockView {
                     in.string(),
                     in.bytes(),
                     path(in),
-                    in.atEnd() ? "" : in.string());
+                    in.atEnd() ? "" : in.string(),
+                    in.atEnd() ? 0 : in.int64());
         }
 
         static void write(ByteWriter bytes, FilePath path) {
@@ -226,7 +248,7 @@ class LockView {
         LockState state(long clockMillis) {
             return new LockState(
                     path,
-                    inode,
+                    alias == 0 ? inode : alias,
                     token,
                     exclusive,
                     infinite,

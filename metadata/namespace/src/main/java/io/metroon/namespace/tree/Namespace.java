@@ -8,11 +8,12 @@ import io.metroon.namespace.Limits;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.RefusedException;
-import io.metroon.namespace.Reply;
 import io.metroon.namespace.Retained;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.Usage;
+import io.metroon.namespace.bytes.UnknownFormatException;
 import io.metroon.namespace.codec.CommandCodec;
+import io.metroon.namespace.store.Budget;
 import io.metroon.namespace.store.DamagedSnapshotException;
 import io.metroon.namespace.store.Lookahead;
 import io.metroon.namespace.store.NamespaceState;
@@ -29,10 +30,13 @@ import io.metroon.namespace.store.View;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.ArrayList;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -46,9 +50,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Threads: call {@link #apply}, {@link #advance}, {@link #loadSnapshot}, {@link #close} and what says so from one
  * thread, the apply thread. All other methods are thread-safe, never wait, and see only the state between entries.
  *
- * <p>Errors: an invalid request gets a {@link Refusal}, an ordinary reply that is equal on every replica. An exception
- * from a method of the apply thread means a broken invariant, a failed disk or an entry of a newer release: don't use
- * the namespace any further.
+ * <p>Errors: an invalid request gets a {@link Refusal}, an ordinary reply that is equal on every replica. A
+ * {@link CommandFailedException} leaves the namespace as it was. Any other exception from a method of the apply thread means a failed disk
+ * or an entry of a newer release: don't use the namespace any further.
  */
 public final class Namespace implements AutoCloseable {
     private final NamespaceStore store;
@@ -110,6 +114,7 @@ public final class Namespace implements AutoCloseable {
      * @param stampMillis its time stamp, in milliseconds since 1970
      * @param command encoded by {@link CommandCodec#encode}
      * @return the reply and its revision, which is an earlier one if an idempotency key replays it
+     * @throws CommandFailedException if the rules threw; the entry is then not applied
      */
     public RevisionedReply apply(long revision, long stampMillis, byte[] command) {
         CommandCodec.Request request;
@@ -127,12 +132,26 @@ public final class Namespace implements AutoCloseable {
         // At the first level the stamp moves the clock, also for the entry that raises the level.
         boolean tellsTime = request.clockMillis() > 0 || featureLevel() == FeatureLevel.FIRST;
         begin(revision, stampMillis, clockAt(stampMillis, request));
-        RevisionedReply answer = commands.execute(request.command(), request.key());
+        RevisionedReply answer = execute(request);
         publish();
         if (tellsTime) {
             clock.read(logClockMillis());
         }
         return answer;
+    }
+
+    private RevisionedReply execute(CommandCodec.Request request) {
+        try {
+            return commands.execute(request.command(), request.key());
+        } catch (UncheckedIOException | UnknownFormatException ofThisNode) {
+            throw ofThisNode;
+        } catch (RuntimeException e) {
+            long revision = rows.revision();
+            store.discard();
+            resume(state.head());
+            tree.changes().reset();
+            throw new CommandFailedException(revision, e);
+        }
     }
 
     /** Applies a log entry without a command: advances the revision and, at the first feature level, the log clock. */
@@ -172,14 +191,26 @@ public final class Namespace implements AutoCloseable {
         return query(query, state);
     }
 
-    /** Answers several queries from the current state. */
+    /** Answers several queries from the current state, on the caller's thread. */
     public RevisionedReply query(List<Query> queries) {
-        NamespaceState now = state;
-        List<Reply.Result> results = new ArrayList<>(queries.size());
-        for (Query query : queries) {
-            results.add(new Reply.Result(query(query, now).reply(), false));
+        Deque<Runnable> turns = new ArrayDeque<>();
+        CompletableFuture<RevisionedReply> done = query(queries, turns::add);
+        while (!turns.isEmpty()) {
+            turns.remove().run();
         }
-        return new RevisionedReply(now.revision(), new Reply.Results(results), false);
+        return done.join();
+    }
+
+    /**
+     * Answers several queries from the current state, in turns of a few milliseconds.
+     *
+     * @throws RejectedExecutionException if the executor rejects the first turn
+     */
+    public CompletableFuture<RevisionedReply> query(List<Query> queries, Executor executor) {
+        NamespaceState now = state;
+        QueryBatch batch = new QueryBatch(queries, query -> query(query, now).reply(), now.revision(), executor);
+        executor.execute(batch);
+        return batch.done();
     }
 
     /** Answers a query from a state. With a cursor, that of the listing counts instead. */
@@ -266,7 +297,7 @@ public final class Namespace implements AutoCloseable {
 
     /** The usage of the current state, with the trash. */
     public Usage usage() {
-        return state.head().counters().usage();
+        return state.head().counters().usage().capped();
     }
 
     /** The limits in force. */
@@ -276,7 +307,7 @@ public final class Namespace implements AutoCloseable {
 
     /**
      * Whether a {@link Command.Reclaim} would do something at a given time: free a deleted subtree or snapshot, or expired keys, locks
-     * or contents, or take a snapshot that is due. The log clock itself may be behind, since it moves only with commands.
+     * or contents. The log clock itself may be behind, since it moves only with commands.
      *
      * @param nowMillis the time, from {@link #nowMillis}
      * @param retentionMillis the retention of the command
@@ -289,8 +320,23 @@ public final class Namespace implements AutoCloseable {
                 || LockView.hasExpired(view, nowMillis)
                 || new TrashView(view).hasWork(nowMillis, !unwritten.areBackdated())
                 || Snapshots.firstDeleted(view) != null
-                || new Schedules(view).firstDue(nowMillis) != null
                 || Extents.hasReclaimable(view, nowMillis, retentionMillis);
+    }
+
+    /**
+     * Whether a {@link Command.Reclaim} would take a snapshot for a schedule.
+     *
+     * @param nowMillis the time, from {@link #nowMillis}
+     * @param stampMillis the time stamp that its entry would get
+     */
+    public boolean hasDueSnapshot(long nowMillis, long stampMillis) {
+        return new Schedules(state.view()).firstDue(Schedules.nowMillis(featureLevel(), nowMillis, stampMillis))
+                != null;
+    }
+
+    /** What the last entry has read and written. Apply thread. */
+    Budget spent() {
+        return rows.spent();
     }
 
     /** Whether a restore waits for {@link Command.Reclaim#restores} to write its rows. */

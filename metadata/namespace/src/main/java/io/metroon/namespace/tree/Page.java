@@ -60,7 +60,7 @@ final class Page {
             @Override
             public void add(Name name, Inode inode) {
                 Reply.Entry entry = new Reply.Entry(name, tree.stat(childPath(name), inode));
-                bytes += ReplyCodec.bytes(entry.stat());
+                bytes += ReplyCodec.bytes(entry.stat(), tree.level());
                 entries.add(entry);
             }
 

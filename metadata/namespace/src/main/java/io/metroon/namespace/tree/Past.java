@@ -1,6 +1,7 @@
 package io.metroon.namespace.tree;
 
 import io.metroon.namespace.ErrorCode;
+import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.bytes.ByteReader;
 import io.metroon.namespace.bytes.ByteWriter;
@@ -9,12 +10,16 @@ import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.Rows;
 import io.metroon.namespace.store.Table;
 import io.metroon.namespace.store.View;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -38,8 +43,13 @@ import org.jspecify.annotations.Nullable;
  * Apply thread only.
  */
 final class Past {
-    /** A deletion or a new snapshot looks at each directory that has any: about 10 ms. */
+    /** Their revisions are on the heap. */
     private static final int SNAPSHOTS_MAX = 10_000;
+
+    /** Directories whose holders are remembered, and the most holders that one of these has. */
+    private static final int KNOWN_MAX = 4_096;
+
+    private static final int KNOWN_HOLDERS_MAX = 32;
 
     private static final int NUMBER_BYTES = 8;
     /** A zero, which no name has, and the revision of the snapshot. So the versions of a row are next to each other. */
@@ -49,13 +59,23 @@ final class Past {
     private final Extents extents;
     private final TreeView tree;
     private final SortedMap<Long, NavigableSet<Long>> snapshots = new TreeMap<>();
+    private final NavigableSet<Long> revisions = new TreeSet<>();
     private long newest;
     private final AtomicInteger count = new AtomicInteger();
+    private final SnapshotIndex index;
+    /** Takes back the changes of these fields since the last savepoint, newest first. */
+    private final Deque<Runnable> undo = new ArrayDeque<>();
+
+    /** Answers of {@link #holders} for rows of one revision. Each log entry begins without any, so all replicas read the same rows. */
+    private final Map<Long, Holders> known = new HashMap<>();
+
+    private long knownRevision;
 
     Past(Rows rows, Extents extents) {
         this.rows = rows;
         this.extents = extents;
         tree = new TreeView(rows);
+        index = new SnapshotIndex(rows);
     }
 
     // ---- keys ----
@@ -103,29 +123,76 @@ final class Past {
     /** To be called when the rows were replaced. */
     void reset() {
         snapshots.clear();
+        revisions.clear();
+        undo.clear();
+        known.clear();
         count.set(0);
         newest = 0;
         rows.scan(Table.SNAPSHOT, new byte[0]).forEachRemaining(row -> {
             if (Snapshots.isSnapshot(row)) {
-                add(Snapshots.directory(row), Snapshots.decode(row).revision());
+                note(Snapshots.directory(row), Snapshots.decode(row).revision());
             } else if (Snapshots.isStillRead(row)) {
-                add(RowFormat.payload(row.value()).int64(), ByteWriter.int64At(row.key(), NUMBER_BYTES));
+                note(RowFormat.payload(row.value()).int64(), ByteWriter.int64At(row.key(), NUMBER_BYTES));
             }
         });
     }
 
+    /** Starts a unit that {@link #rollback} undoes. */
+    void savepoint() {
+        undo.clear();
+    }
+
+    /** To be called when the rows were set back to the last savepoint. */
+    void rollback() {
+        while (!undo.isEmpty()) {
+            undo.pop().run();
+        }
+        forgetHolders();
+    }
+
+    private boolean isIndexed() {
+        return rows.counters().level() >= FeatureLevel.ELEVENTH;
+    }
+
+    /** Indexes the snapshots of earlier feature levels. */
+    void buildIndex() {
+        directories().forEach(index::add);
+    }
+
     /** From now on keeps what a new snapshot needs. */
     void add(long directory, long snapshot) {
+        note(directory, snapshot);
+        undo.push(() -> forget(directory, snapshot));
+        if (isIndexed()) {
+            index.add(directory);
+        }
+    }
+
+    private void note(long directory, long snapshot) {
         snapshots.computeIfAbsent(directory, of -> new TreeSet<>()).add(snapshot);
-        count.incrementAndGet();
-        newest = Math.max(newest, snapshot);
+        revisions.add(snapshot);
+        counted(1);
+    }
+
+    private void counted(int difference) {
+        count.addAndGet(difference);
+        newest = revisions.isEmpty() ? 0 : revisions.last();
+        forgetHolders();
     }
 
     /** Keeps nothing more for a deleted snapshot, once no restore reads it. {@link PastReclaimer} frees what was kept. */
     void remove(long directory, long snapshot) {
+        retire(directory, snapshot);
+        if (isIndexed()) {
+            index.prune(directory);
+        }
+    }
+
+    private void retire(long directory, long snapshot) {
         boolean read = Restores.of(rows).need(snapshot);
         if (!read) {
             forget(directory, snapshot);
+            undo.push(() -> note(directory, snapshot));
         }
         byte[] payload = read ? ByteWriter.key(directory) : new byte[0];
         rows.put(Table.SNAPSHOT, Snapshots.deletedKey(snapshot), RowFormat.of(rows.revision(), payload));
@@ -134,20 +201,18 @@ final class Past {
     /** To be called when a restore has ended, since its snapshot may have been deleted meanwhile. */
     void release(long directory, long snapshot) {
         if (rows.get(Table.SNAPSHOT, Snapshots.deletedKey(snapshot)) != null) {
-            remove(directory, snapshot);
+            retire(directory, snapshot);
         }
     }
 
-    /** Keeps nothing more for a snapshot, and frees nothing. */
-    void forget(long directory, long snapshot) {
+    private void forget(long directory, long snapshot) {
         NavigableSet<Long> left = Objects.requireNonNull(snapshots.get(directory));
         left.remove(snapshot);
-        count.decrementAndGet();
+        revisions.remove(snapshot);
         if (left.isEmpty()) {
             snapshots.remove(directory);
         }
-        newest = 0;
-        snapshots.values().forEach(revisions -> newest = Math.max(newest, revisions.last()));
+        counted(-1);
     }
 
     /** Whether there may be one more snapshot. */
@@ -171,12 +236,21 @@ final class Past {
     }
 
     /** The directories that have snapshots, apart from deleted ones. */
-    Collection<Long> directories() {
+    private Collection<Long> directories() {
         Snapshots named = new Snapshots(rows);
         return Restores.of(rows).isEmpty()
                 ? Collections.unmodifiableSet(snapshots.keySet())
                 : snapshots.keySet().stream()
                         .filter(directory -> named.changed(directory) != null)
+                        .toList();
+    }
+
+    /** Those of them that are at or below a directory. */
+    List<Long> directoriesIn(long top) {
+        return isIndexed()
+                ? index.in(top)
+                : directories().stream()
+                        .filter(directory -> tree.isWithin(directory, top))
                         .toList();
     }
 
@@ -194,22 +268,22 @@ final class Past {
         if (restores.isExclusive() && tree.isWithin(restores.first().target(), inode.number())) {
             throw Restores.busy(path);
         }
-        for (long directory : directories()) {
-            if (tree.isWithin(directory, inode.number())) {
-                throw Checks.refused(
-                        ErrorCode.EBUSY,
-                        path,
-                        directory == inode.number()
-                                ? "has snapshots: delete these first"
-                                : "a directory below has snapshots: delete these first");
-            }
+        if (isIndexed()
+                ? index.hasAnyIn(inode.number())
+                : !directoriesIn(inode.number()).isEmpty()) {
+            throw Checks.refused(
+                    ErrorCode.EBUSY,
+                    path,
+                    new Snapshots(rows).changed(inode.number()) != null
+                            ? "has snapshots: delete these first"
+                            : "a directory below has snapshots: delete these first");
         }
     }
 
     /** The newest snapshot of a directory up to a revision; 0 if there is none. */
     long floor(long directory, long revision) {
-        NavigableSet<Long> revisions = snapshots.get(directory);
-        Long found = revisions == null ? null : revisions.floor(revision);
+        NavigableSet<Long> own = snapshots.get(directory);
+        Long found = own == null ? null : own.floor(revision);
         return found == null ? 0 : found;
     }
 
@@ -218,18 +292,49 @@ final class Past {
         if (newest == 0) {
             return Holders.NONE;
         }
-        Holders.Collector found = new Holders.Collector();
-        long before = rows.revision() - 1;
+        if (knownRevision != rows.revision() || known.size() > KNOWN_MAX) {
+            forgetHolders();
+            knownRevision = rows.revision();
+        }
+        Deque<Inode> topFirst = new ArrayDeque<>();
         long at = directory;
-        while (true) {
-            Inode inode = tree.directory(at);
-            found.add(at, floor(at, before));
-            inode.holders().revisions().forEach((of, revision) -> found.add(of, floor(of, Math.min(revision, before))));
+        Holders found = known.get(at);
+        while (found == null) {
+            topFirst.push(tree.directory(at));
             // The parent of a deleted directory may not exist any more.
-            if (at == TreeView.ROOT || tree.isDetached(at)) {
-                return found.done();
-            }
-            at = inode.parent();
+            boolean top = at == TreeView.ROOT || tree.isDetached(at);
+            at = topFirst.element().parent();
+            found = top ? Holders.NONE : known.get(at);
+        }
+        while (!topFirst.isEmpty() && found.revisions().size() <= KNOWN_HOLDERS_MAX) {
+            Inode inode = topFirst.pop();
+            found = withOwn(found, List.of(inode));
+            known.put(inode.number(), found);
+        }
+        return withOwn(found, topFirst);
+    }
+
+    private Holders withOwn(Holders above, Collection<Inode> directories) {
+        Holders.Collector own = new Holders.Collector();
+        long before = rows.revision() - 1;
+        for (Inode inode : directories) {
+            own.add(inode.number(), floor(inode.number(), before));
+            inode.holders().revisions().forEach((of, revision) -> own.add(of, floor(of, Math.min(revision, before))));
+        }
+        Holders more = own.done();
+        return more.isEmpty() ? above : above.and(more);
+    }
+
+    /** To be called for each log entry, and when a directory has left its parent. */
+    void forgetHolders() {
+        known.clear();
+    }
+
+    /** To be called when a directory, which is given as it was before, has got a name. */
+    void moved(Inode directory, long parent) {
+        forgetHolders();
+        if (newest != 0 && isIndexed() && directory.parent() != parent) {
+            index.moved(directory.number(), directory.parent());
         }
     }
 

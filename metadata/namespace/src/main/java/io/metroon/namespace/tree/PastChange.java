@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 record PastChange(
         Change.Kind kind, @Nullable Spot from, @Nullable Spot to, Inode inode) {
-    private static final int HEAP_BYTES = 350;
+    private static final int HEAP_BYTES = 100;
     private static final int MESSAGE_BYTES = 400;
 
     /**
@@ -64,7 +64,7 @@ record PastChange(
     /** Heap that it takes, without its directories. */
     int heapBytes() {
         int names = (from == null ? 0 : from.name.length) + (to == null ? 0 : to.name.length);
-        return HEAP_BYTES + names + targetBytes();
+        return HEAP_BYTES + names + inode.heapBytes();
     }
 
     /** The length of a message about it, approximately. */

@@ -9,8 +9,7 @@ import org.jspecify.annotations.Nullable;
  * directory itself or one above it changes. Thread-safe, but for {@link #isCurrent} and {@link #outdate}.
  */
 final class PastDirectory {
-    /** Heap that one takes, with its inode and without its name. */
-    static final int HEAP_BYTES = 350;
+    private static final int HEAP_BYTES = 100;
 
     private final @Nullable PastDirectory above;
     private final @Nullable Name name;
@@ -55,9 +54,14 @@ final class PastDirectory {
         return name;
     }
 
-    /** The number of its inode. */
+    /** The number of its inode, as users see it. */
     long inode() {
-        return inode.number();
+        return inode.shownNumber();
+    }
+
+    /** Heap that it takes, without its access control list, which others may share. */
+    int heapBytes() {
+        return HEAP_BYTES + inode.heapBytes() + (name == null ? 0 : name.length());
     }
 
     /** The number of names in its path. */
@@ -79,13 +83,15 @@ final class PastDirectory {
         return at.inode.number() == scope;
     }
 
-    /** Whether somebody who is no superuser had rights on it, and could search all directories above. */
-    boolean allowed(Caller caller, int wanted) {
-        boolean allowed = Permissions.grants(caller, inode, acl, wanted);
-        for (PastDirectory at = above; at != null && allowed; at = at.above) {
-            allowed = Permissions.grants(caller, at.inode, at.acl, Permissions.SEARCH);
+    /** Whether somebody who is no superuser could search it and all directories above, and list those from a depth on. */
+    boolean allowed(Caller caller, int listedDepth) {
+        for (PastDirectory at = this; at != null; at = at.above) {
+            if (!Permissions.grants(caller, at.inode, at.acl, Permissions.SEARCH)
+                    || (at.depth >= listedDepth && !Permissions.grants(caller, at.inode, at.acl, Permissions.READ))) {
+                return false;
+            }
         }
-        return allowed;
+        return true;
     }
 
     /** Whether neither it nor a directory above it has changed since. Apply thread only. */

@@ -30,7 +30,7 @@ final class PastReclaimer {
     int reclaim(int rowsMax) {
         int left = rowsMax;
         byte[] deleted = Snapshots.firstDeleted(rows);
-        while (left > 0 && deleted != null) {
+        while (left > 0 && deleted != null && !rows.isSpent()) {
             long snapshot = ByteWriter.int64At(deleted, Long.BYTES);
             Iterator<Row> directories = rows.scan(Table.PAST_DIRECTORY, ByteWriter.key(snapshot));
             Row first = directories.hasNext() ? directories.next() : null;
@@ -58,7 +58,7 @@ final class PastReclaimer {
             free(Past.key(Table.INODE, ByteWriter.key(directory), snapshot), directory, heirs);
         }
         Iterator<Row> entries = rows.scan(Table.PAST, Arrays.copyOf(last, last.length + 1), 1 + Long.BYTES);
-        while (visited < rowsMax && entries.hasNext()) {
+        while (visited < rowsMax && !rows.isSpent() && entries.hasNext()) {
             byte[] key = entries.next().key();
             visited++;
             last = key;
@@ -66,7 +66,7 @@ final class PastReclaimer {
                 free(key, directory, heirs);
             }
         }
-        if (visited < rowsMax) {
+        if (visited < rowsMax && !rows.isSpent()) {
             rows.remove(Table.PAST_DIRECTORY, row.key());
         } else {
             byte[] progress = new Past.KeptDirectory(kept.holders(), last).encode(rows.revision());

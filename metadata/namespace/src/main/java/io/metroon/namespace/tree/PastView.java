@@ -37,17 +37,34 @@ record PastView(View now, long revision) implements View {
     /** Unlike other views, only the rows whose keys begin with the same number: those of one directory. */
     @Override
     public Iterator<Row> scan(Table table, byte[] from) {
-        return new Merged(table, from);
+        Lookahead<Row> all = new Merged(table, from);
+        return new Lookahead<>() {
+            @Override
+            protected @Nullable Row advance() {
+                while (all.hasNext()) {
+                    Row row = all.next();
+                    if (row.value().length > 0) {
+                        return row;
+                    }
+                }
+                return null;
+            }
+        };
     }
 
-    /** The current rows of a directory that weren't written since, and the kept ones. */
+    /** The names of a directory, and those that it had only at other times, whose values are empty. So each costs about the same. */
+    Lookahead<Row> allNames(long directory, byte[] from) {
+        return new Merged(Table.DENTRY, Dentry.key(directory, from));
+    }
+
+    /** For each key of a directory the current row if it wasn't written since, or else the kept one, or else an empty value. */
     private final class Merged extends Lookahead<Row> {
-        private static final byte[] HIDDEN = RowFormat.empty(Long.MAX_VALUE);
+        private static final byte[] HIDDEN = {};
 
         private final byte[] from;
         private final Iterator<Row> current;
         private final Iterator<Row> kept;
-        private byte[] decided = {};
+
         private @Nullable Row nextCurrent;
         private @Nullable Row nextKept;
 
@@ -65,36 +82,42 @@ record PastView(View now, long revision) implements View {
 
         /** A version that was kept for an earlier snapshot gets the value {@link #HIDDEN}. */
         private @Nullable Row kept() {
-            Row row = kept.hasNext() ? kept.next() : null;
-            if (row == null) {
-                return null;
-            }
-            byte[] key = Past.keyOf(row.key());
-            boolean counts = Arrays.compareUnsigned(key, from) >= 0 && Past.snapshotOf(row.key()) >= revision;
-            return new Row(key, counts ? row.value() : HIDDEN);
-        }
-
-        /** Merges before it filters: otherwise each page would pass all the later rows that aren't shown. */
-        @Override
-        protected @Nullable Row advance() {
-            for (Row row = take(); row != null; row = take()) {
-                if (isShown(row.value()) && !Arrays.equals(row.key(), decided)) {
-                    decided = row.key();
-                    return row;
+            while (kept.hasNext()) {
+                Row row = kept.next();
+                byte[] key = Past.keyOf(row.key());
+                if (Arrays.compareUnsigned(key, from) >= 0) {
+                    return new Row(key, Past.snapshotOf(row.key()) >= revision ? row.value() : HIDDEN);
                 }
             }
             return null;
         }
 
-        private @Nullable Row take() {
-            Row one = nextCurrent;
-            Row other = nextKept;
-            if (one != null && (other == null || Arrays.compareUnsigned(one.key(), other.key()) <= 0)) {
-                nextCurrent = current();
-                return one;
+        /** Merges before it filters: otherwise each page would pass all the later rows that aren't shown. */
+        @Override
+        protected @Nullable Row advance() {
+            Row first = lowest();
+            if (first == null) {
+                return null;
             }
-            nextKept = other == null ? null : kept();
-            return other;
+            byte[] value = HIDDEN;
+            for (Row row = first; row != null && Arrays.equals(row.key(), first.key()); row = lowest()) {
+                value = value.length == 0 && row.value().length > 0 && isShown(row.value()) ? row.value() : value;
+                if (isCurrentLowest()) {
+                    nextCurrent = current();
+                } else {
+                    nextKept = kept();
+                }
+            }
+            return new Row(first.key(), value);
+        }
+
+        private @Nullable Row lowest() {
+            return isCurrentLowest() ? nextCurrent : nextKept;
+        }
+
+        private boolean isCurrentLowest() {
+            return nextCurrent != null
+                    && (nextKept == null || Arrays.compareUnsigned(nextCurrent.key(), nextKept.key()) <= 0);
         }
     }
 }

@@ -18,13 +18,25 @@ import org.jspecify.annotations.Nullable;
  * @param began the revision of its command, with which all its rows are written; 0 before the tenth feature level
  * @param beganNanos the time of its command
  * @param progress how far it is
+ * @param numbers of the inodes that it copies
  */
 record PendingRestore(
-        int slot, long target, long source, long top, long revision, long began, long beganNanos, Progress progress) {
+        int slot,
+        long target,
+        long source,
+        long top,
+        long revision,
+        long began,
+        long beganNanos,
+        Progress progress,
+        RestoredNumbers numbers) {
     /** The highest bit of an integer that is exact in JavaScript. */
     private static final long PROVISIONAL = 1L << 52;
 
     private static final int SLOT_SHIFT = 56;
+
+    /** Added to the slot in a row that has {@link RestoredNumbers}. */
+    private static final int NUMBERED = 0x80;
 
     /**
      * What changes while a restore is pending.
@@ -36,21 +48,31 @@ record PendingRestore(
     record Progress(long entries, byte[] search, boolean scattered) {}
 
     static PendingRestore read(ByteReader in) {
+        int slot = in.int8();
         return new PendingRestore(
-                in.int8(),
+                slot & ~NUMBERED,
                 in.int64(),
                 in.int64(),
                 in.int64(),
                 in.int64(),
                 in.int64(),
                 in.int64(),
-                new Progress(in.int64(), in.bytes(), in.bool()));
+                new Progress(in.int64(), in.bytes(), in.bool()),
+                (slot & NUMBERED) == 0 ? RestoredNumbers.NONE : RestoredNumbers.read(in));
     }
 
     void write(ByteWriter bytes) {
-        bytes.int8(slot).int64(target).int64(source).int64(top).int64(revision);
+        boolean numbered = !numbers.equals(RestoredNumbers.NONE);
+        bytes.int8(numbered ? slot | NUMBERED : slot)
+                .int64(target)
+                .int64(source)
+                .int64(top)
+                .int64(revision);
         bytes.int64(began).int64(beganNanos);
         bytes.int64(progress.entries).bytes(progress.search).bool(progress.scattered);
+        if (numbered) {
+            numbers.write(bytes);
+        }
     }
 
     PendingRestore after(int changes, byte[] nextSearch) {
@@ -62,7 +84,7 @@ record PendingRestore(
     }
 
     private PendingRestore with(Progress next) {
-        return new PendingRestore(slot, target, source, top, revision, began, beganNanos, next);
+        return new PendingRestore(slot, target, source, top, revision, began, beganNanos, next, numbers);
     }
 
     /** Whether it began before the tenth feature level. Its rows get the revisions that write them, so other commands wait for it. */
@@ -78,7 +100,7 @@ record PendingRestore(
         return progress.search.length > 0;
     }
 
-    /** The bit that is added to an inode number of the snapshot, for an entry that has no number of its own yet. */
+    /** The bit that is added to an inode number of the snapshot, for an entry that has no internal number of its own yet. */
     long provisional() {
         return PROVISIONAL >>> slot;
     }
@@ -112,6 +134,9 @@ record PendingRestore(
         draft.version = replaced == null ? began : Math.max(began, replaced.version() + 1);
         if (replaced == null || replaced.contentVersion() != before.contentVersion()) {
             draft.contentVersion = draft.version;
+        }
+        if (replaced == null) {
+            draft.alias = numbers.ofCopy(before.number() & ~provisional(), before.alias());
         }
         return draft.done();
     }

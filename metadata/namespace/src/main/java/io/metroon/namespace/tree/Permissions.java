@@ -2,6 +2,7 @@ package io.metroon.namespace.tree;
 
 import io.metroon.namespace.Caller;
 import io.metroon.namespace.ErrorCode;
+import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.RefusedException;
 import java.nio.charset.StandardCharsets;
@@ -48,7 +49,14 @@ record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
     /** Whoever closes a directory closes it in its snapshots too. */
     private boolean grantsToday(Caller who, Inode inode, int wanted) {
         TreeView today = tree.newest();
-        Inode now = today == tree || !inode.isDirectory() ? null : today.find(inode.number());
+        if (today == tree || !inode.isDirectory()) {
+            return true;
+        }
+        if (tree.level() >= FeatureLevel.ELEVENTH) {
+            Inode successor = tree.successors().of(inode);
+            return successor == null || grants(who, today, successor, wanted);
+        }
+        Inode now = today.find(inode.number());
         return now == null || grants(who, today, now, wanted) || today.isDeleted(now.number());
     }
 
@@ -80,10 +88,16 @@ record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
         if (caller == null || caller.user().equals(Caller.ROOT)) {
             return true;
         }
+        String group = superusers();
+        return group != null && caller.isIn(group);
+    }
+
+    /** The group of superusers; null if there is none. */
+    @Nullable String superusers() {
         TreeView today = tree.newest();
         Inode root = today.directory(TreeView.ROOT);
         byte[] group = root.hasXattrs() ? today.xattrs(root).get(SUPERUSERS) : null;
-        return group != null && caller.isIn(new String(group, StandardCharsets.UTF_8));
+        return group == null ? null : new String(group, StandardCharsets.UTF_8);
     }
 
     /** Whether the caller may operate the cluster: a superuser, without a token or with one that covers the whole tree. */
@@ -170,6 +184,19 @@ record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
             at = tree.directory(at).parent();
         }
         return caller == null || (at == TreeView.ROOT && maySearch(at));
+    }
+
+    /** Whether the caller may know the path of an entry of a directory, having named one at or above that. */
+    boolean mayList(long directory, long named) {
+        for (long at = directory; caller != null; at = tree.parent(at)) {
+            if (!allows(tree.directory(at), READ)) {
+                return false;
+            }
+            if (at == named || at == TreeView.ROOT) {
+                break;
+            }
+        }
+        return reaches(directory);
     }
 
     /** Requires permission bits: EACCES. */

@@ -46,7 +46,7 @@ final class Queries {
             Usage trash = new TrashView(at.view()).total().usage();
             return new RevisionedReply(
                     at.revision(),
-                    new Reply.Counted(at.head().counters().usage().minus(trash)),
+                    new Reply.Counted(at.head().counters().usage().minus(trash).capped()),
                     false);
         }
         TreeView newest = new TreeView(at.view());

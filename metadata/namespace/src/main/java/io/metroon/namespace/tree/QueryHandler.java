@@ -2,14 +2,13 @@ package io.metroon.namespace.tree;
 
 import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.Limits;
-import io.metroon.namespace.LockState;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.RefusedException;
 import io.metroon.namespace.Reply;
+import io.metroon.namespace.SplitBatch;
 import io.metroon.namespace.Stat;
 import io.metroon.namespace.Stat.ContentState;
 import io.metroon.namespace.Token;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 
@@ -95,7 +94,7 @@ final class QueryHandler implements Query.Handler<Reply> {
         Page page = new Page(getPage, Checks.requireDentry(found.place()).inode());
         List<Reply.Entry> entries = page.read(found.tree());
         if (page.end() != null) {
-            throw Checks.refused(ErrorCode.E2BIG, getPage.path(), "the directory does not fit into one page");
+            return SplitBatch.pageTooSmall(getPage.path());
         }
         return new Reply.Listed(getPage.path(), revision.getAsLong(), entries, null);
     }
@@ -109,26 +108,12 @@ final class QueryHandler implements Query.Handler<Reply> {
     public Reply handle(Query.GetLocks getLocks) {
         PathWalk.Found found = PathWalk.find(tree, getLocks.path(), true, limits.linksFollowedMax());
         LookupResult place = found.place();
-        Dentry dentry = Checks.requireDentry(place);
+        Checks.requireDentry(place);
         if (found.isPast()) {
             return new Reply.Locks(List.of(), List.of());
         }
-        List<LockState> below = new ArrayList<>();
-        if (dentry.isDirectory() && !locks.none()) {
-            locks.below(dentry.inode()).forEachRemaining(held -> addLive(held, below));
-        }
-        return new Reply.Locks(
-                new LockView(tree.view(), found.tree(), locks::clockMillis)
-                        .covering(place).stream()
-                                .map(held -> held.state(locks.clockMillis()))
-                                .toList(),
-                below);
-    }
-
-    private void addLive(LockView.LockRow held, List<LockState> states) {
-        if (locks.isLive(held) && tree.permissions().reaches(held.directory())) {
-            states.add(held.state(locks.clockMillis()));
-        }
+        return new LockPage(new LockView(tree.view(), found.tree(), locks::clockMillis), getLocks.after())
+                .read(place, tree.permissions());
     }
 
     @Override

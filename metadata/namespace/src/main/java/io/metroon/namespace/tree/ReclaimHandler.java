@@ -15,6 +15,7 @@ import java.util.OptionalLong;
  * due. Also counts and empties the trash, and writes large restores.
  */
 final class ReclaimHandler {
+    private final Rows rows;
     private final Tree tree;
     private final IdempotencyTable keys;
     private final LockTable locks;
@@ -31,6 +32,7 @@ final class ReclaimHandler {
             SnapshotHandler snapshots,
             RestoreHandler restores,
             TrashHandler trash) {
+        this.rows = rows;
         this.restores = restores;
         past = new PastReclaimer(rows, tree.past(), tree.extents());
         this.trash = trash;
@@ -48,7 +50,10 @@ final class ReclaimHandler {
         }
         trash.expire();
         int left = restores.write(reclaim) ? reclaim.entriesMax() : free(reclaim);
-        keys.expire(left);
+        rows.counted(false, () -> {
+            keys.expire(left);
+            return left;
+        });
         locks.expire(left);
         return new Reply.Done();
     }
@@ -58,7 +63,7 @@ final class ReclaimHandler {
         int left = reclaim.entriesMax();
         Restores unwritten = tree.unwritten();
         OptionalLong detached = firstDetached(unwritten);
-        while (left > 0 && detached.isPresent()) {
+        while (left > 0 && detached.isPresent() && !rows.isSpent()) {
             left -= free(detached.getAsLong(), left);
             detached = firstDetached(unwritten);
         }
@@ -85,7 +90,12 @@ final class ReclaimHandler {
      */
     private int free(long directory, int entriesMax) {
         List<Row> children = tree.children(directory, new byte[0], entriesMax);
-        children.forEach(child -> free(directory, child));
+        for (Row child : children) {
+            if (rows.isSpent()) {
+                return entriesMax;
+            }
+            free(directory, child);
+        }
         if (children.size() == entriesMax) {
             return entriesMax;
         }

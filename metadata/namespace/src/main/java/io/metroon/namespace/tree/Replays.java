@@ -8,24 +8,35 @@ import io.metroon.namespace.RefusedException;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.Stat;
+import io.metroon.namespace.store.Budget;
+import io.metroon.namespace.store.OverBudgetException;
+import io.metroon.namespace.store.Rows;
 
 /**
  * Checks replayed replies against the permissions of now: they are withheld from a caller who may no longer see what they
  * tell. The refusal says that the request took effect, since nobody else would. Apply thread only.
  */
 final class Replays {
+    private final Rows rows;
     private final Tree tree;
     private final Limits limits;
 
-    Replays(Tree tree, Limits limits) {
+    Replays(Rows rows, Tree tree, Limits limits) {
+        this.rows = rows;
         this.tree = tree;
         this.limits = limits;
     }
 
     RevisionedReply checked(RevisionedReply answer) {
-        return tree.permissions().caller() == null || !answer.replayed()
-                ? answer
-                : new RevisionedReply(answer.revision(), checked(answer.reply(), answer.revision()), true);
+        if (tree.permissions().caller() == null || !answer.replayed()) {
+            return answer;
+        }
+        try {
+            Reply reply = rows.within(Budget.COMMAND, () -> checked(answer.reply(), answer.revision()));
+            return new RevisionedReply(answer.revision(), reply, true);
+        } catch (OverBudgetException e) {
+            return new RevisionedReply(answer.revision(), withheld(FilePath.ROOT, answer.revision()), true);
+        }
     }
 
     private Reply checked(Reply reply, long revision) {
@@ -75,7 +86,7 @@ final class Replays {
             PathWalk.Found found = PathWalk.find(tree, path, follow, limits.linksFollowedMax());
             Dentry dentry = found.place().dentry();
             return dentry == null
-                    || (inode != 0 && dentry.inode() != inode)
+                    || (inode != 0 && found.inode().shownNumber() != inode)
                     || found.tree().permissions().allows(found.inode(), wanted);
         } catch (RefusedException e) {
             return e.refusal().code() != ErrorCode.EACCES;

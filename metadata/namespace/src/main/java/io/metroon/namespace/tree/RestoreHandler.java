@@ -10,6 +10,8 @@ import io.metroon.namespace.Name;
 import io.metroon.namespace.RefusedException;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.SnapshotChange;
+import io.metroon.namespace.store.Budget;
+import io.metroon.namespace.store.OverBudgetException;
 import io.metroon.namespace.store.Rows;
 import java.util.List;
 import java.util.function.Function;
@@ -26,11 +28,17 @@ final class RestoreHandler {
     private final LockRules lockRules;
     private final Limits limits;
 
+    /** What the attempt to write all rows at once may cost. */
+    private static final Budget ATTEMPT = new Budget(500_000, 32 << 20);
+
     /** When the rows are written. */
     private enum Writing {
         NOW,
         LATER
     }
+
+    /** Whether the first attempt of the current command has checked the entries that come back. */
+    private boolean checked;
 
     RestoreHandler(
             Rows rows,
@@ -60,15 +68,24 @@ final class RestoreHandler {
 
     /** Directories don't know their size, so only an attempt tells whether a restore is small. What it wrote ahead is undone too. */
     private Reply nowOrLater(Function<Writing, Reply.Snapshots> restore) {
+        checked = false;
         try {
             return restore.apply(Writing.NOW);
-        } catch (RefusedException e) {
-            if (e.refusal().code() != ErrorCode.E2BIG || tree.level() < FeatureLevel.EIGHTH) {
+        } catch (RefusedException | OverBudgetException e) {
+            if (e instanceof RefusedException refused
+                    && (refused.refusal().code() != ErrorCode.E2BIG || tree.level() < FeatureLevel.EIGHTH)) {
                 throw e;
             }
-            rows.rollback();
-            tree.changes().rollback();
+            tree.rollback();
             return restore.apply(Writing.LATER).pending();
+        }
+    }
+
+    /** Checks the entries that come back, once, and before anything changes the rights that count for them. */
+    private void requireCopyable(SnapshotChange.Restore restore, SnapshotTree then, Inode before) {
+        if (!checked && tree.level() >= FeatureLevel.ELEVENTH) {
+            restorer(restore.source(), then, restore.to() == null).requireAllCopyable(before);
+            checked = true;
         }
     }
 
@@ -86,18 +103,23 @@ final class RestoreHandler {
         long directory = Checks.requireDirectory(place).inode();
         tree.permissions().require(path, tree.permissions().isSuperuser());
         long revision = snapshots.requireThere(rollback, directory).revision();
-        return rollBack(new SnapshotTree(tree, directory, revision), place, rollback.kept(), writing);
+        return rollBack(new SnapshotTree(tree, directory, revision), place, rollback.kept(), writing, () -> {});
     }
 
-    private Reply.Snapshots rollBack(SnapshotTree then, LookupResult place, Name kept, Writing writing) {
+    private Reply.Snapshots rollBack(
+            SnapshotTree then, LookupResult place, Name kept, Writing writing, Runnable check) {
         Restorer restorer = restorer(place.path(), then, true);
         long top = Checks.requireDentry(place).inode();
         if (writing == Writing.NOW && tree.unwritten().rollsBack(tree, top, then.revision())) {
             throw Checks.refused(ErrorCode.E2BIG, place.path(), "has to undo a large restore");
         }
         return replace(place, then.top(), kept, () -> {
+            check.run();
             if (writing == Writing.NOW) {
-                new Rollback(rows, tree, restorer, place.path(), then, top).run();
+                rows.within(ATTEMPT, () -> {
+                    new Rollback(rows, tree, restorer, place.path(), then, top).run();
+                    return top;
+                });
             } else {
                 restorer.restoreDirectory(top);
                 RestoreWriter.begin(rows, tree, place.path(), then, top, top);
@@ -123,6 +145,7 @@ final class RestoreHandler {
         if (to.dentry() == null) {
             tree.permissions().requireAddable(to);
             lockRules.requireNamesUnlocked(to.path(), to.directory());
+            requireCopyable(restore, then, before);
             copy(restore, then, before, to, writing);
             return new Reply.Snapshots(List.of());
         }
@@ -132,14 +155,19 @@ final class RestoreHandler {
             throw Checks.refused(ErrorCode.EEXIST, to.path(), "exists already: restore to another path");
         }
         tree.permissions().require(to.path(), snapshots.requireOwn(restore.path()) == then.top());
-        if (now.isDirectory()
-                && now.number() == before.number()
-                && tree.permissions().isSuperuser()) {
-            return rollBack(then, to, restore.kept(), writing);
+        boolean same = now.isDirectory() && now.number() == before.number();
+        Runnable check = () -> requireCopyable(restore, then, before);
+        if (same && tree.permissions().isSuperuser()) {
+            return rollBack(then, to, restore.kept(), writing, check);
         }
         tree.permissions().require(to.path(), now.number() != then.top());
         requireRemovable(to, now);
+        // The directory keeps its inode, on which tokens, schedules and the rights to its snapshots depend.
+        if (same && tree.level() >= FeatureLevel.ELEVENTH) {
+            return rollBack(then, to, restore.kept(), writing, check);
+        }
         return replace(to, then.top(), restore.kept(), () -> {
+            check.run();
             tree.unlink(to.directory(), Checks.requireName(to));
             tree.dispose(now);
             tree.changes().deleted(to, now);
@@ -162,10 +190,12 @@ final class RestoreHandler {
         Restorer restorer = restorer(restore.source(), then, restore.to() == null);
         Inode made;
         if (writing == Writing.NOW) {
-            made = restorer.copy(before, to);
+            made = rows.within(ATTEMPT, () -> restorer.copy(before, to));
         } else {
-            restorer.requireAllCopyable(before);
-            made = restorer.copyAlone(before, to);
+            if (!checked) {
+                restorer.requireAllCopyable(before);
+            }
+            made = restorer.copyAlone(before, to, 0);
             tree.extendPaths(to, made);
             RestoreWriter.begin(rows, tree, to.path(), then, before.number(), made.number());
         }
@@ -179,16 +209,7 @@ final class RestoreHandler {
         lockRules.requireRemovable(place, replaced);
         lockRules.drop(replaced);
         DirectorySnapshot kept = snapshots.take(place.path(), directory, name, false);
-        boolean done = false;
-        try {
-            change.run();
-            done = true;
-        } finally {
-            if (!done) {
-                // The caller takes back the rows.
-                tree.past().forget(directory, kept.revision());
-            }
-        }
+        change.run();
         return new Reply.Snapshots(List.of(kept));
     }
 }

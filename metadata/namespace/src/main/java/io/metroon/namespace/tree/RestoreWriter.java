@@ -59,10 +59,11 @@ final class RestoreWriter {
                 then.revision(),
                 exclusive ? 0 : rows.revision(),
                 tree.nowNanos(),
-                new PendingRestore.Progress(0, search, false));
+                new PendingRestore.Progress(0, search, false),
+                RestoredNumbers.allocate(rows, path, then.revision()));
         KeptDirectories kept = new KeptDirectories(pending.marks(rows), tree, then);
-        for (long directory : tree.past().directories()) {
-            if (tree.isWithin(directory, target) && !kept.contains(directory)) {
+        for (long directory : tree.past().directoriesIn(target)) {
+            if (!kept.contains(directory)) {
                 throw Checks.refused(
                         ErrorCode.EBUSY, path, "a new or moved directory below has snapshots: delete these first");
             }
@@ -79,7 +80,7 @@ final class RestoreWriter {
     }
 
     private boolean mayGoOn() {
-        return rowsLeft > restorer.bytes() / BYTES_PER_ROW;
+        return rowsLeft > restorer.bytes() / BYTES_PER_ROW && !rows.isSpent();
     }
 
     /** Dates rows back to the restore. So snapshots that were taken since show them, and only earlier ones keep what they replace. */
@@ -167,7 +168,10 @@ final class RestoreWriter {
     private void restoreEntries(long directory, long source, byte[] from) {
         boolean open = marks.sourceOf(directory) != 0;
         Lookahead<Row> current = tree.children(directory, from);
-        Lookahead<Row> wanted = then.children(source, from);
+        // A step must be able to end among the names that the snapshot doesn't show: there may be millions.
+        Lookahead<Row> wanted = tree.level() < FeatureLevel.ELEVENTH
+                ? then.children(source, from)
+                : new PastView(rows, pending.revision()).allNames(source, from);
         while (current.hasNext() || wanted.hasNext()) {
             byte[] name = firstName(current, wanted);
             if (!mayGoOn()) {
@@ -204,7 +208,7 @@ final class RestoreWriter {
 
     private static @Nullable Dentry take(Lookahead<Row> entries, byte[] name) {
         Row row = takeRow(entries, name);
-        return row == null ? null : Dentry.decode(row.value());
+        return row == null || row.value().length == 0 ? null : Dentry.decode(row.value());
     }
 
     /** Returns whether anything was different. */
@@ -220,13 +224,14 @@ final class RestoreWriter {
             tree.dispose(inode);
         }
         if (before != null) {
-            Inode made = restorer.copyAlone(then.inode(before), place);
+            Inode source = then.inode(before);
+            Inode made = restorer.copyAlone(source, place, pending.numbers().ofCopy(source.number(), source.alias()));
             if (made.isDirectory()) {
                 tree.nameDirectory(place, made);
                 enqueue(rows, pending, made.number(), before.inode(), NONE);
             }
         }
-        return true;
+        return now != null || before != null;
     }
 
     private void finish() {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of entries as they will be when a {@link PendingRestore} is written: below its directory they come from the snapshot,
- * unless they have {@link RestoreMarks}. Only inode numbers differ. An entry that will be copied gets a provisional one, since its old
+ * unless they have {@link RestoreMarks}. Only internal inode numbers differ. An entry that will be copied gets a provisional one, since its old
  * one may be in use elsewhere. For one query.
  */
 final class RestoredView implements View {

@@ -1,6 +1,5 @@
 package io.metroon.namespace.tree;
 
-import io.metroon.namespace.EntryType;
 import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.FilePath;
@@ -9,6 +8,7 @@ import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.Table;
 import java.util.Iterator;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -152,8 +152,16 @@ final class Restorer {
         draft.atimeNanos = before.atimeNanos();
         draft.mtimeNanos = before.mtimeNanos();
         if (before.hasXattrs() || draft.hasXattrs) {
-            tree.putXattrs(draft.number(), then.xattrs(before));
-            draft.hasXattrs = before.hasXattrs();
+            SortedMap<String, byte[]> xattrs = then.xattrs(before);
+            if (draft.number() == TreeView.ROOT && tree.level() >= FeatureLevel.ELEVENTH) {
+                // Who is a superuser belongs to the users, which no restore changes.
+                xattrs.compute(
+                        Permissions.SUPERUSERS,
+                        (name, former) ->
+                                tree.xattrs(tree.directory(TreeView.ROOT)).get(name));
+            }
+            tree.putXattrs(draft.number(), xattrs);
+            draft.hasXattrs = !xattrs.isEmpty();
         }
     }
 
@@ -187,9 +195,10 @@ final class Restorer {
         }
     }
 
-    /** Copies an entry of the snapshot without those below it, but with their {@link Reach}. */
-    Inode copyAlone(Inode before, LookupResult to) {
+    /** Copies an entry of the snapshot without those below it, but with their {@link Reach}. See {@link Inode#alias}. */
+    Inode copyAlone(Inode before, LookupResult to, long alias) {
         Inode.Draft draft = tree.create(before.type());
+        draft.alias = alias;
         draft.reach = before.reach();
         draft.parent = before.isDirectory() ? to.directory() : 0;
         draft.target = before.target();
@@ -202,18 +211,38 @@ final class Restorer {
 
     /** Copies an entry of the snapshot, with everything below it. */
     Inode copy(Inode before, LookupResult to) {
-        countChange();
-        requireCopyable(before);
-        Inode made = copyAlone(before.with(Reach.NONE), to);
+        Inode made = copyTree(before, to);
         tree.extendPaths(to, made);
-        if (before.type() == EntryType.DIRECTORY) {
-            Iterator<Row> children = then.children(before.number(), new byte[0]);
-            while (children.hasNext()) {
-                Row child = children.next();
-                LookupResult place = new LookupResult(path, made.number(), Dentry.name(child.key()), null);
-                copy(then.inode(Dentry.decode(child.value())), place);
-            }
-        }
         return made;
+    }
+
+    /** Each directory learns its {@link Reach} once, from its entries. Otherwise each entry would write all directories above it. */
+    private Inode copyTree(Inode before, LookupResult to) {
+        countChange();
+        // Earlier levels find their refusals in this order.
+        boolean checksEach = tree.level() < FeatureLevel.ELEVENTH;
+        if (checksEach) {
+            requireCopyable(before);
+        }
+        Inode made = copyAlone(before.with(Reach.NONE), to, 0);
+        if (checksEach) {
+            tree.extendPaths(to, made);
+        }
+        if (!before.isDirectory()) {
+            return made;
+        }
+        Reach reach = Reach.NONE;
+        Iterator<Row> children = then.children(before.number(), new byte[0]);
+        while (children.hasNext()) {
+            Row child = children.next();
+            byte[] name = Dentry.name(child.key());
+            Reach below = copyTree(
+                            then.inode(Dentry.decode(child.value())), new LookupResult(path, made.number(), name, null))
+                    .reach();
+            reach = reach.covering(below.names() + 1, below.bytes() + name.length + 1);
+        }
+        Inode whole = made.with(reach);
+        tree.nameDirectory(to, whole);
+        return whole;
     }
 }

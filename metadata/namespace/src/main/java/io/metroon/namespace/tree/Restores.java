@@ -63,7 +63,8 @@ record Restores(View view, List<PendingRestore> all) {
                     in.int64(),
                     0,
                     0,
-                    new PendingRestore.Progress(in.int64(), in.rest(), false)));
+                    new PendingRestore.Progress(in.int64(), in.rest(), false),
+                    RestoredNumbers.NONE));
         }
         List<PendingRestore> all = new ArrayList<>();
         while (!in.atEnd()) {

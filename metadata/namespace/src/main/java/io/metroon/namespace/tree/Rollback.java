@@ -9,9 +9,11 @@ import io.metroon.namespace.store.Table;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -39,6 +41,11 @@ final class Rollback {
     private final long revision;
     /** Directories without a name, which are deleted unless the snapshot has them further down. */
     private final Set<Long> loose = new LinkedHashSet<>();
+
+    /** What is known of the directories met so far. Neither changes while the rollback runs. */
+    private final Map<Long, Integer> depthsThen = new HashMap<>();
+
+    private final Map<Long, Boolean> here = new HashMap<>();
 
     /** A rollback of {@code top}: the directory of the snapshot, or one that was below it. */
     Rollback(Rows rows, Tree tree, Restorer restorer, FilePath path, SnapshotTree then, long top) {
@@ -104,22 +111,25 @@ final class Rollback {
 
     /** How deep a directory was below the top; -1 if it wasn't there. */
     private int depthThen(long directory) {
-        int depth = 0;
-        long at = directory;
-        while (at != top) {
-            Inode inode = at == TreeView.ROOT ? null : then.find(at);
-            if (inode == null || then.nameOf(inode) == null) {
-                return -1;
-            }
-            at = inode.parent();
-            depth++;
+        Integer known = directory == top ? Integer.valueOf(0) : depthsThen.get(directory);
+        if (known == null) {
+            Inode inode = directory == TreeView.ROOT ? null : then.find(directory);
+            int above = inode == null || then.nameOf(inode) == null ? -1 : depthThen(inode.parent());
+            known = above < 0 ? -1 : above + 1;
+            depthsThen.put(directory, known);
         }
-        return depth;
+        return known;
     }
 
     /** Whether a directory is below the top now, or was a moment ago. */
     private boolean isHere(long directory) {
-        return tree.isAttached(directory, top);
+        Boolean known = directory == top ? Boolean.TRUE : here.get(directory);
+        if (known == null) {
+            Inode inode = directory == TreeView.ROOT || tree.isDetached(directory) ? null : tree.find(directory);
+            known = inode != null && isHere(inode.parent());
+            here.put(directory, known);
+        }
+        return known;
     }
 
     private void restoreEntries(long directory) {

@@ -1,5 +1,6 @@
 package io.metroon.namespace.tree;
 
+import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.Name;
 import io.metroon.namespace.SnapshotSchedule;
 import io.metroon.namespace.bytes.ByteReader;
@@ -59,12 +60,19 @@ record Schedules(View view) {
         return view.scan(Table.SNAPSHOT, ByteWriter.key(SCHEDULE));
     }
 
-    /** The first schedule whose next snapshot is due. */
-    @Nullable Row firstDue(long clockMillis) {
+    /** The time for schedules. People plan by the wall clock, while the log clock stands still when the cluster is down. */
+    static long nowMillis(int level, long logClockMillis, long wallClockMillis) {
+        return level < FeatureLevel.ELEVENTH ? logClockMillis : wallClockMillis;
+    }
+
+    /** The first schedule whose next snapshot is due, or was planned by a clock that was far ahead. */
+    @Nullable Row firstDue(long nowMillis) {
         Iterator<Row> rows = rows();
         while (rows.hasNext()) {
             Row row = rows.next();
-            if (decode(row).dueMillis() <= clockMillis) {
+            SnapshotSchedule schedule = decode(row);
+            long wait = schedule.dueMillis() - nowMillis;
+            if (wait <= 0 || wait > 2 * schedule.everyMillis()) {
                 return row;
             }
         }

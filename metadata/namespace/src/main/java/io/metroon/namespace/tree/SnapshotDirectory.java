@@ -24,7 +24,7 @@ final class SnapshotDirectory extends TreeView {
     private final Snapshots snapshots;
 
     private SnapshotDirectory(TreeView today, long top) {
-        super(today.view());
+        super(today.view(), today.entries());
         this.today = today;
         this.top = top;
         snapshots = new Snapshots(today.view());

@@ -2,6 +2,7 @@ package io.metroon.namespace.tree;
 
 import io.metroon.namespace.DirectorySnapshot;
 import io.metroon.namespace.ErrorCode;
+import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Limits;
 import io.metroon.namespace.Name;
@@ -14,8 +15,10 @@ import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.Rows;
 import io.metroon.namespace.store.Table;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /** Takes, renames, holds and deletes snapshots of directories. Apply thread only. */
 final class SnapshotHandler implements SnapshotChange.Handler<Reply> {
@@ -130,7 +133,8 @@ final class SnapshotHandler implements SnapshotChange.Handler<Reply> {
     public Reply handle(SnapshotChange.Schedule schedule) {
         long directory = requireOwn(schedule.path());
         byte[] key = Schedules.key(directory, schedule.name());
-        boolean exists = rows.get(Table.SNAPSHOT, key) != null;
+        byte[] before = rows.get(Table.SNAPSHOT, key);
+        boolean exists = before != null;
         if (schedule.everyMillis() == 0) {
             if (!exists) {
                 throw Checks.refused(
@@ -143,10 +147,22 @@ final class SnapshotHandler implements SnapshotChange.Handler<Reply> {
         if (!exists) {
             requireFewSchedules(schedule.path());
         }
-        SnapshotSchedule now =
-                new SnapshotSchedule(schedule.name(), schedule.everyMillis(), schedule.keep(), tree.clockMillis());
-        rows.put(Table.SNAPSHOT, key, Schedules.encode(now, rows.revision()));
+        SnapshotSchedule wanted =
+                new SnapshotSchedule(schedule.name(), schedule.everyMillis(), schedule.keep(), nowMillis());
+        if (before != null && tree.level() >= FeatureLevel.ELEVENTH) {
+            // A snapshot at once would push out one that is still to be kept.
+            SnapshotSchedule old = Schedules.decode(new Row(key, before));
+            long due = old.everyMillis() == wanted.everyMillis()
+                    ? old.dueMillis()
+                    : Math.min(old.dueMillis(), wanted.after(nowMillis()).dueMillis());
+            wanted = new SnapshotSchedule(wanted.name(), wanted.everyMillis(), wanted.keep(), due);
+        }
+        rows.put(Table.SNAPSHOT, key, Schedules.encode(wanted, rows.revision()));
         return new Reply.Done();
+    }
+
+    private long nowMillis() {
+        return Schedules.nowMillis(tree.level(), tree.clockMillis(), TimeUnit.NANOSECONDS.toMillis(tree.nowNanos()));
     }
 
     private static void requireSensible(SnapshotChange.Schedule schedule) {
@@ -181,7 +197,7 @@ final class SnapshotHandler implements SnapshotChange.Handler<Reply> {
      * changed at the revision of this entry.
      */
     boolean takeDue() {
-        long now = tree.clockMillis();
+        long now = nowMillis();
         Row due = schedules.firstDue(now);
         if (due == null) {
             return false;
@@ -199,13 +215,19 @@ final class SnapshotHandler implements SnapshotChange.Handler<Reply> {
             return true;
         }
         rows.put(Table.SNAPSHOT, due.key(), Schedules.encode(schedule.after(now), rows.revision()));
+        Name name = schedule.nameAt(now);
+        boolean careful = tree.level() >= FeatureLevel.ELEVENTH;
+        // After the clock was set back. Nothing is deleted unless a new snapshot takes its place.
+        if (careful && (schedule.dueMillis() > now || snapshots.get(directory, name.bytes()) != null)) {
+            return true;
+        }
         List<DirectorySnapshot> earlier = snapshots.of(directory).stream()
                 .filter(snapshot -> !snapshot.held() && schedule.owns(snapshot.name()))
                 .filter(snapshot -> !mustStay(snapshot))
+                .sorted(Comparator.comparingLong(snapshot -> careful ? snapshot.revision() : 0))
                 .toList();
         int tooMany = Math.max(0, earlier.size() + 1 - schedule.keep());
         earlier.subList(0, tooMany).forEach(snapshot -> remove(directory, snapshot));
-        Name name = schedule.nameAt(now);
         // If there are too many snapshots, this one is left out.
         if (tree.past().hasRoom() && snapshots.get(directory, name.bytes()) == null) {
             take(FilePath.ROOT, directory, name, false);

@@ -6,6 +6,7 @@ import io.metroon.namespace.Name;
 import io.metroon.namespace.Token;
 import io.metroon.namespace.TrashItem;
 import io.metroon.namespace.Usage;
+import io.metroon.namespace.User;
 import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.store.Counters;
 import io.metroon.namespace.store.Row;
@@ -13,6 +14,7 @@ import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.SnapshotReader;
 import io.metroon.namespace.store.Table;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -40,6 +42,8 @@ final class StateCheck implements SnapshotReader.RowCheck {
     private final Set<Long> snapshots = new HashSet<>();
     private final Set<Long> pastDirectories = new HashSet<>();
     private final Set<Integer> restores = new HashSet<>();
+    private final Set<Long> snapshotDirectories = new HashSet<>();
+    private final Map<Byte, Long> counted = new HashMap<>();
 
     /** Each sum is zero at the end if the references in one table match the rows of another. */
     private long names;
@@ -52,10 +56,13 @@ final class StateCheck implements SnapshotReader.RowCheck {
     private long shares;
     private long lockRows;
     private long trashRows;
+    private long accountRows;
+    private long tokens;
 
     private Usage usage = new Usage(0, 0, 0, 0);
     private long keys;
     private long locksCounted;
+    private long snapshotBranches;
     private long snapshotDirectory;
     private long lastInode;
     private boolean embedsInodes;
@@ -122,10 +129,16 @@ final class StateCheck implements SnapshotReader.RowCheck {
             case CHUNK ->
                 chunks -= hash(row.key()) * RowFormat.payload(row.value()).int64();
             case LOCK -> addLock(row);
-            case USER -> users.add(Accounts.user(row).name());
+            case USER -> {
+                User user = Accounts.user(row);
+                users.add(user.name());
+                AccountIndex.keys(user).forEach(key -> accountRows += hash(key));
+            }
             case TOKEN -> {
                 Token token = Accounts.token(row);
                 require(users.contains(token.user()), "token " + token.number() + " belongs to no user");
+                tokens++;
+                AccountIndex.keys(token).forEach(key -> accountRows += hash(key));
             }
             case SNAPSHOT -> addSnapshot(row);
             case PAST_DIRECTORY -> {
@@ -143,6 +156,10 @@ final class StateCheck implements SnapshotReader.RowCheck {
             case NEW_NAME -> requireDirectory(ByteWriter.int64At(row.key(), 0));
             case RESTORE -> addRestore(row);
             case RESTORE_MARK -> requireRestore(row);
+            case SNAPSHOT_BELOW -> snapshotBranches -= hash(row.key());
+            case ACCOUNT_INDEX -> accountRows -= hash(row.key());
+            case COUNTER ->
+                counted.put(row.key()[0], RowFormat.payload(row.value()).int64());
             case UPLOAD, DOOMED, META -> {}
         }
     }
@@ -195,6 +212,7 @@ final class StateCheck implements SnapshotReader.RowCheck {
             requireDirectory(directory);
             require(snapshotDirectory == directory, "the snapshots of directory " + directory + " have no time");
             snapshots.add(Snapshots.decode(row).revision());
+            snapshotDirectories.add(directory);
         } else if (directory == Snapshots.DELETED) {
             snapshots.add(ByteWriter.int64At(row.key(), 8));
         } else if (Schedules.isSchedule(row)) {
@@ -334,6 +352,29 @@ final class StateCheck implements SnapshotReader.RowCheck {
         require(lastInode < counters.nextInode(), "the next inode number is in use");
         locks.values().forEach(this::addAbove);
         require(lockRows == 0 && locksCounted == locks.size(), "the lock rows don't match each other");
+        if (counters.level() >= FeatureLevel.ELEVENTH) {
+            requireIndexes();
+        }
+    }
+
+    private void requireIndexes() {
+        require(
+                accountRows == 0 && counted(RowCounter.USERS) == users.size() && counted(RowCounter.TOKENS) == tokens,
+                "the index of users and tokens doesn't match them");
+        BitSet indexed = new BitSet();
+        for (long directory : snapshotDirectories) {
+            int at = requireDirectory(directory);
+            while (directories.values[at] != TreeView.ROOT && !indexed.get(at)) {
+                indexed.set(at);
+                snapshotBranches += hash(SnapshotIndex.key(parents.values[at], directories.values[at]));
+                at = requireDirectory(parents.values[at]);
+            }
+        }
+        require(snapshotBranches == 0, "the index of directories with snapshots doesn't match them");
+    }
+
+    private long counted(RowCounter counter) {
+        return counted.getOrDefault(counter.key()[0], 0L);
     }
 
     /** Every chain of parents must end at the root or at a detached directory. */

@@ -123,6 +123,7 @@ final class TrashHandler implements TrashChange.Handler<Reply> {
         lockRules.requireNamesUnlocked(to.path(), to.directory());
         Inode back = tree.attach(tree.directory(item.inode()), to);
         remove(item);
+        tree.past().forgetHolders();
         tree.extendPaths(to, back);
         tree.namesChanged(to.directory());
         tree.changes().arrived(to, back);

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -163,8 +162,7 @@ record TrashView(View view) {
     }
 
     private Stream<Row> rows(byte[] prefix, byte[] from) {
-        Iterable<Row> rows = () -> view.scan(Table.TRASH, from, prefix.length);
-        return StreamSupport.stream(rows.spliterator(), false);
+        return view.scan(Table.TRASH, from, prefix.length).stream();
     }
 
     /** An item that has to go at a time of the log clock, for its age or because its user has too much. */

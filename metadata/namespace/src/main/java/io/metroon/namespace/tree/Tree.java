@@ -1,9 +1,11 @@
 package io.metroon.namespace.tree;
 
 import io.metroon.namespace.EntryType;
+import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Limits;
+import io.metroon.namespace.RefusedException;
 import io.metroon.namespace.Usage;
 import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.store.Counters;
@@ -36,14 +38,16 @@ final class Tree extends TreeView {
     private final Past past;
     private final NewNames newNames;
     private final Restores none;
-    private final ChangeRecorder changes = new ChangeRecorder(this);
+    private final ChangeRecorder changes;
     private long nowNanos;
     private long clockMillis;
+    private boolean restoring;
 
     Tree(Rows rows, Limits limits) {
         super(rows);
         this.limits = limits;
         this.rows = rows;
+        changes = new ChangeRecorder(new TreeView(rows.uncounted()));
         extents = new Extents(rows);
         past = new Past(rows, extents);
         newNames = new NewNames(rows, past);
@@ -54,6 +58,20 @@ final class Tree extends TreeView {
     void reset() {
         past.reset();
         newNames.reset();
+    }
+
+    /** Starts a unit that {@link #rollback} undoes. */
+    void savepoint() {
+        rows.savepoint();
+        changes.savepoint();
+        past.savepoint();
+    }
+
+    /** Undoes every change since the last {@link #savepoint}. */
+    void rollback() {
+        rows.rollback();
+        changes.rollback();
+        past.rollback();
     }
 
     /** The restores of which some entries have no rows. Each needs a snapshot, so most clusters pay no lookup. */
@@ -86,9 +104,11 @@ final class Tree extends TreeView {
     void backdated(long revision, long nanos, Runnable writing) {
         long entryNanos = nowNanos;
         nowNanos = nanos;
+        restoring = true;
         try {
             rows.backdated(revision, writing);
         } finally {
+            restoring = false;
             nowNanos = entryNanos;
             newNames.forgetShown();
         }
@@ -150,6 +170,7 @@ final class Tree extends TreeView {
         clockMillis = logClockMillis;
         extents.begin(logClockMillis, stampMillis);
         changes.begin();
+        past.forgetHolders();
     }
 
     /** The log clock. */
@@ -162,7 +183,7 @@ final class Tree extends TreeView {
         return nowNanos;
     }
 
-    /** The {@link FeatureLevel} in force. */
+    @Override
     int level() {
         return rows.counters().level();
     }
@@ -215,6 +236,9 @@ final class Tree extends TreeView {
         }
         Inode moved = draft.done();
         link(to, moved);
+        if (inode.isDirectory()) {
+            past.moved(inode, to.directory());
+        }
         return moved;
     }
 
@@ -360,6 +384,7 @@ final class Tree extends TreeView {
     void detach(long directory) {
         noteHolders(directory);
         rows.put(Table.DETACHED, ByteWriter.key(directory), RowFormat.empty(rows.revision()));
+        past.forgetHolders();
     }
 
     /** Stores in a directory that loses its parent whose snapshots still need it. */
@@ -368,6 +393,7 @@ final class Tree extends TreeView {
         if (!holders.isEmpty()) {
             saveRow(directory(directory).with(holders));
         }
+        past.forgetHolders();
     }
 
     /** At earlier levels a deleted directory counts until it is freed. */
@@ -413,9 +439,14 @@ final class Tree extends TreeView {
         }
     }
 
-    /** Updates the usage after a change of a file's size. */
+    /** Updates the usage after a change of a file's size: ENOSPC above 63 bits, except for a restore, which has taken effect already. */
     void sizeChanged(long before, long after) {
         Counters counters = rows.counters();
-        rows.count(counters.withUsage(counters.usage().plusBytes(after - before)));
+        Usage usage = counters.usage().plusBytes(after - before);
+        boolean overflows = after > before && usage.bytes() < counters.usage().bytes();
+        if (overflows && !(restoring && level() >= FeatureLevel.ELEVENTH)) {
+            throw new RefusedException(ErrorCode.ENOSPC, "the sizes of all files together would pass 2^63 bytes");
+        }
+        rows.count(counters.withUsage(usage));
     }
 }

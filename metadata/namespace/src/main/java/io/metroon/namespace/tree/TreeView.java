@@ -1,6 +1,7 @@
 package io.metroon.namespace.tree;
 
 import io.metroon.namespace.ErrorCode;
+import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.RefusedException;
 import io.metroon.namespace.Reply;
@@ -11,6 +12,7 @@ import io.metroon.namespace.store.Counters;
 import io.metroon.namespace.store.Lookahead;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RowFormat;
+import io.metroon.namespace.store.Rows;
 import io.metroon.namespace.store.Table;
 import io.metroon.namespace.store.View;
 import java.util.ArrayList;
@@ -32,6 +34,7 @@ class TreeView {
     private final View entries;
 
     private Admission admission = Admission.SYSTEM;
+    private @Nullable Successors successors;
 
     TreeView(View view) {
         this(view, view);
@@ -68,6 +71,7 @@ class TreeView {
     /** Sets who sends the commands and queries from here on. */
     final void serve(Admission next) {
         admission = next;
+        successors = null;
     }
 
     /** Who sends the current command or query. */
@@ -78,6 +82,11 @@ class TreeView {
     /** The rows. */
     final View view() {
         return view;
+    }
+
+    /** The rows of entries, with the results of restores. */
+    final View entries() {
+        return entries;
     }
 
     /** The current tree; another one if this is that of a snapshot. */
@@ -138,6 +147,14 @@ class TreeView {
         return true;
     }
 
+    /** Whether a directory other than the root has a name in its parent. */
+    final boolean isLinked(Inode directory) {
+        // One from before the fifth feature level doesn't know its name, which takes a search.
+        return (directory.name() == null && entries == view)
+                ? !isDetached(directory.number())
+                : nameOf(directory) != null;
+    }
+
     /** Whether a directory, or one above it, was deleted. */
     boolean isDeleted(long directory) {
         return !hasPath(directory);
@@ -147,6 +164,19 @@ class TreeView {
     final TreeView newest() {
         TreeView newest = admission.newest();
         return newest == null ? today() : newest;
+    }
+
+    /** Which directories of the {@link #newest} tree stand for those of this one. */
+    final Successors successors() {
+        if (successors == null) {
+            successors = new Successors(this, newest());
+        }
+        return successors;
+    }
+
+    /** The {@link FeatureLevel} whose rules apply: that in force for a command, the newest for a reader. */
+    int level() {
+        return today().view instanceof Rows rows ? rows.counters().level() : FeatureLevel.NEWEST;
     }
 
     /** Whether {@code .snapshot} stands for the snapshots of a directory, so that no entry can have this name. */

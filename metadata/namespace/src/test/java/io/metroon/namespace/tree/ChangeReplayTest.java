@@ -296,6 +296,7 @@ class ChangeReplayTest {
             return path;
         }
         Query list = new Query.GetPage(path.parent(), 1, null, null, Name.of("zzz"));
-        return tester.namespace.query(new Query.As(ADA, list), state).reply() instanceof Refusal ? null : path;
+        boolean refused = tester.namespace.query(new Query.As(ADA, list), state).reply() instanceof Refusal;
+        return refused || visible(tester, path.parent(), state) == null ? null : path;
     }
 }

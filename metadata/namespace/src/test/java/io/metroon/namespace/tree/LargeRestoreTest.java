@@ -17,6 +17,7 @@ import static io.metroon.namespace.tree.Tester.take;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.namespace.Caller;
+import io.metroon.namespace.Change;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Command.RenameMode;
 import io.metroon.namespace.Condition;
@@ -170,7 +171,51 @@ class LargeRestoreTest {
     }
 
     @Test
-    void aTagWithAProvisionalInode_matchesOnlyItsOwnEntry() {
+    void aCopyKeepsItsInodeNumber_inListingsLocksDiffsAndChanges() {
+        damage();
+        tester.must(restore("/d/.snapshot/s", "/copy"), take("/copy", "t"));
+        long directory = tester.stat("/copy/gone").inode();
+        long inode = tester.stat("/copy/gone/f").inode();
+        tester.reclaim();
+        long before = tester.namespace.revision();
+
+        tester.must(
+                content("/copy/gone/f", "2"),
+                new Command.Lock(path("/copy/gone/f"), "a", true, false, new byte[0], 60_000));
+
+        Change told = ((Reply.Changes) tester.ask(new Query.GetChanges(path("/copy"), before)))
+                .revisions()
+                .get(0)
+                .changes()
+                .get(0);
+        assertThat(told.parent()).isEqualTo(directory);
+        Reply diff = tester.ask(new Query.GetDifferences(path("/copy"), Name.of("t"), null, 10, null));
+        assertThat(List.of(
+                        told.stat().inode(),
+                        ((Reply.Differences) diff).differences().get(0).inode(),
+                        ((Reply.Locks) tester.ask(new Query.GetLocks(path("/copy"))))
+                                .below()
+                                .get(0)
+                                .inode()))
+                .containsOnly(inode);
+    }
+
+    @Test
+    void restoresOfRestores_takeNumbersInProportionToTheirEntries() {
+        damage();
+        String from = "/d";
+        for (int round = 0; round < 60; round++) {
+            tester.must(take(from, "t"), restore(from + "/.snapshot/t", "/copy" + round));
+            tester.reclaim();
+            from = "/copy" + round;
+        }
+
+        assertThat(RowCounter.RESTORED_NUMBERS.of(tester.namespace.state().view()))
+                .isBetween(60L, 60L * 60 * 10);
+    }
+
+    @Test
+    void aTagOfAnUnwrittenEntry_matchesOnlyThatEntry() {
         damage();
         tester.must(restore("/d/.snapshot/s", "/copy"));
         Stat seen = tester.stat("/copy/g");

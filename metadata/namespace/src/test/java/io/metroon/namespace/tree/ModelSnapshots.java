@@ -33,6 +33,9 @@ final class ModelSnapshots implements SnapshotChange.Handler<String> {
 
     private boolean full;
 
+    /** Whether no restore widens rights, as from the eleventh feature level on. */
+    boolean narrow;
+
     private static final class Taken {
         final TreeMap<String, Node> copies = new TreeMap<>();
         final Map<String, Boolean> held = new HashMap<>();
@@ -179,6 +182,9 @@ final class ModelSnapshots implements SnapshotChange.Handler<String> {
             requireFree(kept);
         }
         requireRestorable(then, inPlace);
+        if (narrow && now != null && now.isDirectory() && now.identity == then.identity) {
+            return rollBack(now, then, kept);
+        }
         require(!full, ErrorCode.EBUSY);
         if (now != null) {
             handle(kept);
@@ -256,11 +262,11 @@ final class ModelSnapshots implements SnapshotChange.Handler<String> {
         list.xattrs.putAll(of.xattrs);
         Map<Object, Node> today = new HashMap<>();
         collect(tree.root, today);
-        mark(list, today);
+        mark(list, null, today);
         taken.copies.forEach((name, copy) -> {
             list.children.put(name, copy);
             copy.parent = of.parent;
-            mark(copy, today);
+            mark(copy, null, today);
         });
         return list;
     }
@@ -270,10 +276,13 @@ final class ModelSnapshots implements SnapshotChange.Handler<String> {
         node.children.values().forEach(child -> collect(child, found));
     }
 
-    private static void mark(Node node, Map<Object, Node> today) {
+    private void mark(Node node, @Nullable Node inItsPlace, Map<Object, Node> today) {
+        boolean succeeds =
+                narrow && inItsPlace != null && inItsPlace.isDirectory() && inItsPlace.owner.equals(node.owner);
         node.past = true;
-        node.today = node.isDirectory() ? today.get(node.identity) : null;
-        node.children.values().forEach(child -> mark(child, today));
+        node.today = node.isDirectory() ? today.getOrDefault(node.identity, succeeds ? inItsPlace : null) : null;
+        node.children.forEach(
+                (name, child) -> mark(child, node.today == null ? null : node.today.children.get(name), today));
     }
 
     /** For each snapshot by its path: what differs from its directory as it is now. */

@@ -478,6 +478,7 @@ public final class ModelTree implements Command.Handler<String> {
     @Override
     public String handle(Command.RaiseLevel raiseLevel) {
         trash.enabled |= raiseLevel.level() >= FeatureLevel.EIGHTH;
+        snapshots.narrow |= raiseLevel.level() >= FeatureLevel.ELEVENTH;
         return DONE;
     }
 

@@ -9,8 +9,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Limits;
+import io.metroon.namespace.Query;
+import io.metroon.namespace.Refusal;
+import io.metroon.namespace.Reply;
 import io.metroon.namespace.store.Lookahead;
 import io.metroon.namespace.store.MemoryRunFiles;
+import io.metroon.namespace.store.NamespaceState;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RunFiles;
@@ -101,25 +105,31 @@ class ReadCostTest {
             tester.must(directory(deep.substring(0, end)));
         }
         tester.must(take(deep, "own"), take("/", "s"), file("/a"), file("/b"), file("/c"), back("/", "s", "undo"));
-        View rows = tester.namespace.state().view();
+        Query stat = new Query.GetStat(path(deep), true, true);
+
+        assertThat(lookups(tester, stat)).isLessThan(20 * FilePath.DEPTH_MAX);
+    }
+
+    /** How many rows a query that succeeds looks up by their keys. */
+    static int lookups(Tester tester, Query query) {
+        NamespaceState state = tester.namespace.state();
         AtomicInteger lookups = new AtomicInteger();
         View counted = new View() {
             @Override
             public byte @Nullable [] get(Table table, byte[] key) {
                 lookups.incrementAndGet();
-                return rows.get(table, key);
+                return state.view().get(table, key);
             }
 
             @Override
             public Iterator<Row> scan(Table table, byte[] from) {
-                return rows.scan(table, from);
+                return state.view().scan(table, from);
             }
         };
-
-        assertThat(PathWalk.find(new TreeView(counted), path(deep), true, 0)
-                        .inode()
-                        .isDirectory())
-                .isTrue();
-        assertThat(lookups.get()).isLessThan(20 * FilePath.DEPTH_MAX);
+        Reply reply = tester.namespace
+                .query(query, new NamespaceState(state.head(), counted, state.changes()))
+                .reply();
+        assertThat(reply).isNotInstanceOf(Refusal.class);
+        return lookups.get();
     }
 }

@@ -26,6 +26,7 @@ import io.metroon.namespace.store.Table;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -35,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Nobody can tell a restore that is still being written from one that is finished, except by inode numbers. Two namespaces get the same
+ * Nobody can tell a restore that is still being written from one that is finished, and its inode numbers stay. Two namespaces get the same
  * random commands at the same revisions. One finishes each restore at once, the other lags behind by up to eight. To repeat one seed:
  * {@code -Dnamespace.seed=N}.
  */
@@ -198,9 +199,20 @@ class RestoreComparisonTest {
         replica.load(lagging.snapshot());
         replica.stampMillis = lagging.stampMillis;
         Command step = new Command.Reclaim(1 + random.nextInt(12), 0, random.nextInt(5) > 0);
+        Map<FilePath, Long> numbers = inodeNumbers();
         lagging.must(step);
+        assertThat(inodeNumbers()).isEqualTo(numbers);
         replica.must(step);
         assertThat(replica.rowsDigest()).isEqualTo(lagging.rowsDigest());
+    }
+
+    private Map<FilePath, Long> inodeNumbers() {
+        Map<FilePath, Long> numbers = new HashMap<>();
+        entries(lagging, FilePath.ROOT).forEach(stat -> numbers.put(stat.path(), stat.inode()));
+        snapshots()
+                .forEach(taken ->
+                        entries(lagging, taken.root()).forEach(stat -> numbers.put(stat.path(), stat.inode())));
+        return numbers;
     }
 
     private void changeIfUnchanged() throws IOException {
@@ -213,6 +225,7 @@ class RestoreComparisonTest {
         assertThat(apply(lagging, new Command.SetAttributes(seen.path(), false, false, Attributes.NONE, unchanged)))
                 .isInstanceOf(Reply.Stated.class);
         apply(finished, new Command.SetAttributes(seen.path(), false, false, Attributes.NONE, Condition.NONE));
+        assertThat(lagging.linkStat(seen.path().toString()).inode()).isEqualTo(seen.inode());
     }
 
     private void compare() {

@@ -12,6 +12,7 @@ import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.Name;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.SnapshotChange;
+import io.metroon.namespace.codec.CommandCodec;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -88,6 +89,53 @@ class ScheduleTest {
         tester.reclaim();
         tester.stampMillis += HOUR;
         assertThat(tester.hasReclaimable()).isFalse();
+    }
+
+    @Test
+    void settingItAgain_takesAndDeletesNothing() {
+        tester.must(directory("/d"), schedule("/d", HOUR, 1));
+        tester.reclaim();
+
+        for (Command again : List.of(schedule("/d", HOUR, 1), schedule("/d", HOUR, 2), schedule("/d", HOUR / 2, 1))) {
+            tester.stampMillis += 1_000;
+            tester.must(again);
+            tester.reclaim();
+            assertThat(tester.names("/d/.snapshot")).containsExactly("h-20231114-221320");
+        }
+        tester.pass(HOUR / 2);
+        assertThat(tester.names("/d/.snapshot")).containsExactly("h-20231114-224323");
+    }
+
+    /** A step of housekeeping with a time stamp, while the log clock stands still. */
+    private void stepAt(long stampMillis) {
+        assertThat(tester.namespace.hasDueSnapshot(Tester.STAMP, stampMillis)).isTrue();
+        tester.namespace.apply(
+                tester.namespace.revision() + 1,
+                stampMillis,
+                CommandCodec.encode(new Command.Reclaim(1), null, Tester.STAMP));
+        assertThat(tester.namespace.hasDueSnapshot(Tester.STAMP, stampMillis)).isFalse();
+    }
+
+    @Test
+    void afterDowntime_itFollowsTheWallClock() {
+        tester.must(directory("/d"), schedule("/d", HOUR, 1));
+
+        stepAt(Tester.STAMP + 24 * HOUR);
+
+        assertThat(tester.names("/d/.snapshot")).containsExactly("h-20231115-221320");
+    }
+
+    @Test
+    void aWallClockThatWasFarAhead_neitherStopsItNorKeepsItsSnapshotForEver() {
+        tester.must(directory("/d"), schedule("/d", HOUR, 2));
+        stepAt(Tester.STAMP + 240 * HOUR);
+
+        stepAt(Tester.STAMP);
+        assertThat(tester.names("/d/.snapshot")).containsExactly("h-20231124-221320");
+        stepAt(Tester.STAMP + HOUR);
+        stepAt(Tester.STAMP + 2 * HOUR);
+
+        assertThat(tester.names("/d/.snapshot")).containsExactly("h-20231114-231320", "h-20231115-001320");
     }
 
     @Test

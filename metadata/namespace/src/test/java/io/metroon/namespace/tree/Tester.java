@@ -104,13 +104,15 @@ public final class Tester {
 
     /** Whether a {@link Command.Reclaim} would free something now. */
     boolean hasReclaimable() {
-        return namespace.isRestoring() || namespace.hasReclaimable(stampMillis, Command.Reclaim.RETENTION_MILLIS);
+        return namespace.isRestoring()
+                || namespace.hasDueSnapshot(stampMillis, stampMillis)
+                || namespace.hasReclaimable(stampMillis, Command.Reclaim.RETENTION_MILLIS);
     }
 
     /** Reclaims until nothing is left to free. */
     public void reclaim() {
         while (hasReclaimable()) {
-            must(new Command.Reclaim(100));
+            assertThat(run(new Command.Reclaim(100))).isInstanceOf(Reply.Done.class);
         }
     }
 

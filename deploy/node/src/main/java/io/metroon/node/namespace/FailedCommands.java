@@ -1,0 +1,162 @@
+package io.metroon.node.namespace;
+
+import io.metroon.namespace.RevisionedReply;
+import io.metroon.namespace.ServiceException;
+import io.metroon.namespace.tree.CommandFailedException;
+import io.metroon.replica.Replica;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Turns a command that can't be applied into a refusal, without trusting it.
+ *
+ * <p>A bug fails on every replica, and each takes the entry back: their states stay equal, and the cluster goes on. But a replica with
+ * damaged rows fails alone, and then lacks a change that the others have acknowledged. A node can't tell which it is. So after a failure
+ * it holds back every answer until a majority has the same digest. If all failed, that takes one exchange of reports. If it failed alone,
+ * the digests differ, and it is quarantined and rebuilt without having answered.
+ *
+ * <p>An entry that ends the process, such as by using up the heap, can't be caught. The operator lists its revision in the system
+ * property {@value #REFUSE}; it then counts as failed, and the same comparison finds a node that was left out. Thread-safe.
+ */
+final class FailedCommands {
+    static final String REFUSE = "metroon.refuseRevisions";
+    static final String TRACE = "metroon.logRevisions";
+
+    private static final Logger LOG = LoggerFactory.getLogger(FailedCommands.class);
+    private static final long ALARM_NANOS = TimeUnit.HOURS.toNanos(1);
+    private static final long LOG_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** After this time without an agreement, requests fail at once instead of waiting for one. */
+    private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final Set<Long> refused;
+    private final boolean traces = Boolean.getBoolean(TRACE);
+    private volatile Failure newest = new Failure(0, 0, CompletableFuture.completedFuture(null));
+    private @Nullable Replica<?> replica;
+    private long loggedNanos = System.nanoTime() - LOG_NANOS;
+
+    private record Failure(long revision, long nanos, CompletableFuture<Void> agreed) {}
+
+    /** Reads the operator's list, which may be empty. */
+    FailedCommands(String revisions) {
+        if (!revisions.matches("([0-9]{1,18}(,[0-9]{1,18})*)?")) {
+            throw new IllegalArgumentException(
+                    REFUSE + " is a list of revisions such as 17,23, not \"" + revisions + '"');
+        }
+        refused = revisions.isEmpty()
+                ? Set.of()
+                : Arrays.stream(revisions.split(",", -1)).map(Long::valueOf).collect(Collectors.toSet());
+    }
+
+    /** Applies an entry; empty if that failed, and has changed nothing. */
+    Optional<RevisionedReply> attempt(long revision, Supplier<RevisionedReply> apply) {
+        if (refused.contains(revision)) {
+            LOG.warn("the command at revision {} is refused, as {} asks", revision, REFUSE);
+            failed(revision);
+            return Optional.empty();
+        }
+        if (traces) {
+            LOG.info("applying revision {}", revision);
+        }
+        try {
+            return Optional.of(apply.get());
+        } catch (CommandFailedException e) {
+            if (System.nanoTime() - loggedNanos >= LOG_NANOS) {
+                loggedNanos = System.nanoTime();
+                LOG.error("the command at revision {} failed, and is refused", revision, e.getCause());
+            }
+            failed(revision);
+            return Optional.empty();
+        }
+    }
+
+    private synchronized void failed(long revision) {
+        newest = new Failure(revision, System.nanoTime(), new CompletableFuture<>());
+        compare();
+    }
+
+    /** Failures during the replay of the log are compared from now on. */
+    synchronized void serve(Replica<?> opened) {
+        replica = opened;
+        compare();
+    }
+
+    private void compare() {
+        Failure failure = newest;
+        if (replica != null && !failure.agreed().isDone()) {
+            CompletableFuture<?> unused = replica.agreement(failure.revision()).whenComplete((agreed, wrong) -> {
+                if (wrong == null) {
+                    failure.agreed().complete(null);
+                } else {
+                    failure.agreed().completeExceptionally(wrong);
+                }
+            });
+        }
+    }
+
+    /** The revision of the last failure; 0 for none. */
+    long revision() {
+        return newest.revision();
+    }
+
+    /** Whether this node doesn't know yet if the others failed too. */
+    boolean isInDoubt() {
+        return !newest.agreed().isDone();
+    }
+
+    /**
+     * Begins a request, and holds its answer back while the state that gave it is in doubt.
+     *
+     * @param otherwise how it fails if the state is wrong, or still in doubt after the timeout
+     */
+    <T> CompletableFuture<T> confirmed(
+            Supplier<CompletableFuture<T>> request, Duration timeout, ServiceException.Kind otherwise) {
+        Failure before = newest;
+        boolean settled = before.agreed().isDone();
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        return request.get().thenCompose(answer -> {
+            Failure last = newest;
+            if (settled && last.agreed() == before.agreed()) {
+                return CompletableFuture.completedFuture(answer);
+            }
+            long now = System.nanoTime();
+            long left = Math.min(deadlineNanos - now, last.nanos() + WAIT_NANOS - now);
+            CompletableFuture<Void> agreed = left > 0 || last.agreed().isDone()
+                    ? last.agreed().copy().orTimeout(left, TimeUnit.NANOSECONDS)
+                    : CompletableFuture.failedFuture(new TimeoutException());
+            return agreed.handle((done, failure) -> {
+                if (failure != null) {
+                    throw new ServiceException(otherwise, doubt(last));
+                }
+                return answer;
+            });
+        });
+    }
+
+    private static String doubt(Failure failure) {
+        return "the command at revision " + failure.revision()
+                + " failed on this node, and the others have not confirmed its state";
+    }
+
+    /** Alarms for the operator, a sentence each. */
+    List<String> alarms() {
+        Failure last = newest;
+        if (!last.agreed().isDone()) {
+            return List.of(doubt(last));
+        }
+        return last.revision() == 0 || System.nanoTime() - last.nanos() > ALARM_NANOS
+                ? List.of()
+                : List.of("the command at revision " + last.revision() + " failed on this node; its log has the cause");
+    }
+}
