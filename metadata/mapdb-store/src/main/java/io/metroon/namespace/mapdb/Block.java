@@ -1,9 +1,10 @@
 package io.metroon.namespace.mapdb;
 
-import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.store.Row;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
 
@@ -14,10 +15,10 @@ import java.util.List;
  * block = height(4) rows(4) (keyStart(4) valueStart(4))* end(4) (key value)*
  * </pre>
  *
- * @param bytes mostly a part of a mapped file; its position is not used
- * @param start of the block in them
+ * @param bytes of this block alone
  */
-record Block(ByteBuffer bytes, int start) {
+record Block(byte[] bytes) {
+    private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final int HEADER_BYTES = 2 * Integer.BYTES;
     private static final int OFFSETS_BYTES = 2 * Integer.BYTES;
 
@@ -43,11 +44,11 @@ record Block(ByteBuffer bytes, int start) {
 
     /** The levels of blocks below this one. */
     int height() {
-        return bytes.getInt(start);
+        return (int) INT.get(bytes, 0);
     }
 
     int rows() {
-        return bytes.getInt(start + Integer.BYTES);
+        return (int) INT.get(bytes, Integer.BYTES);
     }
 
     byte[] key(int row) {
@@ -58,36 +59,12 @@ record Block(ByteBuffer bytes, int start) {
         return field(2 * row + 1);
     }
 
-    /** All rows. One copy out of the mapped file takes much less time than one for each key and value. */
-    List<Row> decode() {
-        int count = rows();
-        byte[] copy = new byte[startOf(2 * count) - start];
-        bytes.get(start, copy);
-        List<Row> rows = new ArrayList<>(count);
-        int key = startOf(0) - start;
-        for (int row = 0; row < count; row++) {
-            int value = startOf(2 * row + 1) - start;
-            int end = startOf(2 * row + 2) - start;
-            rows.add(new Row(Arrays.copyOfRange(copy, key, value), Arrays.copyOfRange(copy, value, end)));
-            key = end;
-        }
-        return rows;
-    }
-
-    /** A value of eight bytes. */
-    long number(int row) {
-        return bytes.getLong(startOf(2 * row + 1));
-    }
-
     private byte[] field(int field) {
-        int from = startOf(field);
-        byte[] copy = new byte[startOf(field + 1) - from];
-        bytes.get(from, copy);
-        return copy;
+        return Arrays.copyOfRange(bytes, startOf(field), startOf(field + 1));
     }
 
     private int startOf(int field) {
-        return start + bytes.getInt(start + HEADER_BYTES + field * Integer.BYTES);
+        return (int) INT.get(bytes, HEADER_BYTES + field * Integer.BYTES);
     }
 
     /** The first row whose key is not below this one; {@link #rows} if there is none. */
@@ -107,17 +84,6 @@ record Block(ByteBuffer bytes, int start) {
 
     /** Compares the key of a row with another one, as unsigned bytes. */
     int compare(int row, byte[] key) {
-        int from = startOf(2 * row);
-        int length = startOf(2 * row + 1) - from;
-        int common = Math.min(length, key.length);
-        int order = 0;
-        int at = 0;
-        for (; order == 0 && at + Long.BYTES <= common; at += Long.BYTES) {
-            order = Long.compareUnsigned(bytes.getLong(from + at), ByteWriter.int64At(key, at));
-        }
-        for (; order == 0 && at < common; at++) {
-            order = Byte.compareUnsigned(bytes.get(from + at), key[at]);
-        }
-        return order == 0 ? length - key.length : order;
+        return Arrays.compareUnsigned(bytes, startOf(2 * row), startOf(2 * row + 1), key, 0, key.length);
     }
 }

@@ -1,15 +1,13 @@
 package io.metroon.namespace.mapdb;
 
-import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.store.Lookahead;
 import io.metroon.namespace.store.Row;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 import org.mapdb.DataInput2;
 import org.mapdb.DataOutput2;
@@ -17,40 +15,73 @@ import org.mapdb.Serializer;
 import org.mapdb.Store;
 
 /**
- * A B+tree that is written once, with each {@link Block} in a MapDB record. A row of an inner block has the last key and the record of
- * a child. A lookup copies nothing to the heap but the row that it returns. See ADR 27.
+ * A B+tree that is written once, with each {@link Block} in a MapDB record. A row of an inner block has the last key of a child and a
+ * reference to it: record (8) and CRC32C (4). A block is copied out of the file and then compared with the checksum in its parent, each
+ * time it is read. In runs of earlier releases a reference is the record alone, and {@link CheckedVolume} does the checking. See ADR 27.
  */
 final class BlockTree implements StoredRows {
-    /** A larger row gets a block of its own, so that reading its neighbours doesn't read it. */
-    private static final int BLOCK_BYTES = 4_096;
+    /** Small, since a lookup copies and checks a whole leaf. A larger row gets a leaf of its own. */
+    private static final int LEAF_BYTES = 1_536;
 
-    private static final Serializer<Block> IN_PLACE = new Serializer<>() {
+    private static final int INNER_BYTES = 4_096;
+
+    /** With {@link #CACHED_BYTES_MAX}, the cache takes at most 2.2 MiB. */
+    private static final int CACHED_INNER_BLOCKS = 512;
+
+    private static final int CACHED_BYTES_MAX = INNER_BYTES + 64;
+
+    private static final Serializer<byte[]> WHOLE_RECORD = new Serializer<>() {
         @Override
-        public Block deserialize(DataInput2 in, int length) throws IOException {
-            // MapDB copies only records of over 64 KiB.
-            ByteBuffer mapped = in.internalByteBuffer();
-            Block block = new Block(mapped == null ? ByteBuffer.wrap(in.internalByteArray()) : mapped, in.getPos());
-            in.setPos(in.getPos() + length);
-            return block;
+        public byte[] deserialize(DataInput2 in, int length) {
+            // The volume has made a copy of just this record.
+            in.setPos(length);
+            return in.internalByteArray();
         }
 
         @Override
-        public void serialize(DataOutput2 out, Block block) {
+        public void serialize(DataOutput2 out, byte[] block) {
             throw new UnsupportedOperationException("blocks are written as bytes");
         }
     };
 
     private final Store store;
     private final Block root;
+    private final AtomicReferenceArray<@Nullable Cached> cache = new AtomicReferenceArray<>(CACHED_INNER_BLOCKS);
 
-    /** Opens the tree whose root is in this record. */
+    private record Cached(long record, Block block) {}
+
+    /** Opens the tree whose root is in this record, which the store's volume must check. */
     BlockTree(Store store, long root) {
         this.store = store;
-        this.root = block(root);
+        this.root = read(root);
     }
 
-    private Block block(long record) {
-        return Objects.requireNonNull(store.get(record, IN_PLACE));
+    /** Whether it checks all blocks that it has yet to read. */
+    boolean checksItself() {
+        return root.height() == 0 || root.value(0).length > Long.BYTES;
+    }
+
+    private Block read(long record) {
+        return new Block(Objects.requireNonNull(store.get(record, WHOLE_RECORD)));
+    }
+
+    private Block child(Block parent, int row) {
+        ByteBuffer reference = ByteBuffer.wrap(parent.value(row));
+        long record = reference.getLong();
+        int place = (int) ((record * 0x9E3779B97F4A7C15L) >>> 40) & (CACHED_INNER_BLOCKS - 1);
+        Cached cached = parent.height() > 1 ? cache.get(place) : null;
+        if (cached != null && cached.record() == record) {
+            return cached.block();
+        }
+        Block block = read(record);
+        byte[] bytes = block.bytes();
+        if (reference.hasRemaining() && reference.getInt() != CheckedVolume.crc(bytes)) {
+            throw new IllegalStateException("block " + record + " has a wrong checksum");
+        }
+        if (parent.height() > 1 && bytes.length <= CACHED_BYTES_MAX) {
+            cache.lazySet(place, new Cached(record, block));
+        }
+        return block;
     }
 
     @Override
@@ -61,7 +92,7 @@ final class BlockTree implements StoredRows {
             return null;
         }
         while (block.height() > 0) {
-            block = block(block.number(row));
+            block = child(block, row);
             row = block.ceiling(key);
         }
         return block.compare(row, key) == 0 ? block.value(row) : null;
@@ -69,44 +100,40 @@ final class BlockTree implements StoredRows {
 
     @Override
     public Iterator<Row> scan(byte[] from) {
-        Iterator<Row> rows = new Level(root, Collections.emptyIterator(), from);
-        for (int height = root.height(); height > 0 && rows.hasNext(); height--) {
-            rows = new Level(child(rows.next()), rows, from);
-        }
-        return rows;
+        return new Scan(from);
     }
 
-    private Block child(Row reference) {
-        return block(ByteWriter.int64At(reference.value(), 0));
-    }
+    /** The rows from a key on. A block is read only when a row of it is needed. */
+    private final class Scan extends Lookahead<Row> {
+        /** By height: the block on the way to the next row, and its next row. */
+        private final Block[] path = new Block[root.height() + 1];
 
-    /** The rows of the blocks at one height, from a key on. Most scans end in their first block, so only later ones are decoded whole. */
-    private final class Level extends Lookahead<Row> {
-        private final Iterator<Row> above;
-        private final Block first;
-        private int next;
-        private Iterator<Row> later = Collections.emptyIterator();
+        private final int[] next = new int[path.length];
+        private final byte[] from;
+        private int height = root.height();
 
-        Level(Block first, Iterator<Row> above, byte[] from) {
-            this.above = above;
-            this.first = first;
-            next = first.ceiling(from);
+        Scan(byte[] from) {
+            this.from = from;
+            path[height] = root;
+            next[height] = root.ceiling(from);
         }
 
         @Override
         protected @Nullable Row advance() {
-            if (later.hasNext()) {
-                return later.next();
+            while (height < path.length) {
+                Block block = path[height];
+                int row = next[height]++;
+                if (row >= block.rows()) {
+                    height++;
+                } else if (height == 0) {
+                    return new Row(block.key(row), block.value(row));
+                } else {
+                    boolean first = path[--height] == null;
+                    path[height] = child(block, row);
+                    next[height] = first ? path[height].ceiling(from) : 0;
+                }
             }
-            if (next < first.rows()) {
-                int row = next++;
-                return new Row(first.key(row), first.value(row));
-            }
-            if (!above.hasNext()) {
-                return null;
-            }
-            later = child(above.next()).decode().iterator();
-            return later.next();
+            return null;
         }
     }
 
@@ -130,7 +157,8 @@ final class BlockTree implements StoredRows {
         /** Adds a row above all others. */
         void add(Row row) {
             // With one child for each block, long keys would add levels without end.
-            if (bytes + Block.bytesOf(row) > BLOCK_BYTES && rows.size() >= (height == 0 ? 1 : 2)) {
+            if (bytes + Block.bytesOf(row) > (height == 0 ? LEAF_BYTES : INNER_BYTES)
+                    && rows.size() >= (height == 0 ? 1 : 2)) {
                 passUp();
             }
             rows.add(row);
@@ -140,19 +168,22 @@ final class BlockTree implements StoredRows {
         private Writer passUp() {
             Writer parent = above == null ? new Writer(store, height + 1) : above;
             above = parent;
-            parent.add(new Row(rows.get(rows.size() - 1).key(), ByteWriter.key(write())));
+            byte[] block = Block.encode(height, rows);
+            ByteBuffer reference = ByteBuffer.allocate(Long.BYTES + Integer.BYTES);
+            reference.putLong(write(block)).putInt(CheckedVolume.crc(block));
+            parent.add(new Row(rows.get(rows.size() - 1).key(), reference.array()));
             rows.clear();
             bytes = 0;
             return parent;
         }
 
-        private long write() {
-            return store.put(Block.encode(height, rows), Serializer.BYTE_ARRAY_NOSIZE);
+        private long write(byte[] block) {
+            return store.put(block, Serializer.BYTE_ARRAY_NOSIZE);
         }
 
         /** Writes the rest. Returns the record of the root. */
         long finish() {
-            return above == null ? write() : passUp().finish();
+            return above == null ? write(Block.encode(height, rows)) : passUp().finish();
         }
     }
 }

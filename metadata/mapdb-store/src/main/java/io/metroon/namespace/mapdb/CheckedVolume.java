@@ -2,126 +2,170 @@ package io.metroon.namespace.mapdb;
 
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.io.InputStream;
+import java.lang.ref.SoftReference;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 import org.mapdb.DataInput2;
 import org.mapdb.volume.Volume;
 
 /**
- * A memory-mapped file that is only read. Each slice is compared with its checksum before the first read from it. So
- * opening a file takes the same time at any size, and damage is never taken for rows.
+ * A memory-mapped file that is only read. Bytes are copied out of the mapping before anybody checks or uses them: the file may change
+ * under a mapping, and a checksum over an unreadable page would kill the process.
+ *
+ * <p>The manifest has a checksum for each slice. The first read from a slice compares it, and notes a checksum for each page of the
+ * slice. Every read compares those of its pages, until the reader {@linkplain #leaveChecksToReader has its own}. A read that finds
+ * damage throws an {@link IllegalStateException}.
  */
 final class CheckedVolume extends Volume {
     static final int SLICE_SHIFT = 20;
     private static final int SLICE_BYTES = 1 << SLICE_SHIFT;
-    private static final int SLICE_MASK = SLICE_BYTES - 1;
+    private static final int PAGE_BYTES = 4_096;
+
     /** One mapping holds at most 2 GiB. */
-    private static final long MAPPED_SLICES = 1 << 10;
+    private static final int MAPPING_SHIFT = 30;
 
     private final Path path;
     private final int[] checksums;
-    private final Runnable onDamage;
     private final List<ByteBuffer> mapped = new ArrayList<>();
-    private final AtomicReferenceArray<ByteBuffer> whole;
+
+    /** By slice. They take a thousandth of the file's size, and are computed again if memory was short. */
+    private volatile @Nullable AtomicReferenceArray<@Nullable SoftReference<int[]>> pageChecksums;
 
     /**
      * Maps a file.
      *
      * @param checksums CRC32C of each slice
-     * @param onDamage called before a read fails because a slice is damaged
      */
-    CheckedVolume(Path path, int[] checksums, Runnable onDamage) {
+    CheckedVolume(Path path, int[] checksums) throws IOException {
         this.path = path;
         this.checksums = checksums;
-        this.onDamage = onDamage;
-        whole = new AtomicReferenceArray<>(checksums.length);
+        pageChecksums = new AtomicReferenceArray<>(checksums.length);
+        long bytes = (long) checksums.length << SLICE_SHIFT;
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            for (long from = 0; from < checksums.length; from += MAPPED_SLICES) {
-                long slices = Math.min(MAPPED_SLICES, checksums.length - from);
-                mapped.add(channel.map(FileChannel.MapMode.READ_ONLY, from << SLICE_SHIFT, slices << SLICE_SHIFT));
+            for (long from = 0; from < bytes; from += 1 << MAPPING_SHIFT) {
+                mapped.add(
+                        channel.map(FileChannel.MapMode.READ_ONLY, from, Math.min(1 << MAPPING_SHIFT, bytes - from)));
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException("can't open " + path, e);
         }
     }
 
-    /**
-     * The checksums of a file's slices.
-     *
-     * @throws IOException if it can't be read, or isn't a multiple of the slices
-     */
+    /** The checksums of a file's whole slices. */
     static int[] checksums(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            int[] checksums = new int[Math.toIntExact(channel.size() >> SLICE_SHIFT)];
-            ByteBuffer slice = ByteBuffer.allocateDirect(SLICE_BYTES);
+        try (InputStream in = Files.newInputStream(path)) {
+            int[] checksums = new int[Math.toIntExact(Files.size(path) >> SLICE_SHIFT)];
             for (int number = 0; number < checksums.length; number++) {
-                slice.clear();
-                while (slice.hasRemaining() && channel.read(slice) >= 0) {
-                    // A read may return less than was asked for.
-                }
-                checksums[number] = crc(slice.flip());
+                checksums[number] = checksumOfSlice(in);
             }
             return checksums;
         }
     }
 
-    private static int crc(ByteBuffer bytes) {
+    /** Reads the next slice, or what there is of it. */
+    static int checksumOfSlice(InputStream in) throws IOException {
         CRC32C crc = new CRC32C();
-        crc.update(bytes);
+        byte[] part = new byte[SLICE_BYTES / 16];
+        for (int at = 0; at < SLICE_BYTES; at += part.length) {
+            crc.update(part, 0, in.readNBytes(part, 0, part.length));
+        }
         return (int) crc.getValue();
     }
 
-    private ByteBuffer slice(long offset) {
-        int number = (int) (offset >>> SLICE_SHIFT);
-        ByteBuffer slice = whole.get(number);
-        return slice == null ? check(number) : slice;
+    static int crc(byte[] bytes) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes, 0, bytes.length);
+        return (int) crc.getValue();
     }
 
-    private ByteBuffer check(int number) {
-        ByteBuffer region = mapped.get((int) (number / MAPPED_SLICES));
-        ByteBuffer slice = region.slice((int) (number % MAPPED_SLICES) << SLICE_SHIFT, SLICE_BYTES);
-        if (crc(slice.duplicate()) != checksums[number]) {
-            onDamage.run();
-            throw new IllegalStateException(path + " is damaged in MiB " + number);
-        }
-        whole.set(number, slice);
-        return slice;
+    /** From now on the reader compares all that it reads with checksums of its own. */
+    void leaveChecksToReader() {
+        pageChecksums = null;
+    }
+
+    private ByteBuffer mapping(long offset) {
+        return mapped.get((int) (offset >>> MAPPING_SHIFT));
     }
 
     private static int place(long offset) {
-        return (int) (offset & SLICE_MASK);
+        return (int) (offset & ((1 << MAPPING_SHIFT) - 1));
     }
 
-    @Override
-    public long getLong(long offset) {
-        return slice(offset).getLong(place(offset));
-    }
-
-    @Override
-    public int getInt(long offset) {
-        return slice(offset).getInt(place(offset));
-    }
-
-    @Override
-    public byte getByte(long offset) {
-        return slice(offset).get(place(offset));
-    }
-
-    @Override
-    public DataInput2 getDataInput(long offset, int size) {
-        return new DataInput2.ByteBuffer(slice(offset), place(offset));
+    private int[] checksumsOfPages(AtomicReferenceArray<@Nullable SoftReference<int[]>> known, int slice) {
+        SoftReference<int[]> noted = known.get(slice);
+        int[] pages = noted == null ? null : noted.get();
+        if (pages != null) {
+            return pages;
+        }
+        pages = new int[SLICE_BYTES / PAGE_BYTES];
+        long start = (long) slice << SLICE_SHIFT;
+        byte[] page = new byte[PAGE_BYTES];
+        CRC32C whole = new CRC32C();
+        for (int number = 0; number < pages.length; number++) {
+            mapping(start).get(place(start) + number * PAGE_BYTES, page);
+            whole.update(page);
+            pages[number] = crc(page);
+        }
+        if ((int) whole.getValue() != checksums[slice]) {
+            throw new IllegalStateException("MiB " + slice + " has a wrong checksum");
+        }
+        known.set(slice, new SoftReference<>(pages));
+        return pages;
     }
 
     @Override
     public void getData(long offset, byte[] bytes, int from, int size) {
-        slice(offset).get(place(offset), bytes, from, size);
+        AtomicReferenceArray<@Nullable SoftReference<int[]>> known = pageChecksums;
+        if (known == null) {
+            mapping(offset).get(place(offset), bytes, from, size);
+            return;
+        }
+        byte[] page = new byte[PAGE_BYTES];
+        for (long start = offset - offset % PAGE_BYTES; start < offset + size; start += PAGE_BYTES) {
+            int[] pages = checksumsOfPages(known, (int) (start >>> SLICE_SHIFT));
+            mapping(start).get(place(start), page);
+            if (crc(page) != pages[(int) (start % SLICE_BYTES) / PAGE_BYTES]) {
+                throw new IllegalStateException("the page at byte " + start + " has a wrong checksum");
+            }
+            long first = Math.max(start, offset);
+            long end = Math.min(start + PAGE_BYTES, offset + size);
+            System.arraycopy(page, (int) (first - start), bytes, from + (int) (first - offset), (int) (end - first));
+        }
+    }
+
+    private byte[] copy(long offset, int size) {
+        byte[] bytes = new byte[size];
+        getData(offset, bytes, 0, size);
+        return bytes;
+    }
+
+    @Override
+    public long getLong(long offset) {
+        return pageChecksums == null
+                ? mapping(offset).getLong(place(offset))
+                : ByteBuffer.wrap(copy(offset, Long.BYTES)).getLong();
+    }
+
+    @Override
+    public int getInt(long offset) {
+        return ByteBuffer.wrap(copy(offset, Integer.BYTES)).getInt();
+    }
+
+    @Override
+    public byte getByte(long offset) {
+        return copy(offset, 1)[0];
+    }
+
+    @Override
+    public DataInput2 getDataInput(long offset, int size) {
+        return new DataInput2.ByteArray(copy(offset, size));
     }
 
     @Override

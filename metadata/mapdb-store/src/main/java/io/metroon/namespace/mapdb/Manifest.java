@@ -7,6 +7,7 @@ import io.metroon.namespace.store.StateHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -20,8 +21,8 @@ import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
 /**
- * Names the runs of each state. Replaced in one step, so a crash leaves the old or the new states. Integers are
- * big-endian.
+ * Names the runs of each state. Replaced in one step, so a crash leaves the old or the new states. Without it the runs
+ * are useless, so it is kept twice. Integers are big-endian.
  *
  * <pre>
  * manifest = "METROONR" format(4)=3 runs(4) run* states(4) state* crc
@@ -39,6 +40,11 @@ import java.util.zip.CRC32C;
  */
 record Manifest(List<Run> runs, List<State> states) {
     static final String FILE = "manifest";
+    static final String COPY = "manifest.copy";
+
+    /** In the order in which they are written and read. */
+    static final List<String> FILES = List.of(FILE, COPY);
+
     static final int FORMAT = 3;
 
     private static final int FIRST_FORMAT = 1;
@@ -60,14 +66,19 @@ record Manifest(List<Run> runs, List<State> states) {
     record State(StateHeader head, byte[] note, List<Integer> newestFirst) {}
 
     /**
-     * Reads the manifest of a directory; empty if there is none, or if it is damaged.
+     * Reads one file; empty if it is missing or damaged.
      *
      * @throws UnknownFormatException if a newer release wrote it
+     * @throws IOException if it exists and can't be opened
      */
-    static Optional<Manifest> read(Path directory) throws IOException {
+    static Optional<Manifest> read(Path file) throws IOException {
         try {
-            return decode(Files.readAllBytes(directory.resolve(FILE)));
+            return decode(Files.readAllBytes(file));
         } catch (NoSuchFileException e) {
+            return Optional.empty();
+        } catch (FileSystemException e) {
+            throw e;
+        } catch (IOException unreadable) {
             return Optional.empty();
         }
     }
@@ -129,8 +140,8 @@ record Manifest(List<Run> runs, List<State> states) {
         return new Manifest(runs, List.of(new State(head, new byte[0], places)));
     }
 
-    /** Replaces the manifest of a directory. Durable when it returns. */
-    void write(Path directory) throws IOException {
+    /** Replaces these files of a directory, one after the other. Durable when it returns. */
+    void write(Path directory, List<String> names) throws IOException {
         ByteWriter out = new ByteWriter(1 << 10).raw(MAGIC).int32(FORMAT).int32(runs.size());
         for (Run run : runs) {
             out.string(run.name()).int32(run.checksums().length);
@@ -144,16 +155,19 @@ record Manifest(List<Run> runs, List<State> states) {
         }
         byte[] body = out.toBytes();
         ByteBuffer bytes = ByteBuffer.allocate(body.length + 4).put(body).putInt(crc(body, body.length));
-        Path fresh = directory.resolve(FILE + ".new");
-        try (FileChannel channel = FileChannel.open(
-                fresh, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
-            bytes.flip();
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
+        Path fresh = directory.resolve(FILE + RunFile.UNFINISHED);
+        sync(directory); // the names of new runs
+        for (String name : names) {
+            try (FileChannel channel = FileChannel.open(
+                    fresh, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
+                bytes.rewind();
+                while (bytes.hasRemaining()) {
+                    channel.write(bytes);
+                }
+                channel.force(true);
             }
-            channel.force(true);
+            Files.move(fresh, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
         }
-        Files.move(fresh, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
         sync(directory);
     }
 

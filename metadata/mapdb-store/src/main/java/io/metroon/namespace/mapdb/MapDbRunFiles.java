@@ -11,7 +11,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,17 +24,28 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps runs in memory-mapped MapDB files, one directory a store. Deleted files take disk space until the garbage
  * collector finds that no reader uses them.
+ *
+ * <p>The files may be the last copy of a namespace, so only three things delete one: a commit, the runs that it replaces; opening, files
+ * that were never finished; and {@link #deleteLeftovers}, all that belongs to no whole state.
  */
 public final class MapDbRunFiles implements RunFiles {
     private static final Logger LOG = LoggerFactory.getLogger(MapDbRunFiles.class);
     private static final String SUFFIX = ".run";
+    private static final Pattern RUN = Pattern.compile("([0-9]{1,18})\\.run.*");
+
+    /** A merge leaves this much of the disk to the log and the manifest, unless it is as small as {@link #SMALL_BYTES}. */
+    private static final long SPARED_BYTES = 32 << 20;
+
+    private static final long SMALL_BYTES = 4 << 20;
 
     private final Path directory;
     private final DirectoryLock lock;
@@ -40,7 +54,21 @@ public final class MapDbRunFiles implements RunFiles {
     private final Consumer<String> onDamage;
     private final AtomicLong names = new AtomicLong();
     private Saved saved = Saved.NOTHING;
+    /** The runs of {@link #saved} and of the manifest on the disk, which differ only during a {@link #hold}. */
     private Set<RunFile> runs = Set.of();
+
+    private Set<RunFile> durable = Set.of();
+    private final Set<Path> leftovers = new HashSet<>();
+
+    /** The manifest as it was found, if it names a state that is damaged. */
+    private @Nullable Manifest ofDamaged;
+
+    private boolean held;
+
+    /** Whether a file of the manifest lacks the states of {@link #saved}. */
+    private boolean stale;
+
+    private long deleted;
 
     private MapDbRunFiles(
             Path directory,
@@ -54,11 +82,25 @@ public final class MapDbRunFiles implements RunFiles {
         this.growth = growth;
         this.isFull = isFull;
         this.onDamage = onDamage;
-        Optional<Manifest> manifest = Manifest.read(directory);
-        if (manifest.isPresent()) {
-            open(manifest.get());
+        Optional<Manifest> first = Manifest.read(directory.resolve(Manifest.FILE));
+        Optional<Manifest> manifest = first.isPresent() ? first : Manifest.read(directory.resolve(Manifest.COPY));
+        manifest.ifPresent(this::open);
+        findLeftovers();
+        if (first.isEmpty() && (manifest.isPresent() || !leftovers.isEmpty())) {
+            LOG.warn(
+                    "{} is missing or damaged; {}",
+                    directory.resolve(Manifest.FILE),
+                    manifest.isPresent() ? "its copy is used" : "so is its copy, and the runs can't be used");
         }
-        deleteOthers();
+        stale = manifest.isPresent() && ofDamaged == null && !areManifestsEqual();
+    }
+
+    private boolean areManifestsEqual() {
+        try {
+            return Files.mismatch(directory.resolve(Manifest.FILE), directory.resolve(Manifest.COPY)) < 0;
+        } catch (IOException missingOrUnreadable) {
+            return false;
+        }
     }
 
     /** Opens the states whose runs are all there. */
@@ -73,7 +115,9 @@ public final class MapDbRunFiles implements RunFiles {
         List<SavedState> kept =
                 states.stream().skip(1).flatMap(Optional::stream).toList();
         saved = new Saved(current, kept);
-        runs = found.stream().flatMap(Optional::stream).collect(Collectors.toSet());
+        runs = runsOf(saved);
+        durable = runs;
+        ofDamaged = states.stream().anyMatch(Optional::isEmpty) ? manifest : null;
     }
 
     private Optional<SavedState> whole(Manifest.State state, List<Optional<RunFile>> found) {
@@ -93,7 +137,7 @@ public final class MapDbRunFiles implements RunFiles {
     private Optional<RunFile> existing(Manifest.Run run) {
         Path path = directory.resolve(run.name());
         try {
-            names.accumulateAndGet(Long.parseLong(run.name().replace(SUFFIX, "")), Math::max);
+            avoidName(run.name());
             return Optional.of(RunFile.existing(path, run.checksums(), onDamage));
         } catch (IOException e) {
             LOG.warn("can't open {}: {}", path, e.toString());
@@ -101,27 +145,37 @@ public final class MapDbRunFiles implements RunFiles {
         }
     }
 
-    /** Deletes what a crash or an earlier release left. */
-    private void deleteOthers() throws IOException {
-        List<Path> known =
-                new ArrayList<>(List.of(directory.resolve(Manifest.FILE), directory.resolve(DirectoryLock.FILE)));
-        runs.forEach(run -> known.add(run.path()));
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
-            for (Path file : files) {
-                if (!known.contains(file)) {
-                    Files.delete(file);
-                }
-            }
+    private void avoidName(String name) {
+        Matcher run = RUN.matcher(name);
+        if (run.matches()) {
+            names.accumulateAndGet(Long.parseLong(run.group(1)), Math::max);
         }
     }
 
+    private void findLeftovers() throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+            for (Path file : files) {
+                String name = String.valueOf(file.getFileName());
+                avoidName(name);
+                if (name.endsWith(RunFile.UNFINISHED)) {
+                    Files.delete(file);
+                } else if (!name.equals(DirectoryLock.FILE)
+                        && !Manifest.FILES.contains(name)
+                        && Files.isRegularFile(file)) {
+                    leftovers.add(file);
+                }
+            }
+        }
+        runs.forEach(run -> leftovers.remove(run.path()));
+    }
+
     /**
-     * Opens a directory, which is created if it doesn't exist. Discards states of which a file is missing; damage inside
-     * a file is found when that part is first read.
+     * Opens a directory, which is created if it doesn't exist. Leaves out states of which a file is missing; damage inside
+     * a file is found when that part is read.
      *
      * @param isFull whether a write failed because the disk is full
-     * @param onDamage receives a message when a read finds damage, on any thread. The node should stop: when the
-     *     directory is next opened, the states with the damaged file are missing
+     * @param onDamage receives a message when a read finds damage, on any thread, once for each file. When the
+     *     directory is next opened, the states with that file are missing
      * @throws UnknownFormatException if a newer release wrote the files; they stay unchanged
      * @throws UncheckedIOException if the directory can't be used
      */
@@ -150,64 +204,185 @@ public final class MapDbRunFiles implements RunFiles {
     }
 
     @Override
-    public Saved saved() {
+    public synchronized Saved saved() {
         return saved;
     }
 
     @Override
     public SortedRows write(Iterator<Row> rows, BooleanSupplier awaitsRoom) throws IOException {
         Path path = directory.resolve(names.incrementAndGet() + SUFFIX);
-        boolean written = false;
         try {
-            RunFile run = RunFile.write(
-                    path, rows, growth, failure -> isFull.test(failure) && awaitsRoom.getAsBoolean(), onDamage);
-            written = true;
-            return run;
+            return RunFile.write(
+                    path,
+                    rows,
+                    awaitsRoom.getAsBoolean() ? growth : sparing(),
+                    failure -> isFull.test(failure) && awaitsRoom.getAsBoolean(),
+                    onDamage);
         } catch (UncheckedIOException e) {
-            LOG.warn("can't write {}: {}", path, e.getMessage());
+            LOG.warn("can't write {}: {}", path, String.valueOf(e.getCause()));
             throw e.getCause();
-        } finally {
-            if (!written) {
-                Files.deleteIfExists(path);
+        }
+    }
+
+    private ReservedVolume.Growth sparing() {
+        return (channel, zeros, position) -> {
+            if (position >= SMALL_BYTES && directory.toFile().getUsableSpace() < SPARED_BYTES) {
+                throw new IOException("the disk is nearly full");
             }
+            return growth.write(channel, zeros, position);
+        };
+    }
+
+    @Override
+    public boolean isFull(IOException failure) {
+        return isFull.test(failure);
+    }
+
+    @Override
+    public void discard(SortedRows run) throws IOException {
+        delete(List.of((RunFile) run));
+    }
+
+    /** Leaves the directory as it is until {@link #release}, but for new runs: a commit is not durable. For a start that may be refused. */
+    public synchronized void hold() {
+        held = true;
+    }
+
+    /** Ends a {@link #hold}: makes the last commit durable, and replaces a damaged file of the manifest. */
+    public synchronized void release() throws IOException {
+        held = false;
+        if (stale) {
+            commit(saved);
         }
     }
 
     @Override
-    public void commit(Saved states) throws IOException {
-        Set<RunFile> listed = new LinkedHashSet<>();
-        List<SavedState> all = new ArrayList<>(List.of(states.current()));
-        all.addAll(states.kept());
-        all.forEach(state -> state.newestFirst().forEach(run -> listed.add((RunFile) run)));
-        List<RunFile> order = List.copyOf(listed);
-        new Manifest(
-                        order.stream()
-                                .map(run -> new Manifest.Run(
-                                        String.valueOf(run.path().getFileName()), run.checksums()))
-                                .toList(),
-                        all.stream()
-                                .map(state -> new Manifest.State(
-                                        state.head(),
-                                        state.note(),
-                                        state.newestFirst().stream()
-                                                .map(order::indexOf)
-                                                .toList()))
-                                .toList())
-                .write(directory);
-        for (RunFile run : runs) {
-            if (!listed.contains(run)) {
-                Files.deleteIfExists(run.path());
-            }
+    public synchronized void commit(Saved states) throws IOException {
+        Set<RunFile> listed = runsOf(states);
+        stale = true;
+        if (!held) {
+            setManifestAside();
+            manifestOf(states, List.copyOf(listed)).write(directory, Manifest.FILES);
+            durable = Set.copyOf(listed);
+            stale = false;
         }
+        listed.addAll(durable);
+        Set<RunFile> before = runs;
         runs = listed;
         saved = states;
+        delete(before.stream().filter(run -> !listed.contains(run)).toList());
+    }
+
+    private static List<SavedState> all(Saved states) {
+        List<SavedState> all = new ArrayList<>(List.of(states.current()));
+        all.addAll(states.kept());
+        return all;
+    }
+
+    private static Set<RunFile> runsOf(Saved states) {
+        Set<RunFile> listed = new LinkedHashSet<>();
+        all(states).forEach(state -> state.newestFirst().forEach(run -> listed.add((RunFile) run)));
+        return listed;
+    }
+
+    private static Manifest manifestOf(Saved states, List<RunFile> order) {
+        return new Manifest(
+                order.stream()
+                        .map(run -> new Manifest.Run(String.valueOf(run.path().getFileName()), run.checksums()))
+                        .toList(),
+                all(states).stream()
+                        .map(state -> new Manifest.State(
+                                state.head(),
+                                state.note(),
+                                state.newestFirst().stream().map(order::indexOf).toList()))
+                        .toList());
+    }
+
+    /** Before the first commit replaces it: it may be all that tells how the leftovers fit together. */
+    private void setManifestAside() throws IOException {
+        Path aside = directory.resolve(Manifest.FILE + RunFile.DAMAGED);
+        if (leftovers.isEmpty() || !leftovers.add(aside)) {
+            return;
+        }
+        Path first = directory.resolve(Manifest.FILE);
+        if (ofDamaged != null) {
+            ofDamaged.write(directory, List.of(Manifest.FILE + RunFile.DAMAGED));
+        } else if (Files.exists(first) && Manifest.read(first).isEmpty()) {
+            Files.move(first, aside, StandardCopyOption.ATOMIC_MOVE);
+        }
+    }
+
+    private synchronized void delete(Collection<RunFile> unused) throws IOException {
+        for (RunFile run : unused) {
+            run.delete();
+            deleted++;
+            if (Files.exists(run.aside())) {
+                leftovers.add(run.aside());
+            }
+        }
+    }
+
+    /** How many runs were deleted since the directory was opened. */
+    public synchronized long deleted() {
+        return deleted;
+    }
+
+    /** Whether there are files of no whole state: damaged ones, the others of their states, or what a crash left. */
+    public synchronized boolean hasLeftovers() {
+        return !leftovers.isEmpty();
+    }
+
+    /** Deletes these files. Call it only when the node is known to have everything without them. */
+    public synchronized void deleteLeftovers() throws IOException {
+        if (stale || ofDamaged != null) {
+            commit(saved);
+            ofDamaged = null;
+        }
+        for (Path file : leftovers) {
+            if (Files.deleteIfExists(file)) {
+                LOG.info("deleted {}, which belongs to no state", file);
+            }
+        }
+        leftovers.clear();
+    }
+
+    /**
+     * Compares the runs of all states with their checksums, and writes the manifest again if one of its files is damaged.
+     *
+     * @param pace runs after each MiB
+     * @return the first damage in a run; empty if there is none
+     * @throws IOException if a file can't be opened, or the manifest can't be written
+     */
+    public Optional<String> scrub(Runnable pace) throws IOException {
+        for (RunFile run : withWholeManifest()) {
+            Optional<String> damage = run.scrub(pace);
+            if (damage.isPresent()) {
+                return damage;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private synchronized List<RunFile> withWholeManifest() throws IOException {
+        if (!runs.isEmpty()
+                && !(areManifestsEqual()
+                        && Manifest.read(directory.resolve(Manifest.FILE)).isPresent())) {
+            LOG.warn("a file of the manifest in {} is missing or damaged, and is written again", directory);
+            commit(saved);
+        }
+        return List.copyOf(runs);
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
         runs.forEach(RunFile::close);
         try {
-            lock.release();
+            try {
+                // What a refused start wrote.
+                delete(runs.stream().filter(run -> !durable.contains(run)).toList());
+            } finally {
+                lock.release();
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

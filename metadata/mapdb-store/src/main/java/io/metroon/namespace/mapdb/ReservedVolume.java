@@ -25,6 +25,9 @@ final class ReservedVolume extends ByteBufferVol {
     private static final int SLICE_BYTES = 1 << SLICE_SHIFT;
     private static final ByteBuffer ZEROS = ByteBuffer.allocate(SLICE_BYTES);
 
+    /** Gigabytes that are synced at once would keep the log's syncs waiting for seconds, and cost a leader its place. */
+    private static final int SLICES_A_SYNC = 8;
+
     private static final long RETRY_NANOS = 100_000_000;
     private static final Logger LOG = LoggerFactory.getLogger(ReservedVolume.class);
 
@@ -72,6 +75,9 @@ final class ReservedVolume extends ByteBufferVol {
         try {
             int mapped = slices.length;
             if (wanted > mapped) {
+                if (wanted / SLICES_A_SYNC > mapped / SLICES_A_SYNC) {
+                    channel.force(false);
+                }
                 reserve((long) wanted << SLICE_SHIFT);
                 slices = mapped(mapped, wanted);
             }

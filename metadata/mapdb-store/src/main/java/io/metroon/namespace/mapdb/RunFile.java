@@ -1,12 +1,14 @@
 package io.metroon.namespace.mapdb;
 
+import io.metroon.namespace.store.DamagedStoreException;
+import io.metroon.namespace.store.Lookahead;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.SortedRows;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -14,9 +16,13 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +31,8 @@ import org.mapdb.DBMaker;
 import org.mapdb.Serializer;
 
 /**
- * A run in a memory-mapped MapDB file that was written once. It is opened with the first read.
+ * A run in a memory-mapped MapDB file that was written once. It is opened with the first read. A read that finds damage renames the
+ * file, so that no state with it is opened again, reports it, and throws a {@link DamagedStoreException}.
  */
 final class RunFile implements SortedRows {
     /** With {@link #CACHED_BYTES_MAX}, the cache of a run takes at most 1.3 MiB. */
@@ -33,13 +40,23 @@ final class RunFile implements SortedRows {
 
     private static final int CACHED_BYTES_MAX = 256;
 
-    private static final String DAMAGED = ".damaged";
+    /** Ends the name of a file that was set aside. */
+    static final String DAMAGED = ".damaged";
+
+    /** Ends the name of a file while it is written. */
+    static final String UNFINISHED = ".new";
+
     private static final String ROOT = "root";
     private static final String FILTER = "filter";
 
     private final Path path;
     private final int[] checksums;
     private final Consumer<String> onDamage;
+    private final CheckedVolume volume;
+
+    /** Whether the file was set aside or deleted. Damage is then no news. */
+    private final AtomicBoolean gone = new AtomicBoolean();
+
     private volatile @Nullable Content content;
 
     /**
@@ -49,7 +66,8 @@ final class RunFile implements SortedRows {
      */
     private record Content(DB db, StoredRows rows, KeyFilter filter, AtomicReferenceArray<@Nullable Row> cache) {}
 
-    private RunFile(Path path, int[] checksums, Consumer<String> onDamage) {
+    private RunFile(Path path, int[] checksums, Consumer<String> onDamage) throws IOException {
+        volume = new CheckedVolume(path, checksums);
         this.path = path;
         this.checksums = checksums;
         this.onDamage = onDamage;
@@ -68,7 +86,22 @@ final class RunFile implements SortedRows {
             Predicate<IOException> isFull,
             Consumer<String> onDamage)
             throws IOException {
-        ReservedVolume volume = new ReservedVolume(path, growth, isFull);
+        Path unfinished = path.resolveSibling(path.getFileName() + UNFINISHED);
+        try {
+            fill(unfinished, rows, new ReservedVolume(unfinished, growth, isFull));
+            int[] checksums = CheckedVolume.checksums(unfinished);
+            Files.move(unfinished, path, StandardCopyOption.ATOMIC_MOVE);
+            return new RunFile(path, checksums, onDamage);
+        } finally {
+            if (Files.exists(unfinished)) {
+                // Else its mapping would hold the space until the garbage collector finds it.
+                Files.write(unfinished, new byte[0]);
+                Files.delete(unfinished);
+            }
+        }
+    }
+
+    private static void fill(Path path, Iterator<Row> rows, ReservedVolume volume) throws IOException {
         DB db;
         try {
             db = DBMaker.volumeDB(volume, false).make();
@@ -93,7 +126,6 @@ final class RunFile implements SortedRows {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE)) {
             channel.force(true);
         }
-        return new RunFile(path, CheckedVolume.checksums(path), onDamage);
     }
 
     /**
@@ -133,7 +165,7 @@ final class RunFile implements SortedRows {
     private synchronized Content open() {
         Content opened = content;
         if (opened == null) {
-            CheckedVolume volume = new CheckedVolume(path, checksums, this::setAside);
+
             // Readers of a file that never changes need no locks.
             DB db = DBMaker.volumeDB(volume, true)
                     .readOnly()
@@ -144,22 +176,83 @@ final class RunFile implements SortedRows {
                     : new TreeMapRows(db);
             byte[] filter = db.atomicVar(FILTER, Serializer.BYTE_ARRAY).open().get();
             opened = new Content(db, rows, KeyFilter.decode(filter), new AtomicReferenceArray<>(CACHED_ROWS));
+            if (rows instanceof BlockTree tree && tree.checksItself()) {
+                volume.leaveChecksToReader();
+            }
             content = opened;
             UnpackedLibrary.delete();
         }
         return opened;
     }
 
-    /** Renames the file, so that no state with this run is opened again. */
-    private void setAside() {
+    /** Nothing but the file's bytes can make a read fail. A page that can't be read (SIGBUS) is an {@link InternalError}. */
+    private <T> @Nullable T read(Supplier<@Nullable T> reading) {
         try {
-            Files.move(path, path.resolveSibling(path.getFileName() + DAMAGED), StandardCopyOption.ATOMIC_MOVE);
-        } catch (NoSuchFileException e) {
-            // Another reader was faster, or the run was replaced.
-        } catch (IOException e) {
-            throw new UncheckedIOException(path + " is damaged, and can't be renamed", e);
+            try {
+                return reading.get();
+            } catch (RuntimeException e) {
+                // After an unreadable page Java 17 goes on with wrong bytes, and throws the error at a later call into
+                // the virtual
+                // machine. That must be here, and an array of arrays is always made by such a call.
+                byte[][][] unused = new byte[checksums.length][0][0];
+                throw e;
+            }
+        } catch (RuntimeException | InternalError e) {
+            throw damaged(e);
         }
-        onDamage.accept(path + " is damaged");
+    }
+
+    private DamagedStoreException damaged(Throwable cause) {
+
+        String message =
+                path + " is damaged: " + (cause instanceof InternalError ? "a page can't be read" : cause.getMessage());
+        DamagedStoreException damage = new DamagedStoreException(message, cause);
+        if (gone.compareAndSet(false, true)) {
+            try {
+                Files.move(path, aside(), StandardCopyOption.ATOMIC_MOVE);
+            } catch (IOException e) {
+                damage.addSuppressed(e);
+            }
+            onDamage.accept(message);
+        }
+        return damage;
+    }
+
+    /** Where the file is once it was found to be damaged. */
+    Path aside() {
+        return path.resolveSibling(path.getFileName() + DAMAGED);
+    }
+
+    /**
+     * Compares the whole file with its checksums, and changes nothing.
+     *
+     * @param pace runs after each MiB
+     * @return what is damaged; empty if nothing is
+     * @throws IOException if the file exists and can't be opened
+     */
+    Optional<String> scrub(Runnable pace) throws IOException {
+        String damage = "";
+        try (InputStream in = Files.newInputStream(path)) {
+            for (int slice = 0; slice < checksums.length && damage.isEmpty(); slice++) {
+                damage = CheckedVolume.checksumOfSlice(in) == checksums[slice]
+                        ? ""
+                        : "MiB " + slice + " has a wrong checksum";
+                pace.run();
+            }
+        } catch (NoSuchFileException e) {
+            damage = "it is missing";
+        } catch (FileSystemException e) {
+            throw e; // for example, too many files are open
+        } catch (IOException e) {
+            damage = e.toString();
+        }
+        return damage.isEmpty() || gone.get() ? Optional.empty() : Optional.of(path + " is damaged: " + damage);
+    }
+
+    /** Deletes the file. Readers may go on. */
+    void delete() throws IOException {
+        gone.set(true);
+        Files.deleteIfExists(path);
     }
 
     Path path() {
@@ -177,6 +270,10 @@ final class RunFile implements SortedRows {
 
     @Override
     public byte @Nullable [] get(byte[] key) {
+        return read(() -> find(key));
+    }
+
+    private byte @Nullable [] find(byte[] key) {
         Content open = content();
         KeyHash hash = KeyHash.of(key);
         if (!open.filter().mayContain(key, hash)) {
@@ -196,7 +293,14 @@ final class RunFile implements SortedRows {
 
     @Override
     public Iterator<Row> scan(byte[] from) {
-        return content().rows().scan(from);
+        Iterator<Row> rows = Objects.requireNonNull(read(() -> content().rows().scan(from)));
+        Supplier<@Nullable Row> next = () -> rows.hasNext() ? rows.next() : null;
+        return new Lookahead<>() {
+            @Override
+            protected @Nullable Row advance() {
+                return read(next);
+            }
+        };
     }
 
     void close() {

@@ -23,7 +23,7 @@ class ManifestTest extends DecoderContract {
     protected List<Decoder> decoders() throws IOException {
         Manifest.Run run = new Manifest.Run("run-1", new int[] {7, 8});
         new Manifest(List.of(run), List.of(new Manifest.State(StateHeader.EMPTY, new byte[] {9}, List.of(0))))
-                .write(directory);
+                .write(directory, Manifest.FILES);
         return List.of(new Decoder(
                 "the manifest",
                 manifest -> Manifest.decode(sealed(manifest)),

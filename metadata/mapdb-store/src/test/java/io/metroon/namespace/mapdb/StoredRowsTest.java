@@ -1,7 +1,9 @@
 package io.metroon.namespace.mapdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.metroon.namespace.store.DamagedStoreException;
 import io.metroon.namespace.store.Row;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -99,6 +101,17 @@ class StoredRowsTest {
         }
 
         requireLikeTheModel(RunFile.existing(file, CheckedVolume.checksums(file), damage -> {}), 30);
+
+        // Its blocks have no checksums, yet a bit that flips after the first read is found.
+        RunFile read = RunFile.existing(file, CheckedVolume.checksums(file), damage -> {});
+        read.scan(new byte[0]).forEachRemaining(row -> {});
+        byte[] large = model.values().stream()
+                .filter(value -> value.length > 1_024)
+                .findFirst()
+                .orElseThrow();
+        DamageTest.flip(file, large);
+        assertThatThrownBy(() -> read.scan(new byte[0]).forEachRemaining(row -> {}))
+                .isInstanceOf(DamagedStoreException.class);
     }
 
     private static byte[] reference(DB db, byte[] value) {

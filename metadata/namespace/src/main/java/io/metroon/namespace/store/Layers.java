@@ -6,14 +6,19 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The rows of all tables at one moment, in layers that never change. */
+/** The rows of all tables at one moment, in layers that never change. Others with the same rows may replace them. */
 final class Layers implements View {
-    private final List<SortedRows> newestFirst;
+    private volatile List<SortedRows> newestFirst;
     private final EmptyRanges empty;
 
     Layers(List<SortedRows> newestFirst, EmptyRanges empty) {
         this.newestFirst = newestFirst;
         this.empty = empty;
+    }
+
+    /** Reads from layers with the same rows from now on, so that the files of the present ones can be freed. */
+    void moveTo(Layers same) {
+        newestFirst = same.newestFirst;
     }
 
     /** The same rows under a newer layer. */

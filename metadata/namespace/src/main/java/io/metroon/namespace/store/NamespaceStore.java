@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A state can be {@linkplain #keep kept} on the disk while the store changes. That costs little, since states share
  * their runs.
  *
- * <p>One thread, the apply thread, calls all methods, but for {@link #kept} and {@link #retain}, which are thread-safe.
+ * <p>One thread, the apply thread, calls all methods, but for those that say "on any thread".
  * Others read the {@link NamespaceState}s that {@link #publish} returns. Arguments and results are not copied, so don't change an array after passing it. Any method may throw an
- * unchecked exception if the disk fails. The node then stops and rebuilds the store.
+ * unchecked exception if the disk fails. The store must then be restored or loaded.
  */
 public final class NamespaceStore implements View, AutoCloseable {
     private static final byte[] REMOVED = {};
@@ -66,6 +66,7 @@ public final class NamespaceStore implements View, AutoCloseable {
     private int changes;
     private StateHeader head = StateHeader.EMPTY;
     private boolean loaded;
+    private @Nullable Layers published;
 
     /** What the tree in memory had at a place before a change. */
     private record Undo(byte[] place, byte @Nullable [] value) {}
@@ -84,7 +85,9 @@ public final class NamespaceStore implements View, AutoCloseable {
         this.memoryBytes = memoryBytes;
         // Without a bound of memory the store writes only what it is asked to keep.
         changesMax = memoryBytes == Long.MAX_VALUE ? Integer.MAX_VALUE : CHANGES_MAX;
-        reopened = runFiles.saved().current();
+        SavedState found = runFiles.saved().current();
+        // Without its runs, whose space could else never be freed.
+        reopened = new SavedState(found.head(), found.note(), List.of());
         runs = new Runs(runFiles, background);
         files = runs.newestFirst();
         below = new Layers(files, EmptyRanges.NONE);
@@ -238,7 +241,9 @@ public final class NamespaceStore implements View, AutoCloseable {
         if (moved || files != runs.newestFirst()) {
             stack();
         }
-        return new NamespaceState(at, below.under(recent.version(), empty), recentChanges);
+        Layers rows = below.under(recent.version(), empty);
+        published = rows;
+        return new NamespaceState(at, rows, recentChanges);
     }
 
     private boolean dropWritten() {
@@ -278,6 +283,10 @@ public final class NamespaceStore implements View, AutoCloseable {
                 ? leave(true)
                 : CompletableFuture.failedFuture(new IllegalStateException("earlier states are still being written"));
         stack();
+        if (published != null) {
+            // Without further entries it would hold merged runs, and their space on the disk, for ever.
+            published.moveTo(below.under(recent.version(), empty));
+        }
         return kept;
     }
 
@@ -289,6 +298,21 @@ public final class NamespaceStore implements View, AutoCloseable {
     /** Forgets the kept states at other revisions; on any thread. */
     public void retain(LongPredicate revisions) {
         runs.retain(revisions);
+    }
+
+    /**
+     * Merges all runs into one, which frees the space of removed rows; on any thread. Does nothing if that would free little.
+     *
+     * @param roomBytes that the new run may take
+     * @return false if it should be tried again, because another merge is under way or the disk failed
+     */
+    public boolean compact(long roomBytes) {
+        return runs.compact(roomBytes);
+    }
+
+    /** The newest state on the disk; on any thread. */
+    public SavedState saved() {
+        return runs.current();
     }
 
     /** Returns to a kept state. */
@@ -334,6 +358,7 @@ public final class NamespaceStore implements View, AutoCloseable {
         changes = 0;
         head = StateHeader.EMPTY;
         loaded = false;
+        published = null;
     }
 
     /**

@@ -39,6 +39,14 @@ public interface RunFiles extends AutoCloseable {
      */
     void commit(Saved states) throws IOException;
 
+    /** Deletes a run that was written and is not going to be committed. */
+    default void discard(SortedRows run) throws IOException {}
+
+    /** Whether a {@link #commit} failed only because the disk is full, and may be tried again. */
+    default boolean isFull(IOException failure) {
+        return false;
+    }
+
     @Override
     void close();
 }

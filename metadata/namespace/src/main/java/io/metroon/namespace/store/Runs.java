@@ -4,12 +4,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,8 @@ final class Runs {
      * copied.
      */
     private static final int RATIO = 3;
+
+    private static final long FULL_RETRY_NANOS = 100_000_000;
 
     private static final CompletableFuture<Void> NOTHING = CompletableFuture.completedFuture(null);
 
@@ -88,13 +92,26 @@ final class Runs {
         unchecked(() -> {
             Iterator<Row> rows = changed.scan(START);
             List<SortedRows> run = rows.hasNext() ? List.of(files.write(rows, () -> !closing)) : List.of();
-            save(run, at, note, keep, expected);
+            while (true) {
+                try {
+                    save(run, at, note, keep, expected);
+                    return;
+                } catch (IOException e) {
+                    if (closing || !files.isFull(e)) {
+                        throw e;
+                    }
+                    LockSupport.parkNanos(FULL_RETRY_NANOS);
+                }
+            }
         });
     }
 
     private synchronized void save(List<SortedRows> run, StateHeader at, byte[] note, boolean keep, int expected)
             throws IOException {
         if (generation != expected) {
+            for (SortedRows unused : run) {
+                files.discard(unused);
+            }
             throw new CancellationException("the state at revision " + at.revision() + " was replaced");
         }
         List<SortedRows> all = new ArrayList<>(run);
@@ -121,28 +138,73 @@ final class Runs {
     }
 
     private void mergeSimilar() {
-        for (Merge next = nextMerge(); next != null; next = nextMerge()) {
-            try {
-                Iterator<Row> rows = whileOpen(new MergedRows(next.similar(), START, next.hasOlder()));
-                replace(next.similar(), files.write(rows, () -> false), next.generation());
-            } catch (IOException e) {
-                // Nothing is lost. It is tried again after the next run.
-                return;
-            } catch (RuntimeException e) {
-                failure = closing ? null : e;
-                return;
-            } finally {
-                merging.set(false);
-            }
+        Merge next = nextMerge(false);
+        while (next != null && merge(next, Long.MAX_VALUE)) {
+            next = nextMerge(false);
         }
+    }
+
+    /** See {@link NamespaceStore#compact}. */
+    boolean compact(long roomBytes) {
+        Merge all;
+        synchronized (this) {
+            all = nextMerge(true);
+            if (all == null) {
+                return newestFirst.size() < 2;
+            }
+            tasks++;
+        }
+        try {
+            long bytes = all.similar().stream().mapToLong(SortedRows::bytes).sum();
+            return merge(all, Math.min(roomBytes, bytes - bytes / 4));
+        } finally {
+            end();
+        }
+    }
+
+    /** Merges runs, unless the result would be too large. Returns false if that failed. */
+    private boolean merge(Merge merge, long bytesMax) {
+        try {
+            if (bytesMax == Long.MAX_VALUE || fits(rowsOf(merge), bytesMax)) {
+                replace(merge.similar(), files.write(rowsOf(merge), () -> false), merge.generation());
+            }
+            return true;
+        } catch (IOException | DamagedStoreException e) {
+            // Nothing is lost, and the files have reported damage. It is tried again after the next run.
+            return false;
+        } catch (RuntimeException e) {
+            failed(e, merge.generation());
+            return false;
+        } finally {
+            merging.set(false);
+        }
+    }
+
+    private synchronized void failed(RuntimeException cause, int expected) {
+        if (!closing && generation == expected) {
+            failure = cause;
+        }
+    }
+
+    private Iterator<Row> rowsOf(Merge merge) {
+        return whileOpen(new MergedRows(merge.similar(), START, merge.hasOlder()));
+    }
+
+    private static boolean fits(Iterator<Row> rows, long bytesMax) {
+        long bytes = 0;
+        while (bytes <= bytesMax && rows.hasNext()) {
+            Row row = rows.next();
+            bytes += row.key().length + row.value().length;
+        }
+        return bytes <= bytesMax;
     }
 
     private record Merge(List<SortedRows> similar, boolean hasOlder, int generation) {}
 
-    private synchronized @Nullable Merge nextMerge() {
+    private synchronized @Nullable Merge nextMerge(boolean ofAll) {
         List<SortedRows> all = newestFirst;
-        List<SortedRows> similar = closing ? List.of() : similar(all);
-        if (similar.isEmpty() || !merging.compareAndSet(false, true)) {
+        List<SortedRows> similar = ofAll ? all : similar(all);
+        if (closing || similar.size() < 2 || !merging.compareAndSet(false, true)) {
             return null;
         }
         boolean hasOlder = all.get(all.size() - 1) != similar.get(similar.size() - 1);
@@ -161,16 +223,26 @@ final class Runs {
         };
     }
 
-    /** Replaces adjacent runs by one with the same rows. Kept states keep the old ones. */
+    /** Replaces adjacent runs by one with the same rows, in each state that has them all. */
     private synchronized void replace(List<SortedRows> old, SortedRows run, int expected) throws IOException {
-        if (generation == expected) {
-            List<SortedRows> changed = new ArrayList<>(newestFirst);
-            int place = changed.indexOf(old.get(0));
-            changed.removeAll(old);
-            changed.add(place, run);
-            SavedState current = saved.current();
-            commit(new SavedState(current.head(), current.note(), List.copyOf(changed)), saved.kept());
+        if (generation != expected) {
+            files.discard(run);
+            return;
         }
+        commit(
+                replaced(saved.current(), old, run),
+                saved.kept().stream().map(state -> replaced(state, old, run)).toList());
+    }
+
+    private static SavedState replaced(SavedState state, List<SortedRows> old, SortedRows run) {
+        int place = Collections.indexOfSubList(state.newestFirst(), old);
+        if (place < 0) {
+            return state;
+        }
+        List<SortedRows> changed = new ArrayList<>(state.newestFirst());
+        changed.removeAll(old);
+        changed.add(place, run);
+        return new SavedState(state.head(), state.note(), List.copyOf(changed));
     }
 
     /** The newest adjacent runs worth merging; empty if there are none. */
@@ -203,6 +275,10 @@ final class Runs {
         if (!at.equals(current.head()) || !Arrays.equals(note, current.note())) {
             unchecked(() -> commit(new SavedState(at, note, newestFirst), saved.kept()));
         }
+    }
+
+    synchronized SavedState current() {
+        return saved.current();
     }
 
     // ---- kept states ----

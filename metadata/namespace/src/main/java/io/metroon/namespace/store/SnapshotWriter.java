@@ -43,7 +43,7 @@ public final class SnapshotWriter {
     /**
      * Writes and flushes the snapshot.
      *
-     * @throws IllegalStateException if the rows don't match the digest: the store is damaged
+     * @throws DamagedStoreException if the rows can't be read, or don't match the digest
      */
     public void write() throws IOException {
         out.write(MAGIC);
@@ -91,8 +91,10 @@ public final class SnapshotWriter {
 
     private void requireDigest() {
         if (!digest.total().equals(state.head().rows())) {
-            throw new IllegalStateException("the rows at revision " + state.revision() + " have digest "
-                    + digest.total() + " instead of " + state.head().rows());
+            throw new DamagedStoreException(
+                    "the rows at revision " + state.revision() + " have digest " + digest.total() + " instead of "
+                            + state.head().rows(),
+                    null);
         }
     }
 }

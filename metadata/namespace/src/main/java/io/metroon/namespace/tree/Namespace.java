@@ -373,7 +373,7 @@ public final class Namespace implements AutoCloseable {
      * Writes a snapshot of a state, in the format of {@link SnapshotWriter}. Runs concurrently with the apply thread.
      *
      * @throws IOException if writing fails
-     * @throws IllegalStateException if the rows don't match the state's digest: the store is damaged
+     * @throws java.io.UncheckedIOException if the rows don't match the state's digest: the store is damaged
      */
     public static void writeSnapshot(NamespaceState state, OutputStream out) throws IOException {
         new SnapshotWriter(state, out).write();

@@ -16,6 +16,7 @@ import io.metroon.namespace.Command;
 import io.metroon.namespace.Limits;
 import io.metroon.namespace.bytes.UnknownFormatException;
 import io.metroon.namespace.store.DamagedSnapshotException;
+import io.metroon.namespace.store.DamagedStoreException;
 import io.metroon.namespace.store.NamespaceState;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.store.StateDigest;
@@ -155,7 +156,7 @@ class SnapshotTest {
         store.remove(Table.DENTRY, Dentry.key(TreeView.ROOT, bytes("f")));
         NamespaceState wrong = store.publish(damaged.namespace.state().head());
 
-        assertThatThrownBy(() -> Tester.snapshot(wrong)).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> Tester.snapshot(wrong)).isInstanceOf(DamagedStoreException.class);
     }
 
     @Test
