@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -27,6 +28,8 @@ final class HealthReports {
     /** At rest, reports go with the heartbeats. One that doesn't come holds a report back for no longer than this. */
     private static final int LATE_TICKS = INTERVAL_TICKS / 2;
 
+    private static final long AGE_MILLIS_MAX = (long) FRESH_TICKS * Environment.Clock.TICK_MILLIS;
+
     private final int self;
     private final Supplier<MachineReport> machine;
     private final Map<Integer, Heard> heard = new HashMap<>();
@@ -36,7 +39,21 @@ final class HealthReports {
     private long now;
     private long dueAt = FIRST_TICKS;
 
-    private record Heard(HealthReport report, long tick) {}
+    private record Heard(HealthReport report, long tick, long nanos) {}
+
+    /** A state machine's report, and when it arrived by the monotonic clock. */
+    record Dated(MachineReport report, long nanos) {
+        /**
+         * The report as it would be now. With a clock that is a second old, what is timed from now would end a second early. This
+         * node's own clock may be wrong, so it adds no more than the time for which a report counts.
+         */
+        MachineReport at(long nowNanos) {
+            long millis = Math.min(TimeUnit.NANOSECONDS.toMillis(Math.max(0, nowNanos - nanos)), AGE_MILLIS_MAX);
+            return report.clockMillis() == 0
+                    ? report
+                    : new MachineReport(report.featureLevel(), report.clockMillis() + millis);
+        }
+    }
 
     HealthReports(int self, Supplier<MachineReport> machine) {
         this.self = self;
@@ -70,20 +87,22 @@ final class HealthReports {
     }
 
     /** This node's report, given up to which LSN its log is durable. */
-    HealthReport report(long durableLsn) {
-        HealthReport report = new HealthReport(room, quarantined, unsent, machine.get(), durableLsn);
+    HealthReport report(long durableLsn, long needsLogAfter) {
+        HealthReport report = new HealthReport(room, quarantined, unsent, machine.get(), durableLsn, needsLogAfter);
         unsent.subList(0, Math.max(0, unsent.size() - 1)).clear();
         return report;
     }
 
-    void heard(int from, HealthReport report) {
-        heard.put(from, new Heard(report, now));
+    void heard(int from, HealthReport report, long nanos) {
+        heard.put(from, new Heard(report, now, nanos));
     }
 
     /** The recent reports of the other nodes' state machines. */
-    Map<Integer, MachineReport> machines() {
-        Map<Integer, MachineReport> machines = new HashMap<>();
-        heard.keySet().forEach(node -> fresh(node).ifPresent(report -> machines.put(node, report.machine())));
+    Map<Integer, Dated> machines() {
+        Map<Integer, Dated> machines = new HashMap<>();
+        heard.forEach((node, last) ->
+                fresh(node).ifPresent(report -> machines.put(node, new Dated(report.machine(), last.nanos()))));
+
         return Map.copyOf(machines);
     }
 
@@ -97,6 +116,11 @@ final class HealthReports {
         return fresh(node)
                 .filter(report -> report.room() == DiskSpace.AMPLE && !report.quarantined())
                 .isPresent();
+    }
+
+    /** Whether a node recently reported that its state is in order, and that it isn't fetching one. */
+    boolean maySupply(int node) {
+        return mayLead(node) && fresh(node).orElseThrow().needsLogAfter() == 0;
     }
 
     /** Whether a node sent a report recently. */

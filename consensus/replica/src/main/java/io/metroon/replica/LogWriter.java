@@ -34,6 +34,7 @@ final class LogWriter {
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private volatile long chosenUpTo;
     private volatile boolean diskFull;
+    private volatile int segments;
     private @Nullable Batch unfinished;
     private boolean broken;
     private boolean ended;
@@ -139,6 +140,7 @@ final class LogWriter {
         long from = environment.clock().monotonicNanos();
         log.append(batch.records(), batch.lastLsn(), batch.chosenUpTo());
         long durable = log.sync();
+        segments = log.segments();
         observer.onSynced(durable, batch.records().size(), environment.clock().monotonicNanos() - from);
         onDurable.accept(durable);
     }
@@ -171,6 +173,11 @@ final class LogWriter {
             boolean readable = written && wanted.fromSlot() <= wanted.toSlot();
             answer.accept(readable ? log.read(wanted.fromSlot(), wanted.toSlot(), wanted.bytesMax()) : List.of());
         });
+    }
+
+    /** The number of segments at the last sync; on any thread. */
+    int segments() {
+        return segments;
     }
 
     /** Removes segments that are no longer needed because of a snapshot. */

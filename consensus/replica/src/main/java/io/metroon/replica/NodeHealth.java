@@ -10,8 +10,10 @@ import io.metroon.replica.health.MachineReport;
 import io.metroon.replica.health.SpaceEffect;
 import io.metroon.replica.health.StateChecksum;
 import io.metroon.replica.transport.Envelope.Body;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -22,7 +24,7 @@ import java.util.function.IntFunction;
 
 /**
  * Tracks the health of this node and its peers: watches the free disk space, refuses commands when it is low, compares states,
- * quarantines and rebuilds a wrong state, and hands leadership over to a healthier voter. On the loop unless said otherwise.
+ * quarantines and rebuilds a wrong or damaged state, and hands leadership over to a healthier voter. On the loop unless said otherwise.
  */
 final class NodeHealth<R> {
     /** Ticks between two attempts to hand leadership over. */
@@ -43,7 +45,8 @@ final class NodeHealth<R> {
     private volatile DiskSpace room = DiskSpace.AMPLE;
     private volatile String quarantined = "";
     private volatile List<String> alarms = List.of();
-    private volatile Map<Integer, MachineReport> machines = Map.of();
+    private volatile String damage = "";
+    private volatile Map<Integer, HealthReports.Dated> machines = Map.of();
     private String setBack = "";
     private String shortOfSpace = "";
     private String waiting = "";
@@ -102,7 +105,34 @@ final class NodeHealth<R> {
 
     /** The recent reports of the other nodes' state machines. */
     Map<Integer, MachineReport> machines() {
-        return machines;
+        long now = environment.clock().monotonicNanos();
+        Map<Integer, MachineReport> current = new HashMap<>();
+        machines.forEach((node, dated) -> current.put(node, dated.at(now)));
+        return current;
+    }
+
+    StateRebuilder<R> rebuilder() {
+        return rebuild;
+    }
+
+    /** Whether the state was found to be damaged, and is not repaired yet. */
+    boolean isDamaged() {
+        return !damage.isEmpty();
+    }
+
+    /** See {@link Replica#damaged}. */
+    void damaged(String what) {
+        if (members().size() == 1) {
+            loop.fail("the state on the disk can't be read", new IOException(what));
+        } else if (rebuild.damaged()) {
+            String why = what + "; the state is replaced by that of another node";
+            damage = why;
+            loop.post(() -> {
+                damage = why;
+                enter(why);
+                tellOthers();
+            });
+        }
     }
 
     /** Whether the entries up to this slot, which were just chosen, are applied by a running rebuild; on the apply lane. */
@@ -152,7 +182,7 @@ final class NodeHealth<R> {
     }
 
     private void tellOthers() {
-        HealthReport report = reports.report(loop.durableLsn());
+        HealthReport report = reports.report(loop.durableLsn(), loop.transfer().needsLogAfter());
         int self = loop.meta().identity().node();
         for (int member : members()) {
             if (member != self) {
@@ -163,6 +193,14 @@ final class NodeHealth<R> {
 
     private List<Integer> members() {
         return loop.epoch().members().stream().map(Member::node).toList();
+    }
+
+    /** The node to ask for a snapshot first: no leader if possible, since writing one takes much of a disk's time. */
+    int supplier(int otherwise) {
+        return members().stream()
+                .filter(node -> node != leader && reports.maySupply(node))
+                .min(Comparator.comparing(node -> node != otherwise))
+                .orElse(otherwise);
     }
 
     /** The most advanced voter that is able to lead. */
@@ -251,7 +289,7 @@ final class NodeHealth<R> {
     }
 
     void heard(int from, HealthReport report) {
-        reports.heard(from, report);
+        reports.heard(from, report, environment.clock().monotonicNanos());
         machines = reports.machines();
         // Also from a quarantined node: it may have noticed the difference before the others, who must see it, too.
         report.marks().forEach(mark -> compare(from, mark));
@@ -293,7 +331,11 @@ final class NodeHealth<R> {
 
     /** The state was rebuilt; its checksums may show the same difference again. */
     void rebuilt(long slot, List<StateChecksum> marks) {
-        wasRebuilt = true;
+        if (rebuild.awaitsPeer()) {
+            return; // it is damaged again
+        }
+        wasRebuilt |= damage.isEmpty();
+        damage = "";
         quarantined = setBack;
         reports.quarantined(!setBack.isEmpty());
         comparison.forgetOwn();

@@ -71,4 +71,7 @@ public interface Observer {
 
     /** The fetch of a snapshot continues from another peer. On the loop. */
     default void onFetchMoved(long slot, int from, int to) {}
+
+    /** What a state transfer to this node does, at each step and every few seconds; empty when it has ended. On the loop. */
+    default void onTransfer(String progress) {}
 }

@@ -56,7 +56,30 @@ public final class Replica<R> {
             Observer observer,
             CoreFactory factory)
             throws IOException {
+        return open(settings, seed, disk, network, environment, machine, observer, factory, () -> {});
+    }
+
+    /** Makes what the state machine did during recovery durable. */
+    @FunctionalInterface
+    public interface Recovered {
+        /** Recovery has succeeded, and the node is about to start. */
+        void succeeded() throws IOException;
+    }
+
+    /** The same for a state machine that leaves its files as they are while the start may still be refused. */
+    public static <R> Replica<R> open(
+            ReplicaSettings settings,
+            long seed,
+            Disk disk,
+            PeerNetwork network,
+            Environment environment,
+            StateMachine<R> machine,
+            Observer observer,
+            CoreFactory factory,
+            Recovered then)
+            throws IOException {
         ReplicaRecovery<R> recovered = ReplicaRecovery.run(disk, settings, machine, observer);
+        then.succeeded();
         ReplicaLoop<R> loop =
                 new ReplicaLoop<>(recovered, settings, seed, disk, network, environment, observer, factory);
         return new Replica<>(loop, recovered.findings(), settings.log().payloadBytesMax() - 1_024);
@@ -174,6 +197,31 @@ public final class Replica<R> {
     }
 
     /**
+     * Gives space back, for a disk that is nearly full: keeps the state as it is now, and deletes the log and the states before the one
+     * that the previous call kept. Call it every few seconds, so that running peers have what is deleted.
+     *
+     * @return completes when the state is durable, or fails as {@link KeptStates#keep} does
+     */
+    public CompletableFuture<Void> checkpoint() {
+        return loop.snapshots().checkpoint();
+    }
+
+    /**
+     * Reports that the state machine's files are damaged; call it before a read throws. The node answers no requests until it has
+     * replaced its state by that of a peer. Without peers it stops.
+     *
+     * @param what is damaged, for the operator
+     */
+    public void damaged(String what) {
+        loop.health().damaged(what);
+    }
+
+    /** Whether damage was reported and is not repaired yet. */
+    public boolean isDamaged() {
+        return loop.health().isDamaged();
+    }
+
+    /**
      * The state machine's part of a snapshot: what {@link StateMachine.Frozen#writeTo} wrote.
      *
      * @param snapshot the bytes of a whole snapshot, from its beginning; read up to that part
@@ -236,7 +284,7 @@ public final class Replica<R> {
         return agreed;
     }
 
-    /** What the state machines of the other nodes reported within the last two seconds. */
+    /** What the state machines of the other nodes reported within the last seconds, with their clocks as they are now. */
     public Map<Integer, MachineReport> machines() {
         return loop.health().machines();
     }

@@ -51,6 +51,7 @@ final class ReplicaLoop<R> {
     private final PendingAdminRequests admin;
     private final NodeHealth<R> health;
     private final Snapshots<R> snapshots;
+    private final StateTransfer<R> transfer;
     private final Ticks ticks;
     private final AutoCloseable ticking;
     private final List<Effect> effects = new ArrayList<>();
@@ -107,7 +108,15 @@ final class ReplicaLoop<R> {
                 clock, random.nextLong() >>> 2, (ticket, request) -> step(new Input.AdminAsked(ticket, request)));
         health = new NodeHealth<>(this, settings, disk, recovered, log, environment, observer, network::trouble);
         snapshots = new Snapshots<>(
-                this, recovered.snapshots(), recovered.state().snapshotSlot(), applier, log, environment, observer);
+                this,
+                recovered.snapshots(),
+                recovered.state().snapshotSlot(),
+                applier,
+                log,
+                settings,
+                environment,
+                observer);
+        transfer = new StateTransfer<>(this, snapshots, recovered.snapshots(), applier, log, environment, observer);
         ticks = new Ticks(mailbox, () -> view, () -> proposals.size() > 0 || health.isUnwell(), this::tick);
         peers.listen(mailbox);
         post(() -> step(new Input.Applied(applied)));
@@ -155,6 +164,10 @@ final class ReplicaLoop<R> {
         return snapshots;
     }
 
+    StateTransfer<R> transfer() {
+        return transfer;
+    }
+
     ReplicaReads reads() {
         return new ReplicaReads(this, reads, permits);
     }
@@ -167,7 +180,7 @@ final class ReplicaLoop<R> {
                 durableLsn,
                 proposals.size(),
                 snapshots.newestSlot(),
-                snapshots.fetched(),
+                transfer.fetchedPart(),
                 health.room(),
                 health.quarantined(),
                 alarms(),
@@ -178,6 +191,10 @@ final class ReplicaLoop<R> {
         List<String> alarms = new ArrayList<>(health.alarms());
         if (!snapshots.failure().isEmpty()) {
             alarms.add(snapshots.failure());
+        }
+        String progress = transfer.progress();
+        if (!progress.isEmpty()) {
+            alarms.add(progress);
         }
         return List.copyOf(alarms);
     }
@@ -295,6 +312,7 @@ final class ReplicaLoop<R> {
         admin.tick();
         log.tick();
         snapshots.tick(count);
+        transfer.tick(count, view);
         health.tick(count, view);
     }
 
@@ -333,7 +351,7 @@ final class ReplicaLoop<R> {
         } else if (effect instanceof Effect.LoadLog load) {
             log.load(load, entries -> post(() -> step(new Input.LogLoaded(load.ticket(), entries))));
         } else if (effect instanceof Effect.FetchSnapshot fetch) {
-            snapshots.fetch(fetch.from(), fetch.slot());
+            transfer.begin(fetch.from(), fetch.slot());
         } else if (effect instanceof Effect.EpochEntered entered) {
             // The record that it was entered is the last one appended before this effect.
             epoch.enter(entered.config(), appendedLsn);
@@ -382,8 +400,11 @@ final class ReplicaLoop<R> {
                 results.forEach(proposals::answer);
             }
             post(() -> appliedUpTo(slot, results, marks));
-        } catch (RuntimeException e) {
-            fail("a command could not be applied", e);
+        } catch (RuntimeException | InternalError e) {
+            // After damage the rebuild applies these entries.
+            if (!health.defers(entries.get(entries.size() - 1).slot())) {
+                fail("a command could not be applied", e);
+            }
         }
     }
 
@@ -434,10 +455,12 @@ final class ReplicaLoop<R> {
         if (envelope.body() instanceof Body.Consensus consensus) {
             step(new Input.Received(envelope.from(), envelope.fromStore(), envelope.epoch(), consensus.message()));
         } else if (envelope.body() instanceof Body.Snapshot snapshot) {
-            snapshots.receive(envelope.from(), snapshot.message());
+            snapshots.serve(envelope.from(), snapshot.message());
+            transfer.receive(envelope.from(), snapshot.message());
         } else if (envelope.body() instanceof Body.Status status && PeerMessages.isFromMember(envelope, epoch())) {
             network.heard(envelope.fromStore(), status.report().durableLsn());
             health.heard(envelope.from(), status.report());
+            snapshots.heard(envelope.from(), status.report().needsLogAfter());
         }
     }
 

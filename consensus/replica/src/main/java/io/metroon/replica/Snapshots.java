@@ -1,17 +1,12 @@
 package io.metroon.replica;
 
 import io.metroon.consensus.Input;
-import io.metroon.consensus.epoch.Member;
-import io.metroon.replica.snapshot.SnapshotFetch;
 import io.metroon.replica.snapshot.SnapshotMessage;
 import io.metroon.replica.snapshot.SnapshotStore;
 import io.metroon.replica.snapshot.SnapshotStore.Snapshot;
-import io.metroon.replica.transport.Envelope.Body;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.NoSuchFileException;
+import java.io.UncheckedIOException;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Takes snapshots when they are due, removes the log that they replace, sends them to peers, and installs those fetched from a peer.
+ * Takes snapshots when they are due, and removes the log and the snapshots that they replace. {@link SnapshotServer} sends them to
+ * peers, and {@link StateTransfer} fetches one.
  */
 final class Snapshots<R> {
     /** The newest snapshot, and the one before it in case the newest is damaged. The log starts at the older one. */
@@ -34,10 +30,22 @@ final class Snapshots<R> {
     private final Environment environment;
     private final Observer observer;
     private final LogWriter log;
-    private final SnapshotFetch fetch;
+    private final ReplicaSettings settings;
+    private final SnapshotServer server;
+    private final LogRetention retention = new LogRetention();
     private final AtomicBoolean taking = new AtomicBoolean();
     private volatile long newestSlot;
-    private volatile double fetched = -1;
+    /** The log has all entries after this slot. */
+    private final AtomicLong logBeginsAfter;
+
+    /** The newest snapshot that was written for a peer or came from one. It is a copy of a kept state, and soon removed. */
+    private final AtomicLong transferred = new AtomicLong();
+
+    /** The slot of the last {@link #checkpoint}, and of the one before. No older state is kept. */
+    private volatile long checkpointed;
+
+    private volatile long keptFrom;
+    private boolean served;
     private volatile String failure = "";
     private final AtomicLong ticks = new AtomicLong();
     private volatile long servedAt = Long.MIN_VALUE / 2;
@@ -48,6 +56,7 @@ final class Snapshots<R> {
             long newest,
             Applier<R> applier,
             LogWriter log,
+            ReplicaSettings settings,
             Environment environment,
             Observer observer) {
         this.loop = loop;
@@ -57,46 +66,9 @@ final class Snapshots<R> {
         this.environment = environment;
         this.observer = observer;
         this.newestSlot = Math.max(newest, store.newest().map(Snapshot::slot).orElse(0L));
-        fetch = new SnapshotFetch(
-                store,
-                loop::post,
-                environment.snapshotLane(),
-                this::peers,
-                (peer, message) -> loop.send(peer, new Body.Snapshot(message)),
-                new SnapshotFetch.Listener() {
-                    @Override
-                    public void fetched(Snapshot snapshot) {
-                        install(snapshot);
-                    }
-
-                    @Override
-                    public void moved(long slot, int from, int to) {
-                        observer.onFetchMoved(slot, from, to);
-                    }
-
-                    @Override
-                    public void failed(long slot) {
-                        loop.step(new Input.SnapshotFailed(slot));
-                    }
-
-                    @Override
-                    public void broken(IOException e) {
-                        // If this node took a newer snapshot meanwhile, the fetched chunks were
-                        // deleted: that is no failure.
-                        if (!(e instanceof NoSuchFileException)) {
-                            notWritten(e);
-                        }
-                        loop.step(new Input.SnapshotFailed(0));
-                    }
-                });
-    }
-
-    private List<Integer> peers() {
-        int self = loop.meta().identity().node();
-        return loop.epoch().members().stream()
-                .map(Member::node)
-                .filter(node -> node != self)
-                .toList();
+        this.settings = settings;
+        logBeginsAfter = new AtomicLong(newest);
+        server = new SnapshotServer(loop, this, store, environment, observer);
     }
 
     long newestSlot() {
@@ -108,14 +80,20 @@ final class Snapshots<R> {
         return failure;
     }
 
-    double fetched() {
-        return fetched;
+    /** The log has all entries after this slot; on any lane. */
+    long logBeginsAfter() {
+        return logBeginsAfter.get();
     }
 
     void tick(int count) {
-        ticks.addAndGet(count);
-        fetch.tick();
-        fetched = fetch.fetched();
+        long now = ticks.addAndGet(count);
+        server.tick(count);
+        if (server.isBusy()) {
+            servedAt = now;
+        } else if (served && now - servedAt >= SERVED_TICKS) {
+            served = false;
+            environment.snapshotLane().execute(this::tidy);
+        }
     }
 
     // ---- taking ----
@@ -123,7 +101,7 @@ final class Snapshots<R> {
     /** Takes a snapshot that is due at the slot just applied, unless one is still being written; on the apply lane. */
     void take() {
         // A wrong state must not be saved.
-        if (!loop.isQuarantined() && !keep() && taking.compareAndSet(false, true)) {
+        if (!isUnfit() && !keep() && taking.compareAndSet(false, true)) {
             write(applier.freeze(), snapshot -> taking.set(false), failure -> taking.set(false));
         }
     }
@@ -142,18 +120,65 @@ final class Snapshots<R> {
     private void kept(long slot) {
         failure = "";
         observer.onSnapshot(slot);
+        tidy();
+    }
+
+    private void tidy() {
         try {
             compact();
         } catch (IOException e) {
             notWritten(e);
+        } catch (UncheckedIOException e) {
+            notWritten(new IOException(e.getMessage(), e));
         }
+    }
+
+    /** See {@link Replica#checkpoint}. */
+    CompletableFuture<Void> checkpoint() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        environment.applyLane().execute(() -> {
+            long slot = applier.slot();
+            Optional<CompletableFuture<Void>> kept =
+                    isUnfit() || slot == 0 || !applier.hasState() ? Optional.empty() : applier.keep();
+            // First, since the new state may have to wait for the space that this frees.
+            keptFrom = Math.max(keptFrom, checkpointed == 0 ? newestSlot : checkpointed);
+            environment.snapshotLane().execute(this::tidy);
+            CompletableFuture<?> unused = kept.orElse(CompletableFuture.failedFuture(
+                            new ReplicaException(ReplicaException.Kind.UNAVAILABLE, "this node has no state to keep")))
+                    .whenComplete((durable, failed) -> {
+                        if (failed == null) {
+                            checkpointed = slot;
+                            done.complete(null);
+                        } else {
+                            done.completeExceptionally(failed);
+                        }
+                    });
+        });
+        return done;
+    }
+
+    /** Whether the state must not be saved; on the apply lane. */
+    private boolean isUnfit() {
+        return loop.isQuarantined() || loop.hasFailed() || loop.health().isDamaged();
+    }
+
+    /** The state machine has loaded the snapshot of a peer; on the apply lane. */
+    void loaded(long slot, boolean behindGap) {
+        transferred.accumulateAndGet(slot, Math::max);
+        newestSlot = Math.max(newestSlot, slot);
+        if (behindGap) {
+            logBeginsAfter.accumulateAndGet(slot, Math::max);
+            // No log leads on from them.
+            applier.retain(kept -> kept >= slot);
+        }
+        keep();
     }
 
     /** Takes a snapshot at the last applied slot; the result is pinned. */
     CompletableFuture<Snapshot> takeNow() {
         CompletableFuture<Snapshot> taken = new CompletableFuture<>();
         environment.applyLane().execute(() -> {
-            if (loop.isQuarantined()) {
+            if (isUnfit()) {
                 taken.completeExceptionally(new ReplicaException(
                         ReplicaException.Kind.UNAVAILABLE, "the state of this node is wrong and is being rebuilt"));
             } else if (applier.epoch().startsAfter() > applier.slot()) {
@@ -171,12 +196,11 @@ final class Snapshots<R> {
     private void write(Applier.Content content, Consumer<Snapshot> written, Consumer<IOException> failed) {
         environment.snapshotLane().execute(() -> {
             try {
-                Snapshot snapshot =
-                        store.write(content.slot(), content.runningHash(), content.epoch(), content::writeTo);
+                Snapshot snapshot = write(content);
                 failure = "";
                 observer.onSnapshot(snapshot.slot());
                 written.accept(snapshot);
-                compact();
+                tidy();
             } catch (IOException e) {
                 notWritten(e);
                 failed.accept(e);
@@ -186,78 +210,100 @@ final class Snapshots<R> {
         });
     }
 
-    /** Removes old snapshots, and the log up to the older of the remaining ones; on the snapshot lane. */
-    private void compact() throws IOException {
-        TreeSet<Long> slots = new TreeSet<>(Comparator.reverseOrder());
-        applier.kept().forEach(kept -> slots.add(kept.slot()));
-        // Once the state machine keeps enough states, those written for peers and backups aren't needed.
-        long keptUpTo = slots.size() < KEPT ? 0 : slots.first();
-        if (ticks.get() - servedAt >= SERVED_TICKS) {
-            store.retain(KEPT, keptUpTo);
-        }
-        if (keptUpTo == 0) {
-            store.newestFirst().forEach(snapshot -> slots.add(snapshot.slot()));
-        }
-        newestSlot = slots.first();
-        if (slots.size() >= KEPT) {
-            long oldest = slots.stream().skip(KEPT - 1).findFirst().orElseThrow();
-            applier.retain(slot -> slot >= oldest);
-            log.release(oldest);
-            loop.post(() -> loop.step(new Input.Compacted(oldest)));
+    private Snapshot write(Applier.Content content) throws IOException {
+        try {
+            return store.write(content.slot(), content.runningHash(), content.epoch(), content::writeTo);
+        } catch (UncheckedIOException unreadable) {
+            loop.health().damaged(String.valueOf(unreadable.getMessage()));
+            throw unreadable.getCause();
         }
     }
 
+    /** Removes old snapshots, and the log up to the older of the remaining ones; on the snapshot lane. */
+    private void compact() throws IOException {
+        if (loop.health().rebuilder().awaitsPeer()) {
+            return; // the kept states can't replace anything
+        }
+        TreeSet<Long> slots = new TreeSet<>(Comparator.reverseOrder());
+        applier.kept().forEach(kept -> slots.add(kept.slot()));
+        long newestKept = slots.isEmpty() ? 0 : slots.first();
+        // Once the state machine keeps enough states, those written for peers and backups aren't needed.
+        boolean enough = slots.size() >= KEPT || (keptFrom > 0 && newestKept >= keptFrom);
+        long keptUpTo = enough ? newestKept : Math.min(newestKept, transferred.get());
+        if (ticks.get() - servedAt >= SERVED_TICKS) {
+            store.retain(KEPT, keptUpTo);
+        }
+        if (!enough) {
+            store.newestFirst().stream()
+                    .map(Snapshot::slot)
+                    .filter(slot -> slot > keptUpTo)
+                    .forEach(slots::add);
+        }
+        if (slots.isEmpty()) {
+            return;
+        }
+        newestSlot = slots.first();
+        long oldest =
+                Math.max(slots.stream().skip(KEPT - 1).findFirst().orElse(0L), newestKept >= keptFrom ? keptFrom : 0);
+        if (oldest > 0) {
+            applier.retain(slot -> slot >= oldest);
+            long cut = Math.min(oldest, neededAfter());
+            logBeginsAfter.accumulateAndGet(cut, Math::max);
+            log.release(cut);
+            loop.post(() -> loop.step(new Input.Compacted(cut)));
+        }
+    }
+
+    private long neededAfter() throws IOException {
+        long needed = retention.neededAfter(ticks.get());
+        long logBytes = (long) log.segments() * settings.log().segmentBytes();
+        return needed == Long.MAX_VALUE || LogRetention.mayGrow(logBytes, store.freeBytes(), settings.headroomBytes())
+                ? needed
+                : Long.MAX_VALUE;
+    }
+
     /** A failed snapshot doesn't stop the node: the log is kept until a later one is written. */
-    private void notWritten(IOException e) {
+    void notWritten(IOException e) {
         failure = "the last snapshot could not be written, so the log grows until the next one is: " + e.getMessage();
         observer.onSnapshotFailed(e);
     }
 
-    // ---- moving ----
+    // ---- for peers ----
 
-    void fetch(int from, long slot) {
-        fetch.start(from, slot);
-    }
-
-    void receive(int from, SnapshotMessage message) {
-        if (message instanceof SnapshotMessage.ManifestReply reply) {
-            fetch.onManifest(reply, loop.meta().identity().cluster());
-        } else if (message instanceof SnapshotMessage.ChunkReply reply) {
-            fetch.onChunk(from, reply);
-        } else if (message instanceof SnapshotMessage.ManifestRequest request) {
-            serve(from, () -> manifestFor(request));
-        } else if (message instanceof SnapshotMessage.ChunkRequest request) {
-            serve(from, () -> chunkFor(request));
+    /** A peer reports after which slot it needs the log; 0 if it needs none. */
+    void heard(int peer, long needsLogAfter) {
+        // Earlier releases report 0 also while they fetch.
+        if (needsLogAfter > 0 || ticks.get() - servedAt >= SERVED_TICKS) {
+            retention.needed(peer, needsLogAfter, ticks.get());
         }
     }
 
-    private interface Answer {
-        SnapshotMessage read();
+    /** Answers a peer that fetches a snapshot; ignores other messages. */
+    void serve(int peer, SnapshotMessage message) {
+        if (message instanceof SnapshotMessage.ManifestRequest request) {
+            serving(peer, request.slot());
+            server.on(peer, request);
+        } else if (message instanceof SnapshotMessage.ChunkRequest request) {
+            serving(peer, request.slot());
+            server.on(peer, request);
+        }
     }
 
-    private void serve(int peer, Answer answer) {
+    private void serving(int peer, long slot) {
+        served = true;
         servedAt = ticks.get();
-        environment.snapshotLane().execute(() -> {
-            SnapshotMessage message = answer.read();
-            loop.post(() -> loop.send(peer, new Body.Snapshot(message)));
-        });
+        if (loop.epoch().member(peer).isPresent()) {
+            retention.needed(peer, slot, servedAt);
+        }
     }
 
-    private SnapshotMessage manifestFor(SnapshotMessage.ManifestRequest request) {
-        byte[] encoded = store.newest()
-                .filter(snapshot -> snapshot.slot() >= request.slot())
-                .or(() -> written(request.slot(), Long.MAX_VALUE))
-                .map(snapshot -> snapshot.manifest().encode())
-                .orElse(new byte[0]);
-        return new SnapshotMessage.ManifestReply(request.slot(), encoded);
-    }
-
-    /** Writes the newest state between two slots that the state machine keeps. Meanwhile the peer may ask another node. */
-    private Optional<Snapshot> written(long from, long to) {
+    /** Writes the newest state between two slots that the state machine keeps; on the snapshot lane. */
+    Optional<Snapshot> writeKept(long from, long to) {
         try {
             for (Applier.Content kept : applier.kept()) {
-                if (from <= kept.slot() && kept.slot() <= to) {
-                    return Optional.of(store.write(kept.slot(), kept.runningHash(), kept.epoch(), kept::writeTo));
+                if (from <= kept.slot() && kept.slot() <= to && !loop.health().isDamaged()) {
+                    transferred.accumulateAndGet(kept.slot(), Math::max);
+                    return Optional.of(write(kept));
                 }
             }
         } catch (IOException e) {
@@ -266,39 +312,11 @@ final class Snapshots<R> {
         return Optional.empty();
     }
 
-    private SnapshotMessage chunkFor(SnapshotMessage.ChunkRequest request) {
-        byte[] bytes = new byte[0];
-        try {
-            var snapshot = store.at(request.slot()).or(() -> written(request.slot(), request.slot()));
-            if (snapshot.isPresent()
-                    && request.chunk() >= 0
-                    && request.chunk() < snapshot.get().manifest().chunks().size()) {
-                bytes = snapshot.get().chunk(request.chunk());
-            }
-        } catch (IOException e) {
-            // Damaged: after an empty answer, the peer asks another node.
-            observer.onDamagedChunk(request.slot(), request.chunk());
-        }
-        return new SnapshotMessage.ChunkReply(request.slot(), request.chunk(), bytes);
-    }
-
-    // ---- installing ----
-
-    private void install(Snapshot snapshot) {
-        newestSlot = Math.max(newestSlot, snapshot.slot());
-        environment.applyLane().execute(() -> {
-            var manifest = snapshot.manifest();
-            try (InputStream content = snapshot.openStream()) {
-                if (snapshot.slot() > applier.slot()) {
-                    applier.load(manifest, content);
-                    log.jump(snapshot.slot());
-                }
-                loop.post(() -> loop.installed(
-                        snapshot.slot(),
-                        new Input.SnapshotInstalled(snapshot.slot(), manifest.runningHash(), manifest.epoch())));
-            } catch (IOException | RuntimeException e) {
-                loop.fail("a fetched snapshot can't be loaded", e);
-            }
+    /** As {@link #takeNow}, but the snapshot is removed when no peer asks for it any more. */
+    CompletableFuture<Snapshot> takeForPeer() {
+        return takeNow().thenApply(taken -> {
+            transferred.accumulateAndGet(taken.slot(), Math::max);
+            return taken;
         });
     }
 }

@@ -8,10 +8,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Rebuilds a wrong state from a snapshot taken while it was still right, and the log after it. The node continues to vote meanwhile. On
- * the apply lane, except for {@link #begin}.
+ * Rebuilds a state from a snapshot and the log after it: a wrong one from a snapshot of this node, taken while it was still right; a
+ * damaged one from that of a peer, since all states of a node share their files. The node continues to vote meanwhile. On the apply
+ * lane, unless a method says otherwise.
  */
 final class StateRebuilder<R> {
     private static final int READ_BYTES = 1 << 20;
@@ -24,6 +26,16 @@ final class StateRebuilder<R> {
     private boolean active;
     private long committed;
     private volatile long trusted;
+
+    /** Whether the state is damaged, and no snapshot of a peer has replaced it yet. */
+    private final AtomicBoolean damaged = new AtomicBoolean();
+
+    private volatile long wantedSlot;
+
+    /** Counts the snapshots of peers. Each ends the steps that were under way. */
+    private int round;
+
+    private boolean fromPeer;
 
     /** Receives the result, on the apply lane. */
     interface Listener {
@@ -44,14 +56,69 @@ final class StateRebuilder<R> {
 
     /** Whether a rebuild is running; it then also applies the entries up to this slot, which were just chosen. */
     boolean takes(long upTo) {
+        if (!active && damaged.get()) {
+            active = true;
+            committed = applier.slot();
+        }
         if (active) {
             committed = Math.max(committed, upTo);
         }
         return active;
     }
 
+    /** The state can't be read, so nothing more is applied to it; on any lane. Returns whether that is news. */
+    boolean damaged() {
+        return damaged.compareAndSet(false, true);
+    }
+
+    /** Whether it needs the snapshot of a peer; on any lane. */
+    boolean awaitsPeer() {
+        return damaged.get();
+    }
+
+    /** The least slot of that snapshot, since the log is damaged before it; on any lane. */
+    long wantedSlot() {
+        return wantedSlot;
+    }
+
+    /** Whether this snapshot of a peer is for {@link #replace}. */
+    boolean needs(Snapshot fetched) {
+        return takes(0) && (damaged.get() || fetched.slot() > applier.slot());
+    }
+
     /**
-     * Begins a rebuild; on any lane. Snapshots above the slot are set aside, since they may have the wrong state.
+     * Loads the snapshot of a peer; {@link #next} must follow. It is durable here, so the states of this node may go.
+     *
+     * @return whether it is ahead of all entries that were chosen here
+     */
+    boolean replace(Snapshot fetched) throws IOException {
+        round++;
+        fromPeer = true;
+        applier.retain(slot -> false);
+        try (InputStream content = fetched.openStream()) {
+            applier.reload(fetched.manifest(), content);
+        }
+        damaged.set(false);
+        return fetched.slot() > committed;
+    }
+
+    /** Runs a step on the apply lane, unless the rebuild has begun anew by then or is about to. */
+    private void step(int ofRound, Runnable step) {
+        environment.applyLane().execute(() -> {
+            try {
+                if (ofRound == round && !damaged.get()) {
+                    step.run();
+                }
+            } catch (RuntimeException | InternalError e) {
+                if (!damaged.get()) {
+                    throw e;
+                }
+            }
+        });
+    }
+
+    /**
+     * Begins a rebuild of a wrong state; on any lane. Snapshots above the slot are set aside, since they may have the wrong state.
      *
      * @param trustedSlot the newest at which the state was known to be right
      */
@@ -60,12 +127,14 @@ final class StateRebuilder<R> {
         trusted = trustedSlot;
         environment.applyLane().execute(() -> {
             active = true;
-            committed = applier.slot();
-            environment.snapshotLane().execute(() -> distrust(trustedSlot));
+            fromPeer = false;
+            committed = Math.max(committed, applier.slot());
+            int mine = round;
+            environment.snapshotLane().execute(() -> distrust(mine, trustedSlot));
         });
     }
 
-    private void distrust(long trustedSlot) {
+    private void distrust(int ofRound, long trustedSlot) {
         try {
             for (Snapshot snapshot : store.newestFirst()) {
                 if (snapshot.slot() > trustedSlot) {
@@ -74,9 +143,9 @@ final class StateRebuilder<R> {
             }
             applier.retain(slot -> slot <= trustedSlot);
             Optional<Snapshot> base = store.newest();
-            environment.applyLane().execute(() -> load(base));
+            step(ofRound, () -> load(base));
         } catch (IOException e) {
-            environment.applyLane().execute(() -> giveUp("snapshots can't be set aside: " + e.getMessage()));
+            step(ofRound, () -> giveUp("snapshots can't be set aside: " + e.getMessage()));
         }
     }
 
@@ -100,18 +169,25 @@ final class StateRebuilder<R> {
         }
     }
 
-    private void next() {
+    /** Applies the log up to the last chosen entry. */
+    void next() {
         if (applier.slot() >= committed) {
             active = false;
             listener.rebuilt();
             return;
         }
+        int mine = round;
         log.load(
                 new Effect.LoadLog(0, applier.slot() + 1, committed, READ_BYTES),
-                entries -> environment.applyLane().execute(() -> feed(entries)));
+                entries -> step(mine, () -> feed(entries)));
     }
 
     private void feed(List<Entry> entries) {
+        if (entries.isEmpty() && fromPeer) {
+            wantedSlot = committed;
+            damaged.set(true);
+            return;
+        }
         if (entries.isEmpty()) {
             giveUp("the log has no entry for slot " + (applier.slot() + 1));
             return;
@@ -122,7 +198,7 @@ final class StateRebuilder<R> {
 
     private void giveUp(String why) {
         // Entries chosen from now on are not applied: the state can't be used until the node starts again.
-        committed = Long.MAX_VALUE;
+
         listener.impossible(why);
     }
 }

@@ -42,6 +42,9 @@ public final class Learner {
     /** Maximum number of slots in a request. */
     private static final int LEARN_SLOTS = 4_096;
 
+    /** More than a follower that keeps up ever lacks. */
+    private static final int FAR_SLOTS = 2_048;
+
     private final CoreContext context;
     private final VoteTable votes;
     private final LoggedSlots logged;
@@ -278,6 +281,16 @@ public final class Learner {
     /** Whether a snapshot is being fetched. */
     public boolean isFetching() {
         return fetchingSnapshot;
+    }
+
+    /** Whether a peer with this chosen prefix needs a snapshot from this node, or a long time to catch up. */
+    public boolean isFarAheadOf(long peerChosenUpTo) {
+        return peerChosenUpTo < compactedThrough || chosenUpTo - peerChosenUpTo > FAR_SLOTS;
+    }
+
+    /** Whether this node needs a long time to get to a slot that is chosen. */
+    public boolean isFarBehind(long slot) {
+        return slot - chosenUpTo > (fetchingSnapshot ? 0 : FAR_SLOTS);
     }
 
     void tick() {

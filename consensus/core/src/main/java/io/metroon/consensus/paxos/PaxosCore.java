@@ -79,10 +79,10 @@ public final class PaxosCore extends ElectedEngine<PaxosLeader> implements Paxos
         }
     }
 
-    /** Any voter may lead; it finds out in phase 1 what it lacks. */
+    /** Any voter may lead; it finds out in phase 1 what it lacks. But nothing is answered until it has fetched that. */
     @Override
     protected boolean mayStand() {
-        return true;
+        return !learner.isFarBehind(learner.knownChosenUpTo());
     }
 
     /** Phase 1a. */
@@ -190,12 +190,15 @@ public final class PaxosCore extends ElectedEngine<PaxosLeader> implements Paxos
     @Override
     public void on(int from, EngineMessage.Probe probe) {
         learner.heardOf(from, probe.chosenUpTo());
-        answerProbe(from, probe, true);
+        // This costs no election: with this node's promise the candidate would have to catch up first in any case.
+        answerProbe(from, probe, !learner.isFarAheadOf(probe.chosenUpTo()));
     }
 
     @Override
     public void on(int from, EngineMessage.ProbeReply reply) {
-        onProbeReply(from, reply);
+        // Earlier releases support a candidate however far behind it is.
+        boolean ok = reply.ok() && !learner.isFarBehind(reply.chosenUpTo());
+        onProbeReply(from, new EngineMessage.ProbeReply(reply.attempt(), ok, reply.promised(), reply.chosenUpTo()));
     }
 
     @Override

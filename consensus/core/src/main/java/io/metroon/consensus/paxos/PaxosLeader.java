@@ -169,11 +169,14 @@ final class PaxosLeader implements LogReplicator {
 
     /**
      * Whether this leader could not fetch slots below its start for two timeouts. The nodes that knew them to be chosen
-     * may be gone; a new phase 1 finds out what the voters have.
+     * may be gone; a new phase 1 finds out what the voters have. Also if it needs a snapshot: then a current node should lead.
      */
     @Override
     public boolean isStranded() {
-        if (learner.chosenUpTo() > chosenBefore || learner.chosenUpTo() >= startSlot - 1 || learner.isFetching()) {
+        if (learner.isFetching() && learner.chosenUpTo() < startSlot - 1) {
+            return true;
+        }
+        if (learner.chosenUpTo() > chosenBefore || learner.chosenUpTo() >= startSlot - 1) {
             chosenBefore = learner.chosenUpTo();
             learnedAt = context.now();
         }

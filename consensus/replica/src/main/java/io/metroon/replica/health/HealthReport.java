@@ -11,9 +11,15 @@ import java.util.List;
  * @param marks checksums of its state, newest last: those that it has not sent yet, and always the newest
  * @param machine the report of its state machine
  * @param durableLsn up to which its log is durable; negative from a release that doesn't report it
+ * @param needsLogAfter during a state transfer, the slot after which it needs the log of its peers; else 0
  */
 public record HealthReport(
-        DiskSpace room, boolean quarantined, List<StateChecksum> marks, MachineReport machine, long durableLsn) {
+        DiskSpace room,
+        boolean quarantined,
+        List<StateChecksum> marks,
+        MachineReport machine,
+        long durableLsn,
+        long needsLogAfter) {
     /** Most checksums in one report. */
     public static final int MARKS_MAX = 128;
 

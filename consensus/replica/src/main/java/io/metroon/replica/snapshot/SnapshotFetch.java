@@ -24,6 +24,9 @@ public final class SnapshotFetch {
     /** Unanswered requests in a row after which the fetch fails. */
     private static final int FRUITLESS_MAX = 30;
 
+    /** How long to wait for a peer that says it is busy: its disk may hang. */
+    private static final int BUSY_TICKS_MAX = 60_000;
+
     private final SnapshotStore store;
     private final SerialExecutor loop;
     private final SerialExecutor snapshotLane;
@@ -42,6 +45,10 @@ public final class SnapshotFetch {
     private int fruitless;
     private long ticks;
     private long progressAt;
+    private long turnedAt;
+
+    /** Tasks on the snapshot lane. While this node's disk works, its peers owe nothing. */
+    private int diskWork;
 
     /** Receives the progress and the end of a fetch; on the loop. */
     public interface Listener {
@@ -85,6 +92,7 @@ public final class SnapshotFetch {
             return;
         }
         active = true;
+        turnedAt = ticks;
         staged = false;
         manifest = null;
         missing.clear();
@@ -117,6 +125,30 @@ public final class SnapshotFetch {
         return known == null || known.chunks().isEmpty()
                 ? 0
                 : 1 - (double) left / known.chunks().size();
+    }
+
+    /** The slot of the snapshot, or the least that it will have; only while a fetch is under way. */
+    public long slot() {
+        SnapshotManifest known = manifest;
+        return known == null ? wanted : known.slot();
+    }
+
+    /** What the fetch is doing, for the operator; only while it is under way. */
+    public String progress() {
+        SnapshotManifest known = manifest;
+        if (known == null) {
+            return "waits for node " + peer() + " to write a copy of the state";
+        }
+        int all = known.chunks().size();
+        return "fetches the state at revision " + known.slot() + " from node " + peer() + ": "
+                + (staged ? all - left : 0) + " of " + all + " MiB";
+    }
+
+    /** A peer is still working on a request. Asking another one would only make that one write the same snapshot. */
+    public void onBusy(int from) {
+        if (active && from == peer() && ticks - turnedAt < BUSY_TICKS_MAX) {
+            progressAt = ticks;
+        }
     }
 
     /** Takes a peer's manifest. One that is damaged or of another cluster is ignored; another peer is asked later. */
@@ -178,6 +210,7 @@ public final class SnapshotFetch {
             return;
         }
         progressAt = ticks;
+        turnedAt = ticks;
         fruitless = 0;
         onDisk(
                 () -> {
@@ -209,6 +242,9 @@ public final class SnapshotFetch {
     /** Tries another peer if nothing arrived for some time; fails after too many attempts. */
     public void tick() {
         ticks++;
+        if (diskWork > 0) {
+            progressAt = ticks;
+        }
         if (active && ticks - progressAt >= RETRY_TICKS) {
             turnToNextPeer();
             giveUpAfterTooMany();
@@ -229,6 +265,7 @@ public final class SnapshotFetch {
     private void turnToNextPeer() {
         int before = peer();
         source++;
+        turnedAt = ticks;
         SnapshotManifest known = manifest;
         if (known != null && peer() != before) {
             listener.moved(known.slot(), before, peer());
@@ -247,12 +284,17 @@ public final class SnapshotFetch {
     }
 
     private <T> void onDisk(DiskWork<T> work, Consumer<T> then) {
+        diskWork++;
         snapshotLane.execute(() -> {
             try {
                 T result = work.run();
-                loop.execute(() -> then.accept(result));
+                loop.execute(() -> {
+                    diskWork--;
+                    then.accept(result);
+                });
             } catch (IOException e) {
                 loop.execute(() -> {
+                    diskWork--;
                     active = false;
                     listener.broken(e);
                 });

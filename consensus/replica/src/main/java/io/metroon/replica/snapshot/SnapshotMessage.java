@@ -18,6 +18,9 @@ public sealed interface SnapshotMessage {
      */
     record ManifestReply(long slot, byte[] encoded) implements SnapshotMessage {}
 
+    /** The sender is still working on a request, mostly because it writes the snapshot. To an earlier release it is an empty reply. */
+    record Busy() implements SnapshotMessage {}
+
     /**
      * Requests a chunk.
      *

@@ -10,6 +10,7 @@ import io.metroon.replica.log.StoreRefusedException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -219,6 +220,11 @@ public final class SnapshotStore {
         return path(slot) + "/" + SnapshotNames.chunk(number);
     }
 
+    /** Bytes that may still be written to the disk. */
+    public long freeBytes() throws IOException {
+        return disk.freeBytes();
+    }
+
     /** The snapshots, newest first. */
     public synchronized List<Snapshot> newestFirst() {
         return new ArrayList<>(snapshots.descendingMap().values());
@@ -253,7 +259,7 @@ public final class SnapshotStore {
         }
         try {
             return writeNew(slot, runningHash, epoch, content);
-        } catch (IOException e) {
+        } catch (IOException | UncheckedIOException e) {
             try {
                 remove(path(slot));
             } catch (IOException left) {

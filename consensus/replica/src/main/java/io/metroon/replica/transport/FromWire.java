@@ -36,9 +36,12 @@ final class FromWire {
                 snapshot(new SnapshotMessage.ManifestRequest(
                         wire.getManifestRequest().getSlot()));
             case MANIFEST_REPLY ->
-                snapshot(new SnapshotMessage.ManifestReply(
-                        wire.getManifestReply().getSlot(),
-                        wire.getManifestReply().getEncoded().toByteArray()));
+                snapshot(
+                        wire.getManifestReply().getBusy()
+                                ? new SnapshotMessage.Busy()
+                                : new SnapshotMessage.ManifestReply(
+                                        wire.getManifestReply().getSlot(),
+                                        wire.getManifestReply().getEncoded().toByteArray()));
             case CHUNK_REQUEST ->
                 snapshot(new SnapshotMessage.ChunkRequest(
                         wire.getChunkRequest().getSlot(), wire.getChunkRequest().getChunk()));
@@ -65,7 +68,13 @@ final class FromWire {
                 .toList();
         MachineReport machine = new MachineReport(wire.getFeatureLevel(), wire.getClockMillis());
         long durableLsn = wire.hasDurableLsn() ? wire.getDurableLsn() : PeerPositions.UNKNOWN;
-        return new HealthReport(DiskSpace.ofCode(wire.getRoom()), wire.getQuarantined(), marks, machine, durableLsn);
+        return new HealthReport(
+                DiskSpace.ofCode(wire.getRoom()),
+                wire.getQuarantined(),
+                marks,
+                machine,
+                durableLsn,
+                wire.getNeedsLogAfter());
     }
 
     private static Message message(Wire.Envelope wire) {

@@ -37,6 +37,8 @@ final class ToWire implements Message.Handler {
             envelope.setManifestReply(Wire.ManifestReply.newBuilder()
                     .setSlot(reply.slot())
                     .setEncoded(UnsafeByteOperations.unsafeWrap(reply.encoded())));
+        } else if (message instanceof SnapshotMessage.Busy) {
+            envelope.setManifestReply(Wire.ManifestReply.newBuilder().setBusy(true));
         } else if (message instanceof SnapshotMessage.ChunkRequest request) {
             envelope.setChunkRequest(
                     Wire.ChunkRequest.newBuilder().setSlot(request.slot()).setChunk(request.chunk()));
@@ -59,6 +61,7 @@ final class ToWire implements Message.Handler {
         }
         return wire.setFeatureLevel(condition.machine().featureLevel())
                 .setClockMillis(condition.machine().clockMillis())
+                .setNeedsLogAfter(condition.needsLogAfter())
                 .build();
     }
 

@@ -145,4 +145,21 @@ class SnapshotFetchTest {
         assertThat(fetched).isEmpty();
         assertThat(failed).containsExactly(SLOT);
     }
+
+    @Test
+    void aPeerThatWritesTheSnapshot_isWaitedFor_butNotForEver() {
+        fetch.start(2, SLOT);
+
+        for (int tick = 0; tick < 50_000; tick++) {
+            fetch.tick();
+            fetch.onBusy(2);
+        }
+        assertThat(asked).isEqualTo(Map.of(2, 1));
+
+        for (int tick = 0; tick < 20_000; tick++) {
+            fetch.tick();
+            fetch.onBusy(2);
+        }
+        assertThat(asked).containsKey(3);
+    }
 }

@@ -103,7 +103,8 @@ final class Messages {
                 true,
                 List.of(new StateChecksum(64, HASH), new StateChecksum(128, HASH)),
                 new MachineReport(2, 1_700_000_000_000L),
-                4_096)));
+                4_096,
+                200)));
     }
 
     static Envelope envelope(Message message) {

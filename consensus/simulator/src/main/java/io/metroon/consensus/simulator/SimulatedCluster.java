@@ -25,6 +25,7 @@ final class SimulatedCluster<R, M extends StateMachine<R>> {
     private final EventQueue events = new EventQueue();
     private final Coverage coverage = new Coverage();
     private final Meter meter = new Meter();
+    private long stateNanos;
     private final Timeline timeline;
     private final SeededRandom random;
     private final Schedule schedule;
@@ -64,6 +65,8 @@ final class SimulatedCluster<R, M extends StateMachine<R>> {
                 options,
                 machines,
                 workloads);
+        SeededRandom ofStates = new SeededRandom(seed ^ 0x57A7E5L);
+        stateNanos = !swarm.faultFree() && ofStates.chance(0.15) ? (long) ofStates.log(100_000_000, 2_000_000_000) : 0;
     }
 
     /** A run with a given swarm; everything else is drawn from the seed. */
@@ -227,6 +230,15 @@ final class SimulatedCluster<R, M extends StateMachine<R>> {
     /** Timeout of a request on a node. */
     long timeoutNanos() {
         return swarm.electionTimeoutNanos() * 2;
+    }
+
+    /** From now on, until faults end, a state takes so long to write, and as long to load. */
+    void slowStates(long nanos) {
+        stateNanos = nanos;
+    }
+
+    long stateNanos() {
+        return isHealing() ? 0 : stateNanos;
     }
 
     /** The node that leads in the highest ballot, 0 for none. */

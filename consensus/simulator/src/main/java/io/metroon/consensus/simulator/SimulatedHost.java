@@ -33,6 +33,7 @@ final class SimulatedHost<R, M extends StateMachine<R>> {
     private long wallOffsetMillis;
     private long suspendedNanos;
     private long applyDelayNanos;
+    private long snapshotDelayNanos;
     private boolean staysDown;
     private boolean retired;
     private @Nullable SimulatedProcess process;
@@ -300,6 +301,23 @@ final class SimulatedHost<R, M extends StateMachine<R>> {
     long takeApplyDelayNanos() {
         long owed = applyDelayNanos;
         applyDelayNanos = 0;
+        return owed;
+    }
+
+    /** A state was written. The next task of the snapshot thread is delayed by the time that takes. */
+    void wroteState() {
+        snapshotDelayNanos = cluster.stateNanos();
+    }
+
+    /** The same for the apply thread and a state that it loaded. */
+    void loadedState() {
+        applyDelayNanos += cluster.stateNanos();
+    }
+
+    /** Returns and resets the time that writing the last state takes. */
+    long takeSnapshotDelayNanos() {
+        long owed = snapshotDelayNanos;
+        snapshotDelayNanos = 0;
         return owed;
     }
 

@@ -27,7 +27,8 @@ final class SimulatedProcess {
         this.log = new SimulatedExecutor(this, events, random, host.disk().faults()::taskNanos);
         this.apply = new SimulatedExecutor(
                 this, events, random, () -> random.between(1_000L, 50_000L) + host.takeApplyDelayNanos());
-        this.snapshot = new SimulatedExecutor(this, events, random, () -> random.between(10_000L, 5_000_000L));
+        this.snapshot = new SimulatedExecutor(
+                this, events, random, () -> random.between(10_000L, 5_000_000L) + host.takeSnapshotDelayNanos());
     }
 
     SimulatedExecutor loop() {

@@ -6,6 +6,7 @@ import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.consensus.simulator.Workload.Query;
 import io.metroon.replica.ReadLevel;
 import io.metroon.replica.ReadPermit;
+import io.metroon.replica.ReplicaStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,8 +77,26 @@ public final class SteadyCluster {
     /** The same with links of a given rate, and perhaps a deliberate bug. */
     SteadyCluster(
             long seed, SimulationOptions options, int nodes, ConsensusSettings settings, Load load, Capacity capacity) {
+        this(seed, options, nodes, settings, load, capacity, 50_000);
+    }
+
+    /** The same with a snapshot after each so many slots. */
+    SteadyCluster(
+            long seed,
+            SimulationOptions options,
+            int nodes,
+            ConsensusSettings settings,
+            Load load,
+            Capacity capacity,
+            int snapshotSlots) {
         Swarm swarm = Swarm.steady(
-                nodes, settings, CLIENTS_A_NODE * nodes, load.inFlightEach(), load.thinkNanosMean(), capacity);
+                nodes,
+                settings,
+                CLIENTS_A_NODE * nodes,
+                load.inFlightEach(),
+                load.thinkNanosMean(),
+                capacity,
+                snapshotSlots);
         this.load = load;
         this.cluster = new SimulatedCluster<>(
                 seed, new SeededRandom(seed), swarm, options, new RegisterMachine.Factory(), Writer::new);
@@ -260,6 +279,21 @@ public final class SteadyCluster {
     /** Clients begin no more operations. */
     public void endLoad() {
         cluster.clients().forEach(Client::leave);
+    }
+
+    /** From now on a state takes so long to write, and as long to load. */
+    void slowStates(long nanos) {
+        cluster.slowStates(nanos);
+    }
+
+    /** The status of a running node. */
+    ReplicaStatus status(int node) {
+        return Objects.requireNonNull(cluster.host(node).replica()).status();
+    }
+
+    /** How many snapshots nodes have loaded, from peers or at a start. */
+    long snapshotsLoaded() {
+        return cluster.coverage().count("snapshot loaded");
     }
 
     /** Restores all links. */

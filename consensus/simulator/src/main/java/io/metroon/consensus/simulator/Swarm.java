@@ -138,12 +138,13 @@ record Swarm(
 
     /**
      * A healthy cluster for benchmarks: links of 0.1 ms that keep the order of frames, disks that sync in 0.2 ms on
-     * average, and no faults. A snapshot every 50,000 slots.
+     * average, and no faults.
      *
      * @param clients number of clients
      * @param pipeline operations in flight for each client
      * @param thinkNanosMean mean time between a reply and the next operation
      * @param capacity of links
+     * @param snapshotSlots slots between snapshots
      */
     static Swarm steady(
             int nodes,
@@ -151,15 +152,16 @@ record Swarm(
             int clients,
             int pipeline,
             double thinkNanosMean,
-            Capacity capacity) {
+            Capacity capacity,
+            int snapshotSlots) {
         return new Swarm(
                 nodes,
                 true,
                 0,
                 consensus,
                 1 << 20,
-                50_000,
-                50_000,
+                snapshotSlots,
+                snapshotSlots,
                 1 << 16,
                 4_096,
                 200_000,

@@ -92,6 +92,7 @@ final class WatchedStateMachine<R, M extends StateMachine<R>> implements StateMa
         byte[] bytes = copy.toByteArray();
         cluster.guard(() -> checker().wroteSnapshot(node, frozen.slot(), crc(bytes)));
         out.write(bytes);
+        cluster.host(node).wroteState();
     }
 
     @Override
@@ -173,6 +174,7 @@ final class WatchedStateMachine<R, M extends StateMachine<R>> implements StateMa
     @Override
     public void load(InputStream snapshot) throws IOException {
         inner.load(snapshot);
+        cluster.host(node).loadedState();
         Object digest = factory.digest(machine);
         long slot = machine.appliedSlot();
         if (slot == 0 && !digest.equals(nothingDigest)) {
