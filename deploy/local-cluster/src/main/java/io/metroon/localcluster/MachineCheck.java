@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -23,6 +24,7 @@ public record MachineCheck(Path data) {
     private static final int OPEN_FILES_MIN = 4_096;
     private static final long FREE_BYTES_MIN = 2L << 30;
     private static final long FREE_MEMORY_MIN = 1L << 30;
+    private static final Set<String> COPY_ON_WRITE = Set.of("btrfs", "zfs", "bcachefs", "f2fs", "nilfs2", "apfs");
     private static final int SYNCS = 50;
     private static final double SYNC_MILLIS_MAX = 20;
 
@@ -34,6 +36,7 @@ public record MachineCheck(Path data) {
         memory().ifPresent(findings::add);
         Path existing = nearestExisting(data);
         findings.add(freeSpace(existing));
+        findings.add(fileSystem(Files.getFileStore(existing).type()));
         findings.add(
                 Files.isWritable(existing) ? syncs(existing) : CheckResult.bad("disk", existing + " can't be written"));
         return findings;
@@ -80,6 +83,15 @@ public record MachineCheck(Path data) {
                 "disk space",
                 (free >> 20) + " MiB free at " + directory,
                 "three new nodes take 450 MiB");
+    }
+
+    /** The log reserves its space by writing it once. That reserves nothing where each write takes new blocks. */
+    static CheckResult fileSystem(String type) {
+        return CheckResult.goodIf(
+                !COPY_ON_WRITE.contains(type),
+                "file system",
+                type,
+                "it copies on write, so a node stops when it is full; ext4 and XFS are supported");
     }
 
     /** Each write waits for a sync on a majority of the nodes. */

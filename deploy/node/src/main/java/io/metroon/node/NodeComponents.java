@@ -34,6 +34,7 @@ import io.metroon.node.identity.OpenIdProvider;
 import io.metroon.node.namespace.Housekeeping;
 import io.metroon.node.namespace.QueryThreads;
 import io.metroon.node.namespace.ReplicatedNamespace;
+import io.metroon.node.namespace.StoreMaintenance;
 import io.metroon.node.peer.PeerGuard;
 import io.metroon.node.peer.PeerKeys;
 import io.metroon.node.runtime.ThreadedEnvironment;
@@ -93,6 +94,8 @@ final class NodeComponents {
     private final DirectoryLock lock;
     private final Disk disk;
     private final ExecutorService runs;
+    private final MapDbRunFiles files;
+    private final NamespaceStore store;
     private final Namespace namespace;
     private final QueryThreads readers;
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -108,8 +111,10 @@ final class NodeComponents {
     private final @Nullable Archiver archiver;
     private final Gateway gateway;
     private final AtomicBoolean failed = new AtomicBoolean();
-    private @Nullable Replica<RevisionedReply> replica;
+    private volatile @Nullable Replica<RevisionedReply> replica;
+    private volatile @Nullable StoreMaintenance maintenance;
     private long renewal = -1;
+    private String earlyDamage = "";
 
     private NodeComponents(Vertx vertx, NodeConfig config, NodeFailure onFailure, DirectoryLock lock)
             throws IOException {
@@ -138,22 +143,22 @@ final class NodeComponents {
             thread.setDaemon(true);
             return thread;
         });
-        NamespaceStore store = new NamespaceStore(
-                MapDbRunFiles.open(
-                        directory.store(),
-                        NoSpaceException::isCauseOf,
-                        damage -> fail(
-                                onFailure,
-                                "the state on the disk can't be read",
-                                new IOException(damage + ": when the node starts again, its peers supply the state"))),
-                runs,
-                Runtime.getRuntime().maxMemory() / HEAP_TO_STORE_MEMORY);
+        files = MapDbRunFiles.open(directory.store(), NoSpaceException::isCauseOf, this::damaged);
+        files.hold();
+        store = new NamespaceStore(files, runs, Runtime.getRuntime().maxMemory() / HEAP_TO_STORE_MEMORY);
+
         LOG.info(
                 "{}",
                 store.reopened()
                         .map(at -> "the store is at slot " + at.revision())
                         .orElse("the store is empty; it is filled from snapshot and log"));
-        namespace = new Namespace(store, Limits.DEFAULT);
+        try {
+            namespace = new Namespace(store, Limits.DEFAULT);
+        } catch (RuntimeException e) {
+            store.close();
+            runs.shutdown();
+            throw e;
+        }
         readers = new QueryThreads(config.node(), READER_THREADS);
         service = new ReplicatedNamespace(namespace, readers, metrics::onCommitted);
         content = new NodeContent(vertx, config, meta.identity(), namespace, service::clockMillis, keys, guard);
@@ -218,6 +223,22 @@ final class NodeComponents {
         } catch (IOException | RuntimeException e) {
             lock.close();
             throw e;
+        }
+    }
+
+    /** During recovery the reader's exception ends the start, or else the replica hears of it once it runs. */
+    private synchronized void damaged(String what) {
+        earlyDamage = what;
+        Replica<RevisionedReply> running = replica;
+        if (running != null) {
+            running.damaged(what);
+        }
+    }
+
+    private synchronized void run(Replica<RevisionedReply> opened) {
+        replica = opened;
+        if (!earlyDamage.isEmpty()) {
+            opened.damaged(earlyDamage);
         }
     }
 
@@ -330,8 +351,12 @@ final class NodeComponents {
                 surroundings.surroundings(),
                 service,
                 metrics,
-                CoreFactory.ENGINES);
-        replica = opened;
+                CoreFactory.ENGINES,
+                files::release);
+        run(opened);
+        StoreMaintenance upkeep = new StoreMaintenance(config.data(), files, store, opened);
+        maintenance = upkeep;
+        upkeep.start();
         opened.findings().forEach(NodeComponents::report);
         network.start().toCompletionStage().toCompletableFuture().join();
         metrics.watch(config.data());
@@ -362,6 +387,8 @@ final class NodeComponents {
     private List<String> alarms() {
         List<String> alarms = new ArrayList<>(content.alarms());
         alarms.addAll(archiver == null ? List.of() : archiver.alarms());
+        StoreMaintenance upkeep = maintenance;
+        alarms.addAll(upkeep == null ? List.of() : upkeep.alarms());
         if (certificates != null) {
             alarms.addAll(certificates.alarms());
         }
@@ -410,6 +437,9 @@ final class NodeComponents {
     /** Closes everything, after the gateway was stopped. If the node failed, nothing more is written. */
     void close() throws Exception {
         vertx.cancelTimer(renewal);
+        if (maintenance != null) {
+            maintenance.close();
+        }
         network.close().toCompletionStage().toCompletableFuture().join();
         if (replica != null) {
             replica.shutdown().get(SHUTDOWN_SECONDS, TimeUnit.SECONDS);
@@ -420,7 +450,10 @@ final class NodeComponents {
         }
         content.close();
         readers.close();
-        if (replica != null && replica.isQuarantined()) {
+        if (replica != null && replica.isDamaged()) {
+            // What is left of the state may be the last copy.
+            namespace.closeUnsaved();
+        } else if (replica != null && replica.isQuarantined()) {
             // A state that was found to be wrong must not be reused: the next start rebuilds it.
             namespace.abandon();
         } else if (failed.get() || replica == null) {

@@ -337,6 +337,11 @@ final class NodeMetrics implements Observer {
     }
 
     @Override
+    public void onTransfer(String progress) {
+        LOG.info("{}", progress.isEmpty() ? "the state transfer has ended" : progress);
+    }
+
+    @Override
     public void onRebuilt(long slot) {
         LOG.warn("the state was rebuilt from snapshot and log up to slot {}; this node answers requests again", slot);
     }

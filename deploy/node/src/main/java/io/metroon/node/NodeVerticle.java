@@ -1,5 +1,6 @@
 package io.metroon.node;
 
+import io.metroon.namespace.store.DamagedStoreException;
 import io.metroon.node.config.Address;
 import io.metroon.node.config.NodeConfig;
 import io.vertx.core.Future;
@@ -17,11 +18,16 @@ import org.slf4j.LoggerFactory;
 final class NodeVerticle extends VerticleBase {
     private static final Logger LOG = LoggerFactory.getLogger(MetroonNode.class);
 
+    /** Each start that meets damage sets one file aside, and a node has fewer. */
+    private static final int STARTS_MAX = 32;
+
     private final NodeConfig config;
     private final NodeFailure onFailure;
     private final Promise<Void> serving = Promise.promise();
     private volatile @Nullable NodeComponents components;
     private volatile int httpPort;
+    private int starts;
+    private boolean stopping;
 
     NodeVerticle(NodeConfig config, NodeFailure onFailure) {
         this.config = config;
@@ -30,6 +36,7 @@ final class NodeVerticle extends VerticleBase {
 
     @Override
     public Future<?> start() {
+        starts++;
         return vertx.executeBlocking(() -> NodeComponents.open(vertx, config, this::failed))
                 .compose(opened -> {
                     components = opened;
@@ -43,7 +50,18 @@ final class NodeVerticle extends VerticleBase {
                             config.url(new Address(config.own().http().host(), port).toString()));
                     recover(Objects.requireNonNull(components));
                 })
-                .recover(failure -> stop().transform(stopped -> Future.failedFuture(failure)));
+                .<Void>mapEmpty()
+                .recover(failure -> close().transform(
+                                closed -> startsAgain(failure) ? start().mapEmpty() : Future.failedFuture(failure)));
+    }
+
+    /** The damaged file was set aside, so the next start continues with an older state, or with that of a peer. */
+    private boolean startsAgain(Throwable failure) {
+        boolean again = failure instanceof DamagedStoreException && starts < STARTS_MAX && !stopping;
+        if (again) {
+            LOG.warn("{}; node {} starts again without it", failure.getMessage(), config.node());
+        }
+        return again;
     }
 
     // The gateway listens already, so that the node can be asked for its status.
@@ -59,6 +77,10 @@ final class NodeVerticle extends VerticleBase {
                             opened.revision());
                     serving.tryComplete();
                 })
+                .recover(failure -> failure instanceof DamagedStoreException
+                        ? close().compose(closed ->
+                                startsAgain(failure) ? start().mapEmpty() : Future.failedFuture(failure))
+                        : Future.failedFuture(failure))
                 .onFailure(failure -> failed("the node can't start", failure));
     }
 
@@ -99,7 +121,13 @@ final class NodeVerticle extends VerticleBase {
 
     @Override
     public Future<?> stop() {
+        stopping = true;
+        return close();
+    }
+
+    private Future<?> close() {
         NodeComponents opened = components;
+        components = null;
         if (opened == null) {
             return Future.succeededFuture();
         }

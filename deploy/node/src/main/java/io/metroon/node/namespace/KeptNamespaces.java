@@ -31,10 +31,9 @@ public final class KeptNamespaces implements KeptStates {
      * @throws IOException if the disk fails
      */
     public static void writeSnapshot(NodeDirectory home) throws IOException {
-        NamespaceStore store = new NamespaceStore(
-                MapDbRunFiles.open(home.store(), NoSpaceException::isCauseOf, damage -> {}),
-                Runnable::run,
-                Long.MAX_VALUE);
+        MapDbRunFiles files = MapDbRunFiles.open(home.store(), NoSpaceException::isCauseOf, damage -> {});
+        files.hold();
+        NamespaceStore store = new NamespaceStore(files, Runnable::run, Long.MAX_VALUE);
         Namespace namespace = new Namespace(store, Limits.DEFAULT);
         try {
             LossOfQuorumRecovery.writeKeptState(

@@ -21,6 +21,7 @@ import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.SplitBatch;
 import io.metroon.namespace.TrashChange;
 import io.metroon.namespace.codec.CommandCodec;
+import io.metroon.namespace.store.DamagedStoreException;
 import io.metroon.namespace.store.Digest;
 import io.metroon.namespace.store.NamespaceState;
 import io.metroon.namespace.tree.Namespace;
@@ -269,6 +270,10 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         if (cause instanceof ReplicaException refused) {
             return new ServiceException(kind(refused.kind()), String.valueOf(refused.getMessage()));
+        }
+        if (cause instanceof DamagedStoreException) {
+            return new ServiceException(
+                    ServiceException.Kind.UNAVAILABLE, "the files of this node are damaged; ask another node");
         }
         return cause;
     }

@@ -1,0 +1,214 @@
+package io.metroon.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.metroon.namespace.mapdb.MapDbRunFiles;
+import io.metroon.namespace.store.NamespaceStore;
+import io.metroon.namespace.store.Row;
+import io.metroon.namespace.store.SavedState;
+import io.metroon.namespace.store.Table;
+import io.metroon.node.config.NodeConfig;
+import io.metroon.node.config.NodeDirectory;
+import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxExtension;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Nodes whose namespace's files are damaged, or fill the disk. */
+@ExtendWith(VertxExtension.class)
+class DamagedStoreTest {
+    private static final int FILES = 20;
+
+    private final ConditionFactory soon =
+            Awaitility.await().atMost(180, TimeUnit.SECONDS).ignoreExceptions();
+    private final List<String> deployed = new ArrayList<>();
+    private Vertx vertx;
+    private InProcessNodes nodes;
+
+    @BeforeEach
+    void prepare(Vertx given, @TempDir Path directory) {
+        vertx = given;
+        nodes = new InProcessNodes(vertx, directory);
+    }
+
+    @AfterEach
+    void stopAll() {
+        deployed.forEach(id -> vertx.undeploy(id).await());
+    }
+
+    private static String content(int file) {
+        return ("<" + file + ">").repeat(10_000);
+    }
+
+    /** Writes files, and stops node 1, which puts them into a run. */
+    private NodeConfig fillAndStopFirst(List<NodeConfig> cluster, int files) {
+        cluster.forEach(node -> deployed.add(nodes.deploy(node)));
+        NodeConfig first = cluster.get(0);
+        for (int file = 0; file < files; file++) {
+            int number = file;
+            soon.pollDelay(0, TimeUnit.SECONDS)
+                    .until(() -> nodes.send(first, "PUT", "/v1/content/f" + number, content(number))
+                                    .statusCode()
+                            < 300);
+        }
+        vertx.undeploy(deployed.remove(0)).await();
+        return first;
+    }
+
+    private void start(NodeConfig node) {
+        deployed.add(nodes.deploy(node));
+        nodes.awaitReady(node);
+    }
+
+    private static List<Path> files(NodeConfig node, String ending) throws IOException {
+        try (Stream<Path> all = Files.list(new NodeDirectory(node.data()).store())) {
+            return all.filter(file -> file.toString().endsWith(ending)).toList();
+        }
+    }
+
+    private static void flip(NodeConfig node, int file) throws IOException {
+        for (Path run : files(node, ".run")) {
+            int at = Files.readString(run, StandardCharsets.ISO_8859_1)
+                    .indexOf(content(file).substring(0, 100));
+            try (RandomAccessFile open = new RandomAccessFile(run.toFile(), "rw")) {
+                if (at >= 0) {
+                    open.seek(at);
+                    open.write('=');
+                }
+            }
+        }
+    }
+
+    private void awaitContent(NodeConfig node, String name, int file) {
+        HttpResponse<String> answer =
+                soon.until(() -> nodes.send(node, "GET", "/v1/content/" + name), got -> got.statusCode() == 200);
+        assertThat(answer.body().equals(content(file)))
+                .as("the content of %s", name)
+                .isTrue();
+    }
+
+    @Test
+    void damage_foundByAReadOrByACommand_isRepairedFromAPeer() throws Exception {
+        List<NodeConfig> cluster = nodes.found(3);
+        NodeConfig first = fillAndStopFirst(cluster, FILES);
+        start(first);
+        awaitContent(first, "f5", 5);
+
+        flip(first, 5);
+        assertThat(nodes.send(first, "GET", "/v1/content/f5").statusCode()).isEqualTo(503);
+        awaitContent(first, "f5", 5);
+
+        flip(first, 7);
+        soon.until(() -> nodes.send(cluster.get(1), "DELETE", "/v1/fs/f7").statusCode() == 404);
+        soon.until(() -> nodes.send(first, "GET", "/v1/fs/f7").statusCode() == 404);
+        awaitContent(first, "f8", 8);
+    }
+
+    @Test
+    @Tag("full")
+    void damage_foundAtTheStart_needsNoSecondStart() throws Exception {
+        NodeConfig first = fillAndStopFirst(nodes.found(3), FILES);
+        for (Path run : files(first, ".run")) {
+            Files.write(run, new byte[(int) Files.size(run)]);
+        }
+
+        start(first);
+
+        awaitContent(first, "f5", 5);
+    }
+
+    @Test
+    @Tag("full")
+    void damage_foundWhileTheLogIsApplied_needsNoSecondStart() throws Exception {
+        NodeConfig only = fillAndStopFirst(nodes.found(1), FILES);
+        Path directory = new NodeDirectory(only.data()).store();
+        Path earlier = Files.createDirectory(only.data().resolveSibling("earlier"));
+        for (Path file : files(only, "")) {
+            Files.copy(file, earlier.resolve(file.getFileName()));
+        }
+        start(only);
+        assertThat(nodes.send(only, "DELETE", "/v1/fs/f5").statusCode()).isLessThan(300);
+        vertx.undeploy(deployed.remove(0)).await();
+        // As after a kill: only the log has the deletion.
+        Files.move(directory, only.data().resolveSibling("later"));
+        Files.move(earlier, directory);
+        flip(only, 5);
+
+        start(only);
+
+        assertThat(nodes.send(only, "GET", "/v1/fs/f5").statusCode()).isEqualTo(404);
+        awaitContent(only, "f6", 6);
+    }
+
+    @Test
+    @Tag("full")
+    void aWrongRowWithValidChecksums_isFoundByTheScrub_andNothingIsLeftBehind() throws Exception {
+        NodeConfig first = fillAndStopFirst(nodes.found(3), FILES);
+        Path directory = new NodeDirectory(first.data()).store();
+        NamespaceStore store = new NamespaceStore(
+                MapDbRunFiles.open(directory, failure -> false, damage -> {}), Runnable::run, 1 << 20);
+        SavedState saved = store.saved();
+        store.noteWith(saved::note);
+        for (Table table : Table.values()) {
+            store.scan(table, new byte[0]).forEachRemaining(row -> spoil(store, table, row));
+        }
+        store.publish(saved.head());
+        store.seal();
+        Files.writeString(directory.resolve("99.run.damaged"), "of an earlier repair");
+
+        start(first);
+
+        assertThat(nodes.send(first, "GET", "/v1/content/f5").body()).contains("=");
+        soon.until(() -> nodes.send(first, "GET", "/v1/content/f5").body().equals(content(5)));
+        soon.until(() -> files(first, ".damaged").isEmpty());
+        for (int node = 1; node <= 3; node++) {
+            soon.until(nodes.directory(node).resolve("snapshots").toFile()::list, names -> names.length == 0);
+        }
+    }
+
+    private static void spoil(NamespaceStore store, Table table, Row row) {
+        String value = new String(row.value(), StandardCharsets.ISO_8859_1);
+        store.put(table, row.key(), value.replace("<5><5>", "<5>=5>").getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    @Test
+    @Tag("full")
+    void onAFullDisk_deletingAllFiles_givesTheirSpaceBack() throws Exception {
+        int files = 400;
+        NodeConfig node = fillAndStopFirst(nodes.found(1), files);
+        assertThat(bytesOfRuns(node)).isGreaterThan(16 << 20);
+        // No disk has so much headroom.
+        start(new NodeConfig(1, node.data(), node.members(), Integer.MAX_VALUE, null, node.content()));
+
+        for (int file = 0; file < files; file++) {
+            assertThat(nodes.send(node, "DELETE", "/v1/fs/f" + file).statusCode())
+                    .isLessThan(300);
+        }
+
+        soon.until(() -> bytesOfRuns(node) <= 4 << 20);
+        soon.until(() -> Files.readAllLines(Path.of("/proc/self/maps")).stream()
+                .noneMatch(line -> line.contains(node.data().toString()) && line.endsWith("(deleted)")));
+    }
+
+    private static long bytesOfRuns(NodeConfig node) throws IOException {
+        return files(node, ".run").stream()
+                .mapToLong(run -> run.toFile().length())
+                .sum();
+    }
+}
