@@ -14,10 +14,12 @@ import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.Stat;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Snapshots of directories. Every directory can have some, so it makes no difference whether HDFS' clients allow them. */
@@ -148,20 +150,49 @@ final class SnapshotOperations {
         if (from.isEmpty() && to.isEmpty()) {
             throw HdfsRequest.invalid("oldsnapshotname", "one of the two states must be a snapshot");
         }
-        boolean backwards = from.isEmpty();
-        Name first = name(request, backwards ? "snapshotname" : "oldsnapshotname");
-        Name second = backwards || to.isEmpty() ? null : name(request, "snapshotname");
-        return all(request, first, second, null, new ArrayList<>())
-                .map(found -> HdfsResponses.object("SnapshotDiffReport", json -> {
-                    json.writeStringField("snapshotRoot", request.path().toString());
-                    json.writeStringField("fromSnapshot", from);
-                    json.writeStringField("toSnapshot", to);
-                    json.writeArrayFieldStart("diffList");
-                    for (Difference difference : found) {
-                        write(json, request.path(), backwards ? reversed(difference) : difference);
-                    }
-                    json.writeEndArray();
-                }));
+        return isBackwards(request, from, to).compose(backwards -> {
+            Name older = name(request, backwards ? "snapshotname" : "oldsnapshotname");
+            Name newer = from.isEmpty() || to.isEmpty()
+                    ? null
+                    : name(request, backwards ? "oldsnapshotname" : "snapshotname");
+            return all(request, older, newer, null, new ArrayList<>())
+                    .compose(found -> Objects.requireNonNull(Vertx.currentContext())
+                            .executeBlocking(() -> report(request.path(), from, to, found, backwards), false));
+        });
+    }
+
+    /** Whether the first state is the newer one. */
+    private static Future<Boolean> isBackwards(HdfsRequest request, String from, String to) {
+        if (from.isEmpty() || to.isEmpty()) {
+            return Future.succeededFuture(from.isEmpty());
+        }
+        return request.call().query(new Query.GetSnapshots(request.path())).map(answer -> {
+            List<DirectorySnapshot> all = ((Reply.Snapshots) HdfsResponses.found(answer)).snapshots();
+            return revision(all, name(request, "oldsnapshotname")) > revision(all, name(request, "snapshotname"));
+        });
+    }
+
+    /** 0 for an unknown snapshot, which the comparison refuses. */
+    private static long revision(List<DirectorySnapshot> all, Name name) {
+        return all.stream()
+                .filter(one -> one.name().equals(name))
+                .mapToLong(DirectorySnapshot::revision)
+                .findAny()
+                .orElse(0);
+    }
+
+    private static Response report(
+            FilePath directory, String from, String to, List<Difference> found, boolean backwards) {
+        return HdfsResponses.object("SnapshotDiffReport", json -> {
+            json.writeStringField("snapshotRoot", directory.toString());
+            json.writeStringField("fromSnapshot", from);
+            json.writeStringField("toSnapshot", to);
+            json.writeArrayFieldStart("diffList");
+            for (DiffReport.Entry entry : DiffReport.of(directory, found)) {
+                write(json, backwards ? entry.reversed() : entry);
+            }
+            json.writeEndArray();
+        });
     }
 
     private static Future<List<Difference>> all(
@@ -180,41 +211,13 @@ final class SnapshotOperations {
                 });
     }
 
-    private static Difference reversed(Difference difference) {
-        Difference.Kind kind = switch (difference.kind()) {
-            case CREATED -> Difference.Kind.DELETED;
-            case DELETED -> Difference.Kind.CREATED;
-            case UPDATED, MOVED -> difference.kind();
-        };
-        return new Difference(kind, difference.type(), difference.inode(), difference.to(), difference.from());
-    }
-
-    private static void write(JsonGenerator json, FilePath root, Difference difference) throws IOException {
-        boolean moved = difference.kind() == Difference.Kind.MOVED;
-        FilePath source = difference.from() != null ? difference.from() : difference.to();
+    private static void write(JsonGenerator json, DiffReport.Entry entry) throws IOException {
         json.writeStartObject();
-        json.writeStringField(
-                "type",
-                switch (difference.kind()) {
-                    case CREATED -> "CREATE";
-                    case DELETED -> "DELETE";
-                    case UPDATED -> "MODIFY";
-                    case MOVED -> "RENAME";
-                });
-        json.writeStringField("sourcePath", below(root, source));
-        if (moved) {
-            json.writeStringField("targetPath", below(root, difference.to()));
+        json.writeStringField("type", entry.type().name());
+        json.writeStringField("sourcePath", entry.source());
+        if (entry.target() != null) {
+            json.writeStringField("targetPath", entry.target());
         }
         json.writeEndObject();
-    }
-
-    /** A path relative to the directory; empty for itself. */
-    private static String below(FilePath root, @Nullable FilePath path) {
-        int depth = root.names().size();
-        return path == null || path.names().size() <= depth
-                ? ""
-                : new FilePath(path.names().subList(depth, path.names().size()))
-                        .toString()
-                        .substring(1);
     }
 }

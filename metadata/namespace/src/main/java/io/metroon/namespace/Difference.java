@@ -3,7 +3,8 @@ package io.metroon.namespace;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What differs between two states of a directory. Of a created or deleted directory only itself is told, not what is in it.
+ * What differs between two states of a directory. A created or deleted directory stands for all that is in it. docs/snapshots.md says
+ * how differences are applied.
  *
  * @param type of the entry
  * @param inode its number
@@ -23,7 +24,7 @@ public record Difference(
         CREATED,
         /** It is only in the first state. */
         DELETED,
-        /** Its content or attributes have changed. The names in a directory are told by themselves. */
+        /** Its content or attributes have changed. The names in a directory are told by themselves, and imply a new time of modification. */
         UPDATED,
         /** It has another path. */
         MOVED

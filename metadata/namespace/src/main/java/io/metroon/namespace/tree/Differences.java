@@ -69,7 +69,7 @@ final class Differences {
      */
     record Side(TreeView tree, long revision) {}
 
-    private record Found(Difference difference, long contentVersion) {}
+    private record Found(Difference difference, Inode inode) {}
 
     /**
      * A comparison.
@@ -164,11 +164,11 @@ final class Differences {
             // It was created, deleted or moved away with all that is in it.
             return null;
         }
-        if (Arrays.equals(after, START)) {
-            compareAttributes(directory, source, target);
-        }
         byte[] last = after;
         NavigableSet<Name> names = changedNames(directory, last);
+        if (Arrays.equals(after, START)) {
+            compareAttributes(directory, source, target, names);
+        }
         while (!names.isEmpty()) {
             for (Name name : names) {
                 last = name.bytes();
@@ -241,16 +241,42 @@ final class Differences {
         return names;
     }
 
-    private void compareAttributes(long directory, Location before, Location after) {
+    private void compareAttributes(long directory, Location before, Location after, NavigableSet<Name> changed) {
         Inode one = from.tree().directory(directory);
         Inode other = to.tree().directory(directory);
-        boolean same = one.mode() == other.mode()
-                && one.owner().equals(other.owner())
-                && one.group().equals(other.group())
-                && haveSameXattrs(one, other);
-        if (!same) {
+        // A name that is told implies that the time of its directory has changed.
+        if (!haveSameAttributes(one, other)
+                || (one.mtimeNanos() != other.mtimeNanos() && haveSameEntries(directory, changed))) {
             add(Kind.UPDATED, other, before, after);
         }
+    }
+
+    /** All that users can set, apart from the time of modification. */
+    private boolean haveSameAttributes(Inode one, Inode other) {
+        return one.mode() == other.mode()
+                && one.owner().equals(other.owner())
+                && one.group().equals(other.group())
+                && one.atimeNanos() == other.atimeNanos()
+                && haveSameXattrs(one, other);
+    }
+
+    /** Of very many changed names these are only the first, and then a directory may be told although it need not be. */
+    private boolean haveSameEntries(long directory, NavigableSet<Name> names) {
+        for (Name name : names) {
+            Dentry one = from.tree().lookup(directory, name.bytes());
+            Dentry other = to.tree().lookup(directory, name.bytes());
+            if (one == null ? other != null : other == null || one.inode() != other.inode()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Whether a file or symlink has changed by more than a move, which raises its version too. */
+    private boolean hasChanged(Inode one, Inode other) {
+        return one.contentVersion() != other.contentVersion()
+                || one.mtimeNanos() != other.mtimeNanos()
+                || !haveSameAttributes(one, other);
     }
 
     private boolean haveSameXattrs(Inode one, Inode other) {
@@ -281,8 +307,7 @@ final class Differences {
 
     private void add(Kind kind, Inode inode, @Nullable Location before, @Nullable Location after) {
         found.add(new Found(
-                new Difference(kind, inode.type(), inode.shownNumber(), pathOf(before), pathOf(after)),
-                inode.contentVersion()));
+                new Difference(kind, inode.type(), inode.shownNumber(), pathOf(before), pathOf(after)), inode));
     }
 
     private @Nullable FilePath pathOf(@Nullable Location location) {
@@ -325,7 +350,7 @@ final class Differences {
                 FilePath source = origin.difference().from();
                 differences.add(
                         new Difference(Kind.MOVED, difference.type(), difference.inode(), source, difference.to()));
-                if (difference.type() != EntryType.DIRECTORY && origin.contentVersion() != one.contentVersion()) {
+                if (difference.type() != EntryType.DIRECTORY && hasChanged(origin.inode(), one.inode())) {
                     differences.add(new Difference(
                             Kind.UPDATED, difference.type(), difference.inode(), source, difference.to()));
                 }

@@ -317,10 +317,8 @@ final class ModelSnapshots implements SnapshotChange.Handler<String> {
             if (other == null || !one.isDirectory()) {
                 return;
             }
-            if (one.mode != other.mode
-                    || !one.owner.equals(other.owner)
-                    || !one.group.equals(other.group)
-                    || !one.xattrs.equals(other.xattrs)) {
+            if (!haveSameAttributes(one, other)
+                    || (one.mtime != other.mtime && entries(one).equals(entries(other)))) {
                 differences.add("UPDATED " + shown(from, identity) + " " + shown(to, identity));
             }
             one.children.forEach((name, child) -> {
@@ -342,13 +340,30 @@ final class ModelSnapshots implements SnapshotChange.Handler<String> {
             Node other = made.get(identity);
             String ends = from.get(identity) + " " + (other == null ? null : to.get(identity));
             differences.add((other == null ? "DELETED " : "MOVED ") + ends);
-            if (other != null && !one.isDirectory() && one.contentVersion != other.contentVersion) {
+            if (other != null
+                    && !one.isDirectory()
+                    && (one.contentVersion != other.contentVersion
+                            || one.mtime != other.mtime
+                            || !haveSameAttributes(one, other))) {
                 differences.add("UPDATED " + ends);
             }
         });
         made.keySet().removeAll(gone.keySet());
         made.keySet().forEach(identity -> differences.add("CREATED null " + to.get(identity)));
         return differences;
+    }
+
+    private static boolean haveSameAttributes(Node one, Node other) {
+        return one.mode == other.mode
+                && one.owner.equals(other.owner)
+                && one.group.equals(other.group)
+                && one.xattrs.equals(other.xattrs);
+    }
+
+    private static Map<String, Object> entries(Node directory) {
+        Map<String, Object> entries = new HashMap<>();
+        directory.children.forEach((name, child) -> entries.put(name, child.identity));
+        return entries;
     }
 
     private static String shown(Map<Object, String> paths, Object identity) {
