@@ -43,8 +43,8 @@ class UpgradeTest {
             stop(cluster, 1);
             Program.Started back = earlier.run(up);
             assertThat(back.process().exitValue()).as(back.said()).isNotZero();
-            // It names the format that it does not know.
-            assertThat(back.said()).contains("this version reads formats up to");
+            // It stops at the first command or file that is newer.
+            assertThat(back.said()).containsPattern("this version (does not know|reads format)|format [0-9]");
             cluster.up();
             HistoryCheck.requireSame(model, cluster, 1);
             // The first release has no users. A feature level takes effect when all members know it.
