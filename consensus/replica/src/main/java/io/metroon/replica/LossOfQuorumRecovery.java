@@ -3,6 +3,7 @@ package io.metroon.replica;
 import io.metroon.consensus.Ballot;
 import io.metroon.consensus.Entry;
 import io.metroon.consensus.EntryKind;
+import io.metroon.consensus.Hash128;
 import io.metroon.consensus.LogRecord;
 import io.metroon.consensus.Vote;
 import io.metroon.consensus.epoch.EpochConfig;
@@ -17,8 +18,10 @@ import io.metroon.replica.log.StoreRefusedException;
 import io.metroon.replica.log.WriteAheadLog;
 import io.metroon.replica.snapshot.SnapshotStore;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 
@@ -29,10 +32,15 @@ import java.util.stream.LongStream;
  */
 public final class LossOfQuorumRecovery {
     private static final String SNAPSHOTS = "snapshots";
+    private static final String LOG = "log";
+    private static final String NEXT_LOG = "log.next";
+    private static final String FORMER_LOG = "log.former";
     /** Epoch numbers that are skipped, since lost members may have begun epochs that the survivor doesn't know. */
     private static final long EPOCHS_SKIPPED = 1_000;
     /** Of values after a damaged one, which are dropped anyway. */
     private static final long WAITING_BYTES_MAX = 1 << 20;
+
+    private static final int APPLIED_BYTES_MAX = 1 << 20;
 
     private final Disk disk;
     private final LogSettings settings;
@@ -110,7 +118,7 @@ public final class LossOfQuorumRecovery {
                 SnapshotStore.open(disk, SNAPSHOTS, meta.identity().cluster());
         long snapshotSlot =
                 store.newestWhole().map(SnapshotStore.Snapshot::slot).orElse(0L);
-        return WriteAheadLog.open(disk, "log", settings, meta, snapshotSlot, store.stateSlot(), WAITING_BYTES_MAX);
+        return WriteAheadLog.open(disk, LOG, settings, meta, snapshotSlot, store.stateSlot(), WAITING_BYTES_MAX);
     }
 
     private Assessment assess(RecoveredLog opened) throws IOException {
@@ -199,6 +207,60 @@ public final class LossOfQuorumRecovery {
         MetaFile file = MetaFile.load(disk);
         file.write(file.meta().with(alone, Ballot.NONE));
         return alone;
+    }
+
+    /**
+     * As {@link #proceed(Assessment)}, and the new epoch goes on after a much later slot, so that the slots of the changes that are
+     * given up are not used again. The survivor gets a snapshot there, and an empty log, since one log can't span that far.
+     *
+     * @param machine empty; the survivor's snapshot and log are applied to it
+     * @param slot beyond all that the lost members can have reached
+     */
+    public <R> EpochConfig proceed(Assessment agreed, StateMachine<R> machine, long slot) throws IOException {
+        Applier<R> applier = new Applier<>(machine, ReplicaSettings.DEFAULT, Observer.NONE, meta.initial());
+        SnapshotStore store =
+                SnapshotStore.open(disk, SNAPSHOTS, meta.identity().cluster());
+        Optional<SnapshotStore.Snapshot> newest = store.newestWhole();
+        if (newest.isPresent()) {
+            try (InputStream in = newest.get().openStream()) {
+                applier.load(newest.get().manifest(), in);
+            }
+        }
+        try (WriteAheadLog log = open().log()) {
+            while (applier.slot() < agreed.keptUpTo()) {
+                List<Entry> entries = log.read(applier.slot() + 1, agreed.keptUpTo(), APPLIED_BYTES_MAX);
+                if (entries.isEmpty()) {
+                    throw new IOException("the entry of slot " + (applier.slot() + 1) + " can't be read from the log");
+                }
+                applier.apply(entries, () -> {});
+            }
+        }
+        // Of an attempt that was interrupted. The log in use has just been read.
+        deleteLog(NEXT_LOG);
+        deleteLog(FORMER_LOG);
+        EpochConfig alone = proceed(agreed);
+        WriteAheadLog.format(disk, NEXT_LOG, settings, MetaFile.load(disk).meta(), slot);
+        machine.skip(slot, 0);
+        try (StateMachine.Frozen state = machine.freeze()) {
+            store.write(slot, applier.runningHash().then(new Hash128(slot, 0)), alone, out -> {
+                Applier.writeFirstHeader(slot, out);
+                state.writeTo(out);
+            });
+        }
+        disk.rename(LOG, FORMER_LOG);
+        disk.rename(NEXT_LOG, LOG);
+        disk.syncDirectory("");
+        deleteLog(FORMER_LOG);
+        return alone;
+    }
+
+    private void deleteLog(String directory) throws IOException {
+        if (disk.exists(directory)) {
+            for (String name : disk.list(directory)) {
+                disk.delete(directory + "/" + name);
+            }
+            disk.delete(directory);
+        }
     }
 
     private EpochConfig alone(EpochConfig last, long slot) {

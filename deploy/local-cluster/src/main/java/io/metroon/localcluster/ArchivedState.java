@@ -1,16 +1,10 @@
 package io.metroon.localcluster;
 
-import io.metroon.cli.console.Unfinished;
 import io.metroon.consensus.Hash128;
-import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.namespace.Chunk;
-import io.metroon.namespace.Limits;
-import io.metroon.namespace.mapdb.MapDbRunFiles;
 import io.metroon.namespace.store.DamagedSnapshotException;
 import io.metroon.namespace.store.Digest;
 import io.metroon.namespace.store.NamespaceState;
-import io.metroon.namespace.store.NamespaceStore;
-import io.metroon.namespace.store.RunFiles;
 import io.metroon.namespace.store.StateHeader;
 import io.metroon.namespace.tree.Namespace;
 import io.metroon.namespace.tree.StateReader;
@@ -18,7 +12,6 @@ import io.metroon.node.archive.Archive;
 import io.metroon.node.archive.History;
 import io.metroon.node.backup.ContentReader;
 import io.metroon.replica.Replica;
-import io.metroon.replica.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -31,21 +24,15 @@ import java.util.Iterator;
  * chunks. Not thread-safe.
  */
 public final class ArchivedState implements AutoCloseable {
-    private static final int HEAP_TO_STORE_MEMORY = 16;
-
     private final Archive archive;
-    private final Unfinished directory;
+    private final ScratchNamespace scratch;
     private final Namespace namespace;
 
     private ArchivedState(Archive archive) throws IOException {
         this.archive = archive;
-        directory = Unfinished.nextTo(
+        scratch = new ScratchNamespace(
                 Path.of(System.getProperty("java.io.tmpdir"), "metroon-replay-" + System.getProperty("user.name")));
-        // A damaged file fails the read that finds it.
-        RunFiles files =
-                MapDbRunFiles.open(directory.createDirectory().resolve("store"), failure -> false, damage -> {});
-        long memoryBytes = Runtime.getRuntime().maxMemory() / HEAP_TO_STORE_MEMORY;
-        namespace = new Namespace(new NamespaceStore(files, Runnable::run, memoryBytes), Limits.DEFAULT);
+        namespace = scratch.namespace();
     }
 
     /**
@@ -53,8 +40,8 @@ public final class ArchivedState implements AutoCloseable {
      *
      * @throws IOException naming what is missing or damaged
      */
-    public static ArchivedState of(Archive archive, History history, long revision) throws IOException {
-        ArchivedState state = new ArchivedState(archive);
+    public static ArchivedState of(History history, long revision) throws IOException {
+        ArchivedState state = new ArchivedState(history.archive());
         try {
             history.replay(revision, state.namespace);
             return state;
@@ -84,7 +71,7 @@ public final class ArchivedState implements AutoCloseable {
      * @throws IOException naming what is wrong
      */
     public BackupCheck.ChunkTotal check() throws IOException {
-        Path snapshot = directory.path().resolve("snapshot");
+        Path snapshot = scratch.directory().resolve("snapshot");
         try (OutputStream out = Files.newOutputStream(snapshot)) {
             Namespace.writeSnapshot(namespace.state(), out);
         }
@@ -109,19 +96,17 @@ public final class ArchivedState implements AutoCloseable {
 
     private record AsBackup(Archive archive, NamespaceState state, boolean withoutContent) implements RestoreSource {
         @Override
-        public Hash128 verify() {
+        public State verify() {
             Digest digest = state.digest().digest();
-            return new Hash128(digest.high(), digest.low())
-                    .then(new Hash128(state.revision(), state.head().logClockMillis()));
+            return new State(
+                    state.revision(),
+                    new Hash128(digest.high(), digest.low())
+                            .then(new Hash128(state.revision(), state.head().logClockMillis())));
         }
 
         @Override
-        public SnapshotStore.Snapshot writeState(SnapshotStore into, EpochConfig epoch) throws IOException {
-            return into.write(
-                    state.revision(),
-                    verify(),
-                    epoch,
-                    out -> Namespace.writeSnapshot(state, Replica.beginSnapshot(state.revision(), out)));
+        public void writeState(OutputStream out) throws IOException {
+            Namespace.writeSnapshot(state, Replica.beginSnapshot(state.revision(), out));
         }
 
         @Override
@@ -141,8 +126,6 @@ public final class ArchivedState implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        try (directory) {
-            namespace.closeUnsaved();
-        }
+        scratch.close();
     }
 }

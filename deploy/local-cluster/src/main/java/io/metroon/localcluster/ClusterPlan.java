@@ -21,7 +21,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -37,7 +36,6 @@ import java.util.stream.IntStream;
  */
 public record ClusterPlan(Path directory) {
     private static final Path DATA = Path.of("/var/lib/metroon");
-    private static final Duration INIT_WITHIN = Duration.ofDays(1);
 
     /** By which a node can be reached on its own machine. */
     private static final List<String> LOCAL_NAMES = List.of("localhost", "127.0.0.1", "::1");
@@ -62,7 +60,7 @@ public record ClusterPlan(Path directory) {
         HttpSettings http = urls.isEmpty() ? HttpSettings.DEFAULT : HttpSettings.of(urls);
         Founding founding = new Founding(
                 new ClusterBootstrap(members, engine),
-                Instant.now().truncatedTo(ChronoUnit.SECONDS).plus(INIT_WITHIN));
+                Instant.now().truncatedTo(ChronoUnit.SECONDS).plus(Founding.INIT_WITHIN));
         Files.createDirectories(
                 Objects.requireNonNull(directory.toAbsolutePath().getParent()));
         try (Unfinished building = Unfinished.nextTo(directory)) {

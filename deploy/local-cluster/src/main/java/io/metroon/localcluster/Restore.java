@@ -2,11 +2,11 @@ package io.metroon.localcluster;
 
 import io.metroon.cli.console.Unfinished;
 import io.metroon.consensus.Hash128;
-import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.content.ChunkDirectory;
 import io.metroon.localcluster.BackupCheck.ChunkTotal;
 import io.metroon.namespace.Chunk;
 import io.metroon.namespace.store.DamagedSnapshotException;
+import io.metroon.namespace.store.RevisionJump;
 import io.metroon.namespace.tree.Namespace;
 import io.metroon.node.backup.ContentReader;
 import io.metroon.node.config.ClusterBootstrap;
@@ -16,10 +16,12 @@ import io.metroon.replica.Replica;
 import io.metroon.replica.disk.RealDisk;
 import io.metroon.replica.snapshot.BackupFile;
 import io.metroon.replica.snapshot.DamagedBackupException;
+import io.metroon.replica.snapshot.SnapshotManifest;
 import io.metroon.replica.snapshot.SnapshotStore;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,7 +33,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates a new cluster, with its own identity, from a backup.
+ * Creates a new cluster, with its own identity, from a backup. It has the digest of the backup, and its revisions go on after a
+ * {@link RevisionJump}.
  *
  * @param backup a file, or a revision of an archive
  * @param withoutContent whether to restore files whose content is not in the backup
@@ -47,7 +50,7 @@ public record Restore(RestoreSource backup, boolean withoutContent) {
     /**
      * The result of a restore.
      *
-     * @param revision at which the cluster starts
+     * @param revision of the backup
      * @param kept chunks of content that every node got
      * @param lacking chunks that no node got, since the backup only refers to them
      */
@@ -65,14 +68,14 @@ public record Restore(RestoreSource backup, boolean withoutContent) {
             throw LocalClusterException.refused(
                     "ENOTEMPTY", target.path() + " is not empty; restore creates a new cluster");
         }
-        backup.verify();
+        RestoreSource.State state = backup.verify();
         Files.createDirectories(Objects.requireNonNull(target.path().getParent()));
         try (Unfinished building = Unfinished.nextTo(target.path())) {
             Path directory = building.createDirectory();
             ClusterBootstrap founding = new ClusterBootstrap(plan.addresses());
             Map<Integer, NodeDirectory> homes = new TreeMap<>();
             plan.nodes().forEach(node -> homes.put(node.id(), NodeDirectory.of(directory, node.id())));
-            Restored restored = format(founding, homes);
+            Restored restored = format(founding, state, homes);
             plan.identified(founding.cluster().toString()).completed().write(directory);
             PrivateFiles.tighten(building.path(), 1);
             if (Files.exists(target.path())) {
@@ -85,15 +88,22 @@ public record Restore(RestoreSource backup, boolean withoutContent) {
 
     /** Formats the directory of one node, which accepts only members that begin with the same state. */
     Restored format(ClusterBootstrap founding, int node, NodeDirectory home) throws IOException, LocalClusterException {
-        return format(founding.beginningWith(backup.verify()), Map.of(node, home));
+        RestoreSource.State state = backup.verify();
+        return format(founding.beginningWith(first(founding, state).hash()), state, Map.of(node, home));
     }
 
-    private Restored format(ClusterBootstrap founding, Map<Integer, NodeDirectory> homes)
+    /** The state as the new cluster has it. The same on all its machines, which share the time of its founding. */
+    private static RestoreSource.State first(ClusterBootstrap founding, RestoreSource.State state) {
+        long revision = RevisionJump.after(state.revision(), founding.founded());
+        return new RestoreSource.State(revision, state.hash().then(new Hash128(revision, 0)));
+    }
+
+    private Restored format(ClusterBootstrap founding, RestoreSource.State state, Map<Integer, NodeDirectory> homes)
             throws IOException, LocalClusterException {
         List<ChunkDirectory> contents = new ArrayList<>();
         SnapshotStore.@Nullable Snapshot snapshot = null;
         for (NodeDirectory home : homes.values()) {
-            snapshot = fill(home, founding);
+            snapshot = fill(home, founding, first(founding, state));
             contents.add(ChunkDirectory.open(home.content()));
         }
         requireSound(Objects.requireNonNull(snapshot));
@@ -107,7 +117,7 @@ public record Restore(RestoreSource backup, boolean withoutContent) {
             founding.format(home.getKey(), home.getValue().root(), snapshot.slot());
         }
         ChunkTotal nothing = new ChunkTotal(0, 0);
-        return new Restored(snapshot.slot(), carried ? held : nothing, carried ? nothing : held);
+        return new Restored(state.revision(), carried ? held : nothing, carried ? nothing : held);
     }
 
     private void requireSound(SnapshotStore.Snapshot snapshot) throws IOException, LocalClusterException {
@@ -146,21 +156,27 @@ public record Restore(RestoreSource backup, boolean withoutContent) {
         }
     }
 
-    private SnapshotStore.Snapshot fill(NodeDirectory home, ClusterBootstrap founding) throws IOException {
+    private SnapshotStore.Snapshot fill(NodeDirectory home, ClusterBootstrap founding, RestoreSource.State first)
+            throws IOException {
         SnapshotStore snapshots = SnapshotStore.open(new RealDisk(home.root()), SNAPSHOTS, founding.cluster());
-        return backup.writeState(snapshots, founding.epoch());
+        return snapshots.write(
+                first.revision(),
+                first.hash(),
+                founding.epoch(),
+                out -> backup.writeState(new RenumberedState(out, first.revision())));
     }
 
     private record FileSource(Path file, BackupFile.Progress progress) implements RestoreSource {
         @Override
-        public Hash128 verify() throws IOException, LocalClusterException {
-            return BackupCheck.verify(file, progress).runningHash();
+        public State verify() throws IOException, LocalClusterException {
+            SnapshotManifest manifest = BackupCheck.verify(file, progress);
+            return new State(manifest.slot(), manifest.runningHash());
         }
 
         @Override
-        public SnapshotStore.Snapshot writeState(SnapshotStore into, EpochConfig epoch) throws IOException {
-            return BackupFile.restoreInto(
-                    () -> new BufferedInputStream(Files.newInputStream(file)), into, epoch, BackupFile.Progress.NONE);
+        public void writeState(OutputStream out) throws IOException {
+            BackupFile.extract(
+                    () -> new BufferedInputStream(Files.newInputStream(file)), out, BackupFile.Progress.NONE);
         }
 
         @Override

@@ -1,24 +1,27 @@
 package io.metroon.localcluster;
 
 import io.metroon.consensus.Hash128;
-import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.namespace.Chunk;
 import io.metroon.node.backup.ContentReader;
-import io.metroon.replica.snapshot.SnapshotStore;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.Iterator;
 
 /** What a new cluster begins with: a backup file, or a revision of an archive. Every method blocks. */
 public interface RestoreSource {
     /**
-     * Checks the source; called first.
+     * A state.
      *
-     * @return what tells its state from every other
+     * @param revision in the cluster that it comes from
+     * @param hash tells it from every other
      */
-    Hash128 verify() throws IOException, LocalClusterException;
+    record State(long revision, Hash128 hash) {}
 
-    /** Writes the state as the first snapshot of a node. */
-    SnapshotStore.Snapshot writeState(SnapshotStore into, EpochConfig epoch) throws IOException;
+    /** Checks the source; called first. */
+    State verify() throws IOException, LocalClusterException;
+
+    /** Writes the state as the snapshot of a replica. */
+    void writeState(OutputStream out) throws IOException;
 
     /**
      * Reads and checks the chunks of the state.

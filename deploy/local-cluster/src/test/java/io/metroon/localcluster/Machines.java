@@ -44,7 +44,7 @@ final class Machines implements AutoCloseable {
         }
         Founding founding = new Founding(
                 new ClusterBootstrap(members, EpochConfig.Engine.PAXOS),
-                Instant.now().plus(Duration.ofHours(1)));
+                Instant.now().plus(Founding.INIT_WITHIN));
         for (int node = 1; node <= count; node++) {
             Files.createDirectories(config(node).resolveSibling("."));
             NodeConfigFile.write(config(node), new NodeConfig(node, data(node), members));

@@ -112,7 +112,7 @@ class SeveralMachinesTest {
         try (Machines machines = new Machines(temporary.resolve("restored"), 2);
                 Archive archive = Archive.open(location)) {
             for (int node = 1; node <= 2; node++) {
-                try (ArchivedState state = ArchivedState.of(archive, new History(archive), revision)) {
+                try (ArchivedState state = ArchivedState.of(History.of(archive, null), revision)) {
                     assertThat(machines.firstStart(node)
                                     .restore(state.restore(false))
                                     .revision())
@@ -128,7 +128,10 @@ class SeveralMachinesTest {
     }
 
     private static void awaitArchived(Archive archive, long revision) {
-        Awaitility.await().atMost(TIMEOUT).ignoreExceptions().until(() -> new History(archive).newest() >= revision);
+        Awaitility.await()
+                .atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> History.of(archive, null).newest() >= revision);
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.metroon.replica.snapshot;
 
-import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.replica.disk.Checksum;
 import java.io.IOException;
 import java.io.InputStream;
@@ -118,29 +117,6 @@ public final class BackupFile {
         }
         try (InputStream in = source.open()) {
             return new BackupReader(in, Progress.NONE).read(to::write);
-        }
-    }
-
-    /**
-     * Writes the state of a file to a new store, as a snapshot of the store's own cluster. Content after the snapshot is ignored.
-     *
-     * @param into of a newly formatted data directory with an empty log
-     * @param epoch of the new cluster
-     * @return the snapshot, at the slot of the backup
-     * @throws DamagedBackupException naming the damaged part; nothing was written
-     */
-    public static SnapshotStore.Snapshot restoreInto(
-            Source source, SnapshotStore into, EpochConfig epoch, Progress progress) throws IOException {
-        SnapshotManifest manifest;
-        try (InputStream in = source.open()) {
-            manifest = verifyBeginning(in, progress);
-        }
-        try (InputStream in = source.open()) {
-            return into.write(
-                    manifest.slot(),
-                    manifest.runningHash(),
-                    epoch,
-                    out -> new BackupReader(in, Progress.NONE).read(out::write));
         }
     }
 

@@ -63,17 +63,6 @@ class BackupFileTest {
     }
 
     @Test
-    void restoredFile_isASnapshotOfTheNewCluster_withTheSameBytes() throws IOException {
-        SnapshotStore target = SnapshotStore.open(new MemoryDisk(4_096), "snapshots", new ClusterId(8, 8));
-        SnapshotStore.Snapshot restored =
-                BackupFile.restoreInto(() -> new ByteArrayInputStream(backup), target, EPOCH, BackupFile.Progress.NONE);
-        assertThat(restored.slot()).isEqualTo(42);
-        assertThat(restored.manifest().cluster()).isEqualTo(new ClusterId(8, 8));
-        assertThat(restored.manifest().runningHash()).isEqualTo(new Hash128(3, 4));
-        assertThat(restored.openStream().readAllBytes()).isEqualTo(content);
-    }
-
-    @Test
     void extract_writesTheState() throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         BackupFile.extract(() -> new ByteArrayInputStream(backup), out, BackupFile.Progress.NONE);
@@ -84,13 +73,11 @@ class BackupFileTest {
     void damagedFile_leavesTheTargetUntouched() throws IOException {
         byte[] damaged = backup.clone();
         damaged[backup.length - 100] ^= 1;
-        MemoryDisk untouched = new MemoryDisk(4_096);
-        SnapshotStore target = SnapshotStore.open(untouched, "snapshots", new ClusterId(8, 8));
-        int operations = untouched.operations();
-        assertThatThrownBy(() -> BackupFile.restoreInto(
-                        () -> new ByteArrayInputStream(damaged), target, EPOCH, BackupFile.Progress.NONE))
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        assertThatThrownBy(() ->
+                        BackupFile.extract(() -> new ByteArrayInputStream(damaged), out, BackupFile.Progress.NONE))
                 .isInstanceOf(DamagedBackupException.class);
-        assertThat(untouched.operations()).isEqualTo(operations);
+        assertThat(out.size()).isZero();
     }
 
     @Test

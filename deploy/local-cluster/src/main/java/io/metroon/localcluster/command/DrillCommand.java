@@ -15,7 +15,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code metroon drill}. */
@@ -30,12 +32,21 @@ public final class DrillCommand extends LocalCommand {
     @Parameters(paramLabel = "ARCHIVE", description = "Its directory or s3:// URL.")
     private String location = "";
 
+    @Option(
+            names = "--history",
+            paramLabel = "N",
+            description =
+                    "A history of the archive, if the cluster was copied or set back. Default: the one that began last.")
+    private @Nullable Integer historyNumber;
+
     @Override
     void run(Output out) throws IOException {
         long began = System.nanoTime();
         try (Archive archive = Archive.open(location)) {
             try {
-                out.result(drill(archive, began));
+                History history = History.of(archive, historyNumber);
+                history.choice().ifPresent(out::progress);
+                out.result(drill(history, began));
             } catch (IOException | RuntimeException e) {
                 reportFailure(archive, began, out);
                 throw e;
@@ -44,9 +55,8 @@ public final class DrillCommand extends LocalCommand {
         }
     }
 
-    private static Passed drill(Archive archive, long began) throws IOException {
-        History history = new History(archive);
-        try (ArchivedState state = ArchivedState.of(archive, history, history.newest())) {
+    private static Passed drill(History history, long began) throws IOException {
+        try (ArchivedState state = ArchivedState.of(history, history.newest())) {
             BackupCheck.ChunkTotal content = state.check();
             return new Passed(state.header(), content, history.ranges(), millisSince(began));
         }

@@ -49,6 +49,13 @@ public final class RestoreCommand extends LocalCommand {
             description = "A revision of the archive, or a time such as 2030-01-31T14:05:00Z. Default: the newest.")
     private @Nullable String at;
 
+    @Option(
+            names = "--history",
+            paramLabel = "N",
+            description =
+                    "A history of the archive, if the cluster was copied or set back. Default: the one that began last.")
+    private @Nullable Integer historyNumber;
+
     @Option(names = "--path", paramLabel = "PATH", description = "Restore only this, into a running cluster.")
     private @Nullable MetroonPath path;
 
@@ -99,9 +106,10 @@ public final class RestoreCommand extends LocalCommand {
     }
 
     private List<String> fromFile(Output out) throws IOException, LocalClusterException {
-        if (at != null || path != null) {
+        if (at != null || path != null || historyNumber != null) {
             throw LocalClusterException.usage(
-                    "--at and --path need an archive, a directory or an s3:// URL, and " + source + " is neither");
+                    "--history, --at and --path need an archive, a directory or an s3:// URL, and " + source
+                            + " is neither");
         }
         try (Progress progress = out.reading("restore")) {
             return restore(new Restore(PathArguments.local(source), withoutContent, progress::at));
@@ -110,9 +118,12 @@ public final class RestoreCommand extends LocalCommand {
 
     private List<String> fromArchive() throws IOException, LocalClusterException {
         try (Archive archive = Archive.open(source)) {
-            History history = new History(archive);
-            try (ArchivedState state = ArchivedState.of(archive, history, revision(history))) {
-                return path == null ? restore(state.restore(withoutContent)) : copy(state, path);
+            History history = History.of(archive, historyNumber);
+            try (ArchivedState state = ArchivedState.of(history, revision(history))) {
+                List<String> lines =
+                        new ArrayList<>(path == null ? restore(state.restore(withoutContent)) : copy(state, path));
+                history.choice().ifPresent(lines::add);
+                return lines;
             }
         }
     }

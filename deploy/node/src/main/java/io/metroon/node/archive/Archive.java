@@ -18,10 +18,14 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The objects of an archive. Bases, segments and chunks never change, and each is written after all that it needs. So a killed
- * writer leaves nothing that counts, and two writers need no lock. Thread-safe; every method blocks.
+ * writer leaves nothing that counts, and two writers need no lock.
+ *
+ * <p>An archive has one or more histories, numbered from 1, which share nothing but the owner and the last drill. An instance stands for
+ * one of them. {@link Lineage} decides which one a cluster continues. Thread-safe; every method blocks.
  */
 public final class Archive implements AutoCloseable {
     static final String BASES = "bases";
@@ -31,14 +35,17 @@ public final class Archive implements AutoCloseable {
     static final String LOST = "lost";
 
     private static final String OWNER = "owner";
+    private static final String HEAD = "head";
     private static final String DRILL = "drill";
     private static final int TEXT_BYTES_MAX = 256;
     private static final int PART_BYTES = 4 << 20;
     private static final byte[] MARKER = {'\n'};
-    private static final String FORMAT = "metroon archive 1\n";
-    private static final Pattern OWNER_FORM = Pattern.compile(FORMAT + "cluster (\\S+)\nepoch ([0-9]{1,18})\n");
+    private static final Pattern OWNER_FORM = Pattern.compile(
+            "metroon archive [12]\ncluster (\\S+)\nepoch ([0-9]{1,18})\n(?:histories ([1-9][0-9]{0,5})\n)?");
     private static final Pattern NUMBERED = Pattern.compile("([0-9]{16})-([0-9]{16})-([0-9]{16})");
 
+    private final ObjectStore root;
+    private final int history;
     private final ObjectStore store;
 
     /** Receives an object whose name consists of three numbers. */
@@ -46,8 +53,34 @@ public final class Archive implements AutoCloseable {
         void visit(long first, long second, long third, long bytes) throws IOException;
     }
 
-    Archive(ObjectStore store) {
-        this.store = store;
+    /** The first history. */
+    Archive(ObjectStore root) {
+        this(root, 1);
+    }
+
+    private Archive(ObjectStore root, int history) {
+        this.root = root;
+        this.history = history;
+        store = new Subdirectory(root, prefix(history));
+    }
+
+    private static String prefix(int history) {
+        return history == 1 ? "" : "history-" + history + '/';
+    }
+
+    /** Another history of the same archive. Closing one closes all. */
+    Archive history(int number) {
+        return new Archive(root, number);
+    }
+
+    /** The number of this history. */
+    int history() {
+        return history;
+    }
+
+    /** The number of the newest history; 0 if this is no archive yet. */
+    int histories() throws IOException {
+        return owner().map(Owner::histories).orElse(0);
     }
 
     /**
@@ -72,27 +105,35 @@ public final class Archive implements AutoCloseable {
         return store;
     }
 
-    private record Owner(String cluster, long epoch) {}
+    private record Owner(String cluster, long epoch, int histories) {
+        /** Releases that know only one history can use the archive until it has a second. */
+        String encode() {
+            String text =
+                    "metroon archive " + (histories == 1 ? 1 : 2) + "\ncluster " + cluster + "\nepoch " + epoch + '\n';
+            return histories == 1 ? text : text + "histories " + histories + '\n';
+        }
+    }
 
     private Optional<Owner> owner() throws IOException {
-        Optional<String> text = text(OWNER);
+        Optional<String> text = text(root, OWNER);
         if (text.isEmpty()) {
             return Optional.empty();
         }
         Matcher fields = OWNER_FORM.matcher(text.get());
         if (!fields.matches()) {
-            throw new IOException("the archive's object \"owner\" is damaged or of a newer release; this one knows \""
-                    + FORMAT.strip() + '"');
+            throw new IOException(
+                    "the archive's object \"owner\" is damaged or of a newer release; this one knows the formats 1 and 2");
         }
-        return Optional.of(new Owner(fields.group(1), Long.parseLong(fields.group(2))));
+        int histories = fields.group(3) == null ? 1 : Integer.parseInt(fields.group(3));
+        return Optional.of(new Owner(fields.group(1), Long.parseLong(fields.group(2)), histories));
     }
 
     /**
-     * Makes sure that the archive has the history of this cluster and no other.
+     * Makes sure that the archive belongs to this cluster.
      *
-     * @return whether it is new
+     * @return the number of its histories; 0 if it is new
      */
-    boolean claim(String cluster, long epoch) throws IOException {
+    int claim(String cluster, long epoch) throws IOException {
         Owner owner = owner().orElse(null);
         if (owner == null && catalog().newest() > 0) {
             throw new IOException(
@@ -104,9 +145,30 @@ public final class Archive implements AutoCloseable {
                     "it may have changes that recover-quorum gave up; keep it, and set another archive.location");
         }
         if (owner == null || owner.epoch() < epoch) {
-            put(OWNER, FORMAT + "cluster " + cluster + "\nepoch " + epoch + '\n');
+            put(root, OWNER, new Owner(cluster, epoch, owner == null ? 1 : owner.histories()).encode());
         }
-        return owner == null;
+        return owner == null ? 0 : owner.histories();
+    }
+
+    /** Begins a further history, which is empty. */
+    Archive branch() throws IOException {
+        Owner owner = owner().orElseThrow(() -> new IOException("its object \"owner\" is gone"));
+        Archive next = history(owner.histories() + 1);
+        // Of two writers that changed the owner at once, the number of one may be lost.
+        while (next.catalog().newest() > 0) {
+            next = history(next.history + 1);
+        }
+        put(root, OWNER, new Owner(owner.cluster(), owner.epoch(), next.history).encode());
+        return next;
+    }
+
+    /** What the last writer of this history has left as its sign; empty if there is none. */
+    String head() throws IOException {
+        return text(store, HEAD).orElse("");
+    }
+
+    void setHead(String sign) throws IOException {
+        put(store, HEAD, sign);
     }
 
     List<Base> bases() throws IOException {
@@ -166,8 +228,22 @@ public final class Archive implements AutoCloseable {
             }
             return entries;
         } catch (IOException e) {
-            throw new IOException("the archive's " + name(segment) + " is damaged: " + e.getMessage(), e);
+            throw new DamagedException(describe(name(segment)) + " is damaged: " + e.getMessage(), e);
         }
+    }
+
+    /** The store has answered, but an object is missing or wrong. */
+    static final class DamagedException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        DamagedException(String message, @Nullable IOException cause) {
+            super(message, cause);
+        }
+    }
+
+    /** An object of this history, for messages. */
+    String describe(String name) {
+        return "the archive's " + prefix(history) + name;
     }
 
     /** Writes the parts of a base, which counts only after {@link #commit}. Fails after any part if {@code stopped}. */
@@ -252,7 +328,7 @@ public final class Archive implements AutoCloseable {
     public byte[] chunk(Chunk chunk) throws IOException {
         byte[] bytes = require(name(CHUNKS, chunk), chunk.length() + 1);
         if (!Hashes.match(chunk, bytes)) {
-            throw new IOException("the archive's " + name(CHUNKS, chunk) + " is damaged: its hash differs");
+            throw new IOException(describe(name(CHUNKS, chunk)) + " is damaged: its hash differs");
         }
         return bytes;
     }
@@ -264,27 +340,27 @@ public final class Archive implements AutoCloseable {
 
     /** Leaves the result of a drill for the leader, which shows it in its metrics. */
     public void report(DrillResult result) throws IOException {
-        put(DRILL, result.encode());
+        put(root, DRILL, result.encode());
     }
 
     Optional<DrillResult> lastDrill() throws IOException {
-        return text(DRILL).map(DrillResult::decode);
+        return text(root, DRILL).map(DrillResult::decode);
     }
 
-    private void put(String name, String text) throws IOException {
+    private static void put(ObjectStore store, String name, String text) throws IOException {
         store.put(name, text.getBytes(StandardCharsets.US_ASCII));
     }
 
-    private Optional<String> text(String name) throws IOException {
+    private static Optional<String> text(ObjectStore store, String name) throws IOException {
         return store.get(name, TEXT_BYTES_MAX).map(bytes -> new String(bytes, StandardCharsets.US_ASCII));
     }
 
     private byte[] require(String name, int bytesMax) throws IOException {
-        return store.get(name, bytesMax).orElseThrow(() -> new IOException("the archive's " + name + " is missing"));
+        return store.get(name, bytesMax).orElseThrow(() -> new DamagedException(describe(name) + " is missing", null));
     }
 
     @Override
     public void close() {
-        store.close();
+        root.close();
     }
 }

@@ -3,6 +3,7 @@ package io.metroon.node.archive;
 import io.metroon.namespace.Chunk;
 import io.metroon.namespace.store.NamespaceState;
 import io.metroon.namespace.tree.Namespace;
+import io.metroon.node.archive.Lineage.Relation;
 import io.metroon.node.config.ArchiveSettings;
 import io.metroon.node.content.NodeContent;
 import io.metroon.node.status.ArchiveStatus;
@@ -12,10 +13,13 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +27,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes the archive during one term of a leader. The log is written by the one thread that calls {@link #step}. Bases and retention,
  * which may take hours, run in the background. What it reports may be read on any thread.
+ *
+ * <p>It continues the history that is the cluster's past, and begins a new one if there is none. It signs the history after each segment.
+ * Another signature means that somebody else has written, a deposed leader or a copy of the cluster, and then it compares again.
  */
 final class ArchiveWriter {
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveWriter.class);
@@ -32,8 +39,11 @@ final class ArchiveWriter {
 
     private static final long MAINTENANCE_MILLIS = TimeUnit.HOURS.toMillis(1);
     private static final long RETRY_MILLIS = TimeUnit.MINUTES.toMillis(1);
+    /** So long after a history was last written, it raises an alarm in clusters that write another. */
+    private static final long RIVAL_MILLIS = TimeUnit.DAYS.toMillis(1);
 
-    private final Archive archive;
+    private static final Pattern SIGNATURE = Pattern.compile("([0-9]{1,18}) .*", Pattern.DOTALL);
+
     private final ArchiveSettings settings;
     private final Namespace namespace;
     private final Tail tail;
@@ -41,6 +51,17 @@ final class ArchiveWriter {
     private final Executor background;
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong lostChunks = new AtomicLong();
+    private final String name = UUID.randomUUID().toString();
+    /** The history that is written. */
+    private Archive archive;
+
+    private int histories;
+    private boolean continued;
+    private String head = "";
+    /** Nothing shows that the log of the history leads to this cluster's state, so only a base makes its next revisions safe. */
+    private volatile boolean needsBase;
+
+    private long rivalsReadMillis;
     private @Nullable Catalog catalog;
     private @Nullable CompletableFuture<Void> maintenance;
     private long maintainedMillis;
@@ -51,12 +72,16 @@ final class ArchiveWriter {
     private volatile Optional<DrillResult> drill = Optional.empty();
     private volatile String logAlarm = "";
     private volatile String maintenanceAlarm = "";
+    private volatile String historyAlarm = "";
 
     /** The node whose history is archived. Thread-safe. */
     interface Source {
         String cluster();
 
         long epoch();
+
+        /** Returns when this node has applied everything that the cluster had chosen at the call. Blocks. */
+        void catchUp() throws IOException;
 
         /** The bytes of a chunk; empty if no copy is left. Blocks. */
         Optional<byte[]> read(Chunk chunk) throws IOException;
@@ -88,12 +113,13 @@ final class ArchiveWriter {
     void step() {
         try {
             long nowMillis = source.nowMillis();
-            Catalog known = refresh();
+            Catalog known = refresh(true).orElseThrow();
+            noteRivals(nowMillis);
             try {
                 append(known);
             } finally {
                 // Also after a failure, since the store may be full.
-                maintain(!known.isWhole() || isBaseDue(known, nowMillis), nowMillis);
+                maintain(needsBase || !known.isWhole() || isBaseDue(known, nowMillis), nowMillis);
                 ranges = known.ranges();
             }
             boolean whole = known.isWhole();
@@ -119,24 +145,98 @@ final class ArchiveWriter {
         return !failing && (tail.isFilling() || (maintenance != null && maintenance.isDone()));
     }
 
-    /** Only writes the entries that the archive lacks. */
+    /** Only writes the entries that the archive lacks, and only to a history that is this node's past. Needs no quorum. */
     void flush() throws IOException {
-        append(refresh());
+        Optional<Catalog> known = refresh(false);
+        if (known.isPresent()) {
+            append(known.get());
+        }
     }
 
-    private Catalog refresh() throws IOException {
-        if (archive.claim(source.cluster(), source.epoch())) {
+    /** What the history has that is to be continued; empty if there is none and none may be begun. */
+    private Optional<Catalog> refresh(boolean mayBranch) throws IOException {
+        int count = archive.claim(source.cluster(), source.epoch());
+        if (count == 0) {
             LOG.info("a new archive begins at {}", settings.location());
-            catalog = null;
         }
         if (maintenance != null && maintenance.isDone()) {
             maintenance = null;
             catalog = null;
         }
-        if (catalog == null) {
-            catalog = archive.catalog();
+        if (catalog == null || count != histories || !archive.head().equals(head)) {
+            catalog = null;
+            rivalsReadMillis = 0;
+            histories = Math.max(1, count);
+            catalog = choose(mayBranch);
         }
-        return catalog;
+        return Optional.ofNullable(catalog);
+    }
+
+    private @Nullable Catalog choose(boolean mayBranch) throws IOException {
+        Lineage lineage = new Lineage(namespace, tail);
+        for (int number = histories; number > 0; number--) {
+            Archive candidate = archive.history(number);
+            // Before the listing: whoever writes later changes it.
+            String signed = candidate.head();
+            Catalog known = candidate.catalog();
+            Relation relation = lineage.of(candidate, known);
+            if (relation == Relation.AHEAD && mayBranch) {
+                source.catchUp();
+                relation = lineage.of(candidate, known);
+            }
+            boolean untouched = continued && number == archive.history() && signed.equals(head);
+            if (relation == Relation.PAST || (relation == Relation.UNKNOWN && (histories == 1 || untouched))) {
+                needsBase |= relation == Relation.UNKNOWN
+                        && !untouched
+                        && !known.segments().isEmpty();
+                return continueWith(candidate, signed, known);
+            }
+        }
+        if (!mayBranch) {
+            return null;
+        }
+        source.catchUp();
+        Archive next = archive.branch();
+        histories = next.history();
+        LOG.error(
+                "no history of the archive is the past of this cluster; history {} begins at revision {}",
+                histories,
+                namespace.revision());
+        return continueWith(next, "", next.catalog());
+    }
+
+    private Catalog continueWith(Archive history, String signed, Catalog known) {
+        archive = history;
+        head = signed;
+        continued = true;
+        return known;
+    }
+
+    private void noteRivals(long nowMillis) throws IOException {
+        if (histories == 1) {
+            historyAlarm = "";
+        } else if (Math.abs(nowMillis - rivalsReadMillis) >= RETRY_MILLIS) {
+            // The beginning of this history counts too: the other may have been idle for long.
+            long lastMillis = archive.history() == 1 ? 0 : beganMillis(nowMillis);
+            for (int number = 1; number <= histories; number++) {
+                Matcher signed = SIGNATURE.matcher(archive.history(number).head());
+                if (number != archive.history() && signed.matches()) {
+                    lastMillis = Math.max(lastMillis, Long.parseLong(signed.group(1)));
+                }
+            }
+            rivalsReadMillis = nowMillis;
+            historyAlarm = logged(
+                    historyAlarm,
+                    nowMillis - lastMillis >= RIVAL_MILLIS
+                            ? ""
+                            : "the archive has " + histories + " histories, and this cluster writes number "
+                                    + archive.history()
+                                    + ": it was set back, or a copy of it has used the same archive.location. Give each copy its own");
+        }
+    }
+
+    private long beganMillis(long nowMillis) throws IOException {
+        return archive.bases().stream().mapToLong(Base::timeMillis).min().orElse(nowMillis);
     }
 
     private void append(Catalog known) throws IOException {
@@ -144,30 +244,37 @@ final class ArchiveWriter {
         List<ArchivedEntry> batch = tail.after(known.logEnd(), SEGMENT_BYTES);
         while (!batch.isEmpty() && batch.get(0).revision() <= applied) {
             for (ArchivedEntry entry : batch) {
-                copy(entry.chunks().iterator());
+                copy(entry.chunks().iterator(), archive);
             }
             Segment segment = archive.append(batch);
             known.segments().add(segment);
             bytes.addAndGet(segment.bytes());
+            if (!archive.head().equals(head)) {
+                // The next step compares.
+                return;
+            }
+            String signature = source.nowMillis() + " " + name + " " + segment.last() + '\n';
+            archive.setHead(signature);
+            head = signature;
             batch = tail.after(segment.last(), SEGMENT_BYTES);
         }
     }
 
-    private void copy(Iterator<Chunk> chunks) throws IOException {
+    private void copy(Iterator<Chunk> chunks, Archive into) throws IOException {
         while (chunks.hasNext()) {
             requireRunning();
             Chunk chunk = chunks.next();
-            String name = Archive.name(Archive.CHUNKS, chunk);
-            if (archive.store().has(name)) {
+            String object = Archive.name(Archive.CHUNKS, chunk);
+            if (into.store().has(object)) {
                 continue;
             }
             Optional<byte[]> content = source.read(chunk);
             if (content.isPresent()) {
-                archive.store().put(name, content.get());
+                into.store().put(object, content.get());
                 bytes.addAndGet(chunk.length());
             } else {
                 // One unreadable file must not end the archiving of all others.
-                archive.markLost(chunk);
+                into.markLost(chunk);
                 lostChunks.incrementAndGet();
             }
         }
@@ -196,19 +303,21 @@ final class ArchiveWriter {
         }
         if (maintenance == null && Math.abs(nowMillis - maintainedMillis) >= pauseMillis) {
             maintainedMillis = nowMillis;
-            maintenance = CompletableFuture.runAsync(() -> maintainNow(withBase), background);
+            Archive history = archive;
+            maintenance = CompletableFuture.runAsync(() -> maintainNow(history, withBase), background);
         }
     }
 
-    private void maintainNow(boolean withBase) {
+    private void maintainNow(Archive history, boolean withBase) {
         try {
             requireRunning();
             try {
                 if (withBase) {
-                    writeBase();
+                    writeBase(history);
+                    needsBase = false;
                 }
             } finally {
-                Retention.Totals left = new Retention(archive, settings).run(source.nowMillis());
+                Retention.Totals left = new Retention(history, settings).run(source.nowMillis());
                 bytes.set(left.bytes());
                 lostChunks.set(left.lostChunks());
             }
@@ -219,20 +328,20 @@ final class ArchiveWriter {
         }
     }
 
-    private void writeBase() throws IOException {
+    private void writeBase(Archive history) throws IOException {
         NodeContent.Hold hold = source.hold();
         NamespaceState state = namespace.state();
         long timeMillis = source.nowMillis();
         Base base;
         try (hold) {
-            base = archive.writeParts(state, timeMillis, () -> stopped);
-            copy(Namespace.heldIn(archive.snapshot(base)));
+            base = history.writeParts(state, timeMillis, () -> stopped);
+            copy(Namespace.heldIn(history.snapshot(base)), history);
             requireRunning();
         } catch (IOException | RuntimeException e) {
-            archive.discardParts(state.revision(), timeMillis);
+            history.discardParts(state.revision(), timeMillis);
             throw e;
         }
-        archive.commit(base);
+        history.commit(base);
         LOG.info("archived a base of revision {}, {} bytes", base.revision(), base.bytes());
     }
 
@@ -261,6 +370,11 @@ final class ArchiveWriter {
                 : failure.getMessage();
     }
 
+    /** The number of the history that it writes. For the thread that takes the steps. */
+    int history() {
+        return archive.history();
+    }
+
     ArchiveStatus status() {
         return new ArchiveStatus(ranges, bytes.get());
     }
@@ -276,7 +390,7 @@ final class ArchiveWriter {
     }
 
     List<String> alarms() {
-        List<String> alarms = new ArrayList<>(List.of(logAlarm, maintenanceAlarm));
+        List<String> alarms = new ArrayList<>(List.of(logAlarm, maintenanceAlarm, historyAlarm));
         alarms.removeIf(String::isEmpty);
         if (lostChunks.get() > 0) {
             alarms.add(lostChunks

@@ -9,11 +9,13 @@ import io.metroon.node.config.ArchiveSettings;
 import io.metroon.node.content.NodeContent;
 import io.metroon.node.namespace.ReplicatedNamespace;
 import io.metroon.node.status.ArchiveStatus;
+import io.metroon.replica.ReadLevel;
 import io.metroon.replica.Replica;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -38,6 +40,7 @@ public final class Archiver implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
     private static final long TICK_MILLIS = 100;
     private static final long CLOSE_SECONDS = 5;
+    private static final Duration CATCH_UP_WITHIN = Duration.ofSeconds(4);
     private static final int HEAP_TO_TAIL = 16;
 
     private final ArchiveSettings settings;
@@ -147,6 +150,18 @@ public final class Archiver implements AutoCloseable {
         @Override
         public long epoch() {
             return replica.epoch().epoch();
+        }
+
+        @Override
+        public void catchUp() throws IOException {
+            try {
+                replica.position(ReadLevel.DEFAULT, CATCH_UP_WITHIN).get();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IOException("the node stops", e);
+            } catch (ExecutionException e) {
+                throw new IOException("this node can't confirm that it is up to date", e);
+            }
         }
 
         @Override

@@ -56,6 +56,16 @@ record Catalog(List<Base> bases, List<Segment> segments) {
         return bases.stream().mapToLong(Base::revision).reduce(logEnd(), Math::max);
     }
 
+    /** The latest stamp in its log. */
+    long lastMillis() {
+        return segments.stream().mapToLong(Segment::timeMillis).reduce(0, Math::max);
+    }
+
+    /** When its oldest base was written; never, if it has none. */
+    long firstBaseMillis() {
+        return bases.stream().mapToLong(Base::timeMillis).reduce(Long.MAX_VALUE, Math::min);
+    }
+
     /** The newest base at or before a revision that can be restored. */
     Base baseOf(long revision) {
         return bases.stream()

@@ -6,16 +6,69 @@ import io.metroon.node.status.ArchiveStatus;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** Rebuilds past states from an archive, as it was when this object was created. Blocks; not thread-safe. */
+/** Rebuilds past states from one history of an archive, as it was when this object was created. Blocks; not thread-safe. */
 public final class History {
     private final Archive archive;
     private final Catalog catalog;
 
-    /** Lists the archive. */
-    public History(Archive archive) throws IOException {
+    private final String others;
+
+    private History(Archive archive, Catalog catalog, String others) {
         this.archive = archive;
-        catalog = archive.catalog();
+        this.catalog = catalog;
+        this.others = others;
+    }
+
+    /**
+     * Lists one history of an archive.
+     *
+     * @param number absent for the one that began last
+     * @throws IOException if there is no such history; or if no number is given, and an earlier history went on after the last one began
+     */
+    public static History of(Archive archive, @Nullable Integer number) throws IOException {
+        int count = archive.histories();
+        NavigableMap<Integer, Catalog> all = new TreeMap<>();
+        for (int each = 1; each <= count; each++) {
+            Catalog catalog = archive.history(each).catalog();
+            // An operator may have deleted it.
+            if (catalog.newest() > 0 || each == count) {
+                all.put(each, catalog);
+            }
+        }
+        String listed = all.entrySet().stream()
+                .map(one -> "history " + one.getKey() + ": " + one.getValue().describe())
+                .collect(Collectors.joining("; "));
+        int chosen = number == null ? count : number;
+        Catalog catalog = all.get(chosen);
+        if (catalog == null) {
+            throw new IOException("the archive has no history " + chosen + "; " + listed);
+        }
+        if (number == null
+                && all.headMap(count, false).values().stream()
+                        .anyMatch(earlier -> earlier.lastMillis() > catalog.firstBaseMillis())) {
+            throw new IOException(
+                    "several clusters have written to the archive at the same time: choose with --history; " + listed);
+        }
+        return new History(archive.history(chosen), catalog, all.size() == 1 ? "" : listed);
+    }
+
+    /** The objects of this history. */
+    public Archive archive() {
+        return archive;
+    }
+
+    /** If the archive has several histories, a sentence that says which one this is. */
+    public Optional<String> choice() {
+        return others.isEmpty()
+                ? Optional.empty()
+                : Optional.of("This is history " + archive.history()
+                        + " of the archive, and --history chooses another; " + others);
     }
 
     /** The revisions that can be restored, with a gap between each two ranges. */
@@ -54,8 +107,8 @@ public final class History {
             }
             previous = Math.max(previous, segment.last());
         }
-        throw new IOException("the archive has no entry after " + time + ", so it may lack some before; "
-                + catalog.describe() + ". Give a revision, or none for the newest");
+        throw new IOException("the archive has no entry after " + time + ", so it may lack some before; " + describe()
+                + ". Give a revision, or none for the newest");
     }
 
     private static boolean isAfter(long stampMillis, Instant time) {
@@ -63,7 +116,11 @@ public final class History {
     }
 
     private IOException lacks(String what) {
-        return new IOException("the archive lacks " + what + "; " + catalog.describe());
+        return new IOException("the archive lacks " + what + "; " + describe());
+    }
+
+    private String describe() {
+        return choice().orElseGet(catalog::describe);
     }
 
     /**
@@ -95,7 +152,7 @@ public final class History {
             }
         } catch (DamagedSnapshotException e) {
             throw new IOException(
-                    "the archive's " + Archive.name(base) + " is damaged: " + e.getMessage()
+                    archive.describe(Archive.name(base)) + " is damaged: " + e.getMessage()
                             + ". Without that object, the base before it is used",
                     e);
         }
@@ -110,7 +167,7 @@ public final class History {
         if (ArchivedEntry.digestOf(into) != entry.digest()) {
             throw new IOException(
                     "revision " + entry.revision() + " has another digest than it had in the cluster: use the release"
-                            + " that the cluster ran, or restore an earlier revision");
+                            + " that the cluster ran, or restore another revision if a copy of the cluster has written here");
         }
     }
 }

@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * The newest entries that this node applied. Followers keep them too, so that a new leader can continue where the old one ended.
@@ -15,13 +16,19 @@ final class Tail {
     private final Deque<ArchivedEntry> entries = new ArrayDeque<>();
     private final long bytesMax;
     private long bytes;
+    /** The revision and the digest of the newest state before the entries that is known. */
+    private long knownRevision;
+
+    private long knownDigest;
 
     Tail(long bytesMax) {
         this.bytesMax = bytesMax;
     }
 
     /** Adds the entries that are applied to a namespace. */
-    ReplicatedNamespace.Listener noting(Namespace namespace) {
+    synchronized ReplicatedNamespace.Listener noting(Namespace namespace) {
+        knownRevision = namespace.revision();
+        knownDigest = ArchivedEntry.digestOf(namespace);
         return (stampMillis, command, executed) -> add(new ArchivedEntry(
                 namespace.revision(), stampMillis, ArchivedEntry.digestOf(namespace), executed, command));
     }
@@ -34,8 +41,25 @@ final class Tail {
         entries.add(entry);
         bytes += entry.bytes();
         while (bytes > bytesMax && entries.size() > 1) {
-            bytes -= entries.removeFirst().bytes();
+            dropOldest();
         }
+    }
+
+    private void dropOldest() {
+        ArchivedEntry oldest = entries.removeFirst();
+        bytes -= oldest.bytes();
+        knownRevision = oldest.revision();
+        knownDigest = oldest.digest();
+    }
+
+    /** The digest that this node had at a revision, if it still knows it. */
+    synchronized OptionalLong digestAt(long revision) {
+        for (ArchivedEntry entry : entries) {
+            if (entry.revision() == revision) {
+                return OptionalLong.of(entry.digest());
+            }
+        }
+        return revision == knownRevision ? OptionalLong.of(knownDigest) : OptionalLong.empty();
     }
 
     /** Whether entries should be written before their time, so that none has to be dropped. */
@@ -46,7 +70,7 @@ final class Tail {
     /** Forgets the entries up to a revision, and returns the oldest consecutive ones that are left, up to about a size. */
     synchronized List<ArchivedEntry> after(long revision, long batchBytes) {
         while (!entries.isEmpty() && entries.getFirst().revision() <= revision) {
-            bytes -= entries.removeFirst().bytes();
+            dropOldest();
         }
         List<ArchivedEntry> batch = new ArrayList<>();
         long taken = 0;

@@ -15,6 +15,7 @@ import io.metroon.replica.log.WriteAheadLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.List;
 
 /**
@@ -28,6 +29,7 @@ public final class ClusterBootstrap {
     private final ClusterId cluster;
     private final String secret;
     private final EpochConfig epoch;
+    private final Instant founded;
 
     /** A cluster of these members, all voters, that begins with Multi-Paxos. */
     public ClusterBootstrap(List<NodeConfig.Addresses> addresses) {
@@ -44,11 +46,13 @@ public final class ClusterBootstrap {
                         engine,
                         addresses.stream()
                                 .map(node -> founder(node, drawStore()))
-                                .toList()));
+                                .toList()),
+                Instant.now());
     }
 
     /** A cluster whose identities were drawn before. */
-    ClusterBootstrap(ClusterId cluster, String secret, EpochConfig epoch) {
+    ClusterBootstrap(ClusterId cluster, String secret, EpochConfig epoch, Instant founded) {
+        this.founded = founded;
         this.cluster = cluster;
         this.secret = secret;
         this.epoch = epoch;
@@ -79,7 +83,8 @@ public final class ClusterBootstrap {
         return new ClusterBootstrap(
                 cluster,
                 secret,
-                new EpochConfig(epoch.epoch(), epoch.engine(), members, epoch.phase1Quorum(), epoch.phase2Quorum()));
+                new EpochConfig(epoch.epoch(), epoch.engine(), members, epoch.phase1Quorum(), epoch.phase2Quorum()),
+                founded);
     }
 
     static Member founder(NodeConfig.Addresses node, StoreId store) {
@@ -100,6 +105,11 @@ public final class ClusterBootstrap {
     /** The first epoch: all members vote, with majority quorums. */
     public EpochConfig epoch() {
         return epoch;
+    }
+
+    /** When the identities were drawn. */
+    public Instant founded() {
+        return founded;
     }
 
     String secret() {

@@ -8,6 +8,7 @@ import io.metroon.consensus.epoch.StoreId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -22,6 +23,9 @@ import java.util.regex.Pattern;
 public record Founding(ClusterBootstrap cluster, Instant initUntil) {
     /** Its name, next to {@code node.yaml}. */
     public static final String NAME = "cluster.yaml";
+
+    /** The time from the founding to {@link #initUntil}. */
+    public static final Duration INIT_WITHIN = Duration.ofDays(1);
 
     private static final Pattern IDENTITY = Pattern.compile("[0-9a-f]{32}");
 
@@ -75,8 +79,9 @@ public record Founding(ClusterBootstrap cluster, Instant initUntil) {
             List<Member> members =
                     content.members().stream().map(Founder::member).toList();
             EpochConfig epoch = EpochConfig.ofMajorities(1, content.engine(), members);
+            Instant initUntil = Instant.parse(content.initUntil());
             return new Founding(
-                    new ClusterBootstrap(cluster, content.secret(), epoch), Instant.parse(content.initUntil()));
+                    new ClusterBootstrap(cluster, content.secret(), epoch, initUntil.minus(INIT_WITHIN)), initUntil);
         } catch (IllegalArgumentException | DateTimeException e) {
             throw ConfigException.at(file, 0, String.valueOf(e.getMessage()), e);
         }

@@ -78,7 +78,7 @@ class ArchiveTest implements ArchiveWriter.Source {
             writesLeft = random.nextInt(16);
             leader(0).step();
 
-            List<ArchiveStatus.Range> ranges = new History(archive).ranges();
+            List<ArchiveStatus.Range> ranges = History.of(archive, null).ranges();
             assertThat(ranges).hasSize(1);
             requireExact(ranges.get(0).from());
             requireExact(random.nextLong(ranges.get(0).from(), ranges.get(0).to() + 1));
@@ -126,7 +126,7 @@ class ArchiveTest implements ArchiveWriter.Source {
                 .map(range -> range.from() + "-" + range.to())
                 .containsExactly("1-2", "5-5");
         assertThatThrownBy(() -> requireExact(3)).hasMessageContaining("lacks revision 3; it has the revisions 1 to 2");
-        assertThatThrownBy(() -> new History(archive).revisionAt(inGap)).hasMessageContaining("lacks the moment");
+        assertThatThrownBy(() -> History.of(archive, null).revisionAt(inGap)).hasMessageContaining("lacks the moment");
         requireExact(5);
     }
 
@@ -136,7 +136,7 @@ class ArchiveTest implements ArchiveWriter.Source {
         put("/a", 1);
         put("/b", 1);
         settle();
-        History history = new History(archive);
+        History history = History.of(archive, null);
 
         assertThat(history.revisionAt(first.plusMillis(9))).isEqualTo(1);
         assertThat(history.revisionAt(first.plusMillis(10))).isEqualTo(2);
@@ -233,7 +233,7 @@ class ArchiveTest implements ArchiveWriter.Source {
         cluster = "two";
         settle();
         assertThat(writer.alarms()).singleElement().asString().contains("belongs to cluster one");
-        assertThat(new History(archive).newest()).isEqualTo(1);
+        assertThat(History.of(archive, null).newest()).isEqualTo(1);
     }
 
     private static Namespace empty() {
@@ -287,7 +287,7 @@ class ArchiveTest implements ArchiveWriter.Source {
 
     private void requireExact(long revision) throws IOException {
         Namespace restored = empty();
-        new History(archive).replay(revision, restored);
+        History.of(archive, null).replay(revision, restored);
         assertThat(restored.state().head()).isEqualTo(states.get(revision));
         for (Chunk chunk : restored.held(new Chunk(new byte[Chunk.HASH_BYTES], 1, 0), Integer.MAX_VALUE)) {
             assertThat(archive.chunk(chunk)).isEqualTo(content.get(chunk));
@@ -308,6 +308,11 @@ class ArchiveTest implements ArchiveWriter.Source {
     @Override
     public long epoch() {
         return epoch;
+    }
+
+    @Override
+    public void catchUp() {
+        // It is the only node.
     }
 
     @Override

@@ -1,0 +1,101 @@
+package io.metroon.localcluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.MetroonClient;
+import io.metroon.client.ReadMode;
+import io.metroon.client.Stat;
+import io.metroon.client.WatchEvent;
+import io.metroon.node.config.NodeConfigFile;
+import io.metroon.replica.snapshot.BackupFile;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Nothing that a client remembers of a history that was given up means something else in the new one. */
+class GoingBackTest {
+    @TempDir
+    Path temporary;
+
+    @Test
+    void afterEachRestoreOfABackup_revisionsAreNew() throws Exception {
+        Path backup = temporary.resolve("backup");
+        Stat lost;
+        try (Machines origin = new Machines(temporary.resolve("origin"), 1)) {
+            origin.firstStart(1).init();
+            origin.start(1);
+            try (MetroonClient client = origin.client(1);
+                    OutputStream out = Files.newOutputStream(backup)) {
+                client.blocking().putContent("/kept", "kept");
+                client.blocking().backup(out, true);
+                lost = write(client.blocking());
+            }
+        }
+        for (String name : new String[] {"first", "second"}) {
+            try (Machines machines = new Machines(temporary.resolve(name), 1)) {
+                machines.firstStart(1).restore(new Restore(backup, false, BackupFile.Progress.NONE));
+                machines.start(1);
+                lost = requireAllNew(machines, lost);
+            }
+        }
+    }
+
+    @Test
+    void afterTheRecoveryOfAQuorum_revisionsAreNew() throws Exception {
+        try (Machines machines = new Machines(temporary, 3)) {
+            for (int node = 1; node <= 3; node++) {
+                machines.firstStart(node).init();
+                machines.start(node);
+            }
+            try (MetroonClient client = machines.client(1)) {
+                client.blocking().putContent("/kept", "kept");
+            }
+            machines.stop(1);
+            Stat lost;
+            try (MetroonClient client = machines.client(2)) {
+                lost = write(client.blocking());
+            }
+            machines.wipe(2);
+            machines.wipe(3);
+
+            QuorumRecovery recovery = new HostQuorumRecovery(NodeConfigFile.read(machines.config(1)));
+            recovery.proceed(recovery.survivors().get(0));
+            machines.start(1);
+
+            Stat newest = requireAllNew(machines, lost);
+            machines.stop(1);
+            machines.start(1);
+            try (MetroonClient client = machines.client(1)) {
+                assertThat(client.blocking().stat("/file").version()).isEqualTo(newest.version());
+            }
+        }
+    }
+
+    private static Stat write(BlockingMetroonClient fs) {
+        for (int i = 0; i < 10; i++) {
+            fs.putContent("/file", "version " + i);
+        }
+        return fs.stat("/file");
+    }
+
+    private static Stat requireAllNew(Machines machines, Stat lost) {
+        try (MetroonClient client = machines.client(1)) {
+            BlockingMetroonClient fs = client.blocking();
+            assertThat(client.reading(ReadMode.atLeast(lost.version()))
+                            .blocking()
+                            .exists("/file"))
+                    .isFalse();
+            assertThat(fs.getContent("/kept")).asString().isEqualTo("kept");
+            Stat first = fs.createFile("/file");
+            assertThat(first.version()).isGreaterThan(lost.version()).isLessThan(1L << 53);
+            Stat newest = write(fs);
+            try (var watch = fs.watch("/", lost.version())) {
+                assertThat(watch.next()).isInstanceOf(WatchEvent.Gap.class);
+            }
+            return newest;
+        }
+    }
+}
