@@ -156,6 +156,8 @@ final class TransferStats {
         for (Count count : Count.values()) {
             json.put(count.word().replace(' ', '-'), get(count));
         }
+        // The deprecated name of "bytes".
+        json.put("octets", get(Count.BYTES));
         skipped.forEach(json.putArray("skippedNames")::add);
         leftOver.forEach(json.putArray("leftOverNames")::add);
         unknownOwners.forEach(json.putArray("unknownOwners")::add);

@@ -39,8 +39,6 @@ class ReleasedApiTest {
         }
         // Its module comes after this one: see CompareFlagsTest.
         lost.removeIf(name -> name.matches("(command|flag) metroon compare\\b.*"));
-        // Not yet back.
-        lost.removeIf(name -> name.matches("json (import|export) .*: octets"));
         lost.removeAll(PublicNames.of(
                 Commands.ofThisBuild(temporary), getClass().getClassLoader(), Path.of("../.."), temporary));
         assertThat(lost).isEmpty();
