@@ -39,6 +39,15 @@ class GoingBackTest {
                 machines.firstStart(1).restore(new Restore(backup, false, BackupFile.Progress.NONE));
                 machines.start(1);
                 lost = requireAllNew(machines, lost);
+                Path again = temporary.resolve(name + ".backup");
+                try (MetroonClient client = machines.client(1);
+                        OutputStream out = Files.newOutputStream(again)) {
+                    client.blocking().backup(out, true);
+                }
+                assertThat(BackupCheck.check(again, BackupFile.Progress.NONE)
+                                .usage()
+                                .files())
+                        .isEqualTo(2);
             }
         }
     }
@@ -91,6 +100,7 @@ class GoingBackTest {
             assertThat(fs.getContent("/kept")).asString().isEqualTo("kept");
             Stat first = fs.createFile("/file");
             assertThat(first.version()).isGreaterThan(lost.version()).isLessThan(1L << 53);
+            assertThat(first.inode()).isGreaterThan(lost.inode());
             Stat newest = write(fs);
             try (var watch = fs.watch("/", lost.version())) {
                 assertThat(watch.next()).isInstanceOf(WatchEvent.Gap.class);

@@ -31,6 +31,15 @@ public final class RevisionJump {
     }
 
     /**
+     * The next number for an inode or an item of the trash. The counter is part of the digest, which a restore keeps. So it makes its
+     * jump when it is first used, and by less: a thousand for each second, since large restores reserve as many numbers as it shows. This
+     * needs no feature level, because no release wrote such revisions.
+     */
+    public static long nextNumber(Counters counters, long revision) {
+        return revision < LOWEST ? counters.nextInode() : Math.max(counters.nextInode(), revision / 1_000);
+    }
+
+    /**
      * Reads the header of a snapshot, and returns it with another revision. The rest of the snapshot and its digest stay as they are.
      *
      * @throws EOFException if the stream ends within the header

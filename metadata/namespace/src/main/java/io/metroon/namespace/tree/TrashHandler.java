@@ -13,6 +13,7 @@ import io.metroon.namespace.TrashItem;
 import io.metroon.namespace.TrashLimits;
 import io.metroon.namespace.Usage;
 import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.store.RevisionJump;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.Rows;
@@ -61,7 +62,7 @@ final class TrashHandler implements TrashChange.Handler<Reply> {
         if (trash.sum(key(TrashView.SUM, user)).items() >= TrashLimits.ITEMS_MAX) {
             purge(trash.items(user, 0).findFirst().orElseThrow());
         }
-        long id = rows.counters().nextInode();
+        long id = RevisionJump.nextNumber(rows.counters(), rows.revision());
         rows.count(rows.counters().withNextInode(id + 1));
         tree.noteHolders(directory);
         TrashItem item =

@@ -9,6 +9,7 @@ import io.metroon.namespace.RefusedException;
 import io.metroon.namespace.Usage;
 import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.store.Counters;
+import io.metroon.namespace.store.RevisionJump;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.Rows;
 import io.metroon.namespace.store.Table;
@@ -191,7 +192,7 @@ final class Tree extends TreeView {
     /** A draft of a new inode. Link it. */
     Inode.Draft create(EntryType type) {
         Counters counters = rows.counters();
-        long number = counters.nextInode();
+        long number = RevisionJump.nextNumber(counters, rows.revision());
         rows.count(counters.withNextInode(number + 1).withUsage(counters.usage().plus(type, 1)));
         return Inode.create(number, type, rows.revision(), nowNanos);
     }
