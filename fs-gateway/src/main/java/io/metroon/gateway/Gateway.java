@@ -10,12 +10,12 @@ import io.metroon.gateway.http.ContentService;
 import io.metroon.gateway.http.Dispatcher;
 import io.metroon.gateway.http.Facade;
 import io.metroon.gateway.http.GatewayConfig;
-import io.metroon.gateway.http.HeapBudget;
 import io.metroon.gateway.http.HttpMetrics;
 import io.metroon.gateway.http.HttpServerVerticle;
 import io.metroon.gateway.http.NodeInfo;
 import io.metroon.gateway.http.Passwords;
 import io.metroon.gateway.http.ProxyRules;
+import io.metroon.gateway.http.RequestMemory;
 import io.metroon.gateway.http.ResponseWriter;
 import io.metroon.gateway.http.Turns;
 import io.metroon.gateway.page.PageFacade;
@@ -41,9 +41,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * The HTTP server of one node: all façades on one port, over one {@link NamespaceService}. Thread-safe.
  */
 public final class Gateway {
-    /** The part of the heap for metadata requests and their answers. */
-    private static final int HEAP_TO_REQUESTS = 4;
-
     private final Vertx vertx;
     private final GatewayConfig config;
     private final Dispatcher dispatcher;
@@ -106,7 +103,7 @@ public final class Gateway {
                 "http.requests",
                 bounds.requestsInFlightMax(),
                 bounds.shares().requestsMax(),
-                new HeapBudget(Runtime.getRuntime().maxMemory() / HEAP_TO_REQUESTS));
+                RequestMemory.Budgets.of(Runtime.getRuntime().maxMemory(), bounds));
         Turns turns = new Turns(bounds.shares().servedMax());
         BrowserRules browserRules = new BrowserRules(config, node);
         ResponseWriter writer = new ResponseWriter(

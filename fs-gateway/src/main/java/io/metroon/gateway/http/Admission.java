@@ -1,12 +1,8 @@
 package io.metroon.gateway.http;
 
-import io.metroon.namespace.RevisionedReply;
-import io.vertx.core.Future;
-import io.vertx.core.Vertx;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 
 /**
  * Limits how many requests of a kind are served at a time, and how much memory they take, in total and for each client. Thread-safe.
@@ -16,7 +12,7 @@ public final class Admission {
     private final String setting;
     private final int most;
     private final int perClient;
-    private final HeapBudget memory;
+    private final RequestMemory.Budgets budgets;
     private final AtomicInteger taken = new AtomicInteger();
     private final ConcurrentMap<String, Integer> byClient = new ConcurrentHashMap<>();
 
@@ -27,14 +23,19 @@ public final class Admission {
      * @param setting prefix of the settings with the limits, {@code …Max} and {@code …OfClientMax}
      * @param most limit for all clients together
      * @param perClient limit for one address or user
-     * @param memory for their bodies, and for the answers to reads
+     * @param budgets for their bodies and answers
      */
-    public Admission(String what, String setting, int most, int perClient, HeapBudget memory) {
+    public Admission(String what, String setting, int most, int perClient, RequestMemory.Budgets budgets) {
         this.what = what;
         this.setting = setting;
         this.most = most;
         this.perClient = perClient;
-        this.memory = memory;
+        this.budgets = budgets;
+    }
+
+    /** A limit for requests that have one budget for everything. */
+    public Admission(String what, String setting, int most, int perClient, HeapBudget memory) {
+        this(what, setting, most, perClient, new RequestMemory.Budgets(memory, memory, memory));
     }
 
     /** A place for a client, which {@link Place#enter} takes. */
@@ -52,10 +53,9 @@ public final class Admission {
      * event loop.
      */
     final class Place {
-        private String client;
+        private volatile String client;
         private boolean held;
-        private long bytes;
-        private long answerBytes;
+        private final RequestMemory memory = new RequestMemory(budgets, () -> client);
         private Runnable transfer = () -> {};
 
         private Place(String client) {
@@ -101,48 +101,13 @@ public final class Admission {
             transfer.run();
         }
 
-        /**
-         * Takes memory for a part of the body, until the request leaves.
-         *
-         * @throws ProblemException if there is too little
-         */
-        void hold(long more) {
-            if (!memory.tryReserve(more, client)) {
-                throw HttpErrors.unavailable(
-                        "the " + what + " take too much memory, those of " + client + " perhaps: send less at a time");
-            }
-            bytes += more;
-        }
-
-        /** Reads when there is memory for the answer, and takes it until the request leaves. The pages of a walk replace each other. */
-        Future<RevisionedReply> read(long answerBytesMax, Supplier<Future<RevisionedReply>> read) {
-            long more = answerBytesMax - answerBytes;
-            if (more <= 0) {
-                return read.get();
-            }
-            return memory.reserve(more, client, Vertx.currentContext())
-                    .compose(reserved -> {
-                        bytes += more;
-                        answerBytes += more;
-                        return read.get();
-                    })
-                    .onSuccess(answer -> keep(AnswerSize.of(answer.reply())));
-        }
-
-        private void keep(long needed) {
-            long unused = answerBytes - needed;
-            if (unused > 0) {
-                answerBytes = needed;
-                bytes -= unused;
-                memory.release(unused, client);
-            }
+        /** What the request holds, until it leaves. */
+        RequestMemory memory() {
+            return memory;
         }
 
         void leave() {
-            if (bytes > 0) {
-                memory.release(bytes, client);
-                bytes = 0;
-            }
+            memory.end();
             if (held) {
                 held = false;
                 taken.decrementAndGet();

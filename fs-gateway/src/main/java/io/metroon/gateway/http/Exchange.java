@@ -9,6 +9,7 @@ import io.metroon.namespace.Guard;
 import io.metroon.namespace.IdempotencyKey;
 import io.metroon.namespace.Limits;
 import io.metroon.namespace.NamespaceService;
+import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.Reply;
@@ -29,6 +30,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
@@ -42,6 +44,8 @@ import org.jspecify.annotations.Nullable;
 public final class Exchange {
     // Larger bodies are parsed on a worker thread, to keep the event loop free.
     private static final int PARSED_ON_LOOP_BYTES_MAX = 64 << 10;
+    private static final int URI_TO_HEAP = 16;
+    private static final int FIELD_BYTES = 96;
     private static final Set<HttpMethod> MAKING = Set.of(HttpMethod.PUT, HttpMethod.MKCOL, HttpMethod.LOCK);
 
     private final HttpServerRequest request;
@@ -78,6 +82,16 @@ public final class Exchange {
         this.timeout = timeout;
         this.user = user;
         settled = Guard.NONE;
+        place.memory().holdMore(headBytes(request));
+    }
+
+    private static long headBytes(HttpServerRequest request) {
+        // Two bytes of a path can be a name, which is an object.
+        long bytes = (long) URI_TO_HEAP * request.uri().length();
+        for (Map.Entry<String, String> field : request.headers()) {
+            bytes += FIELD_BYTES + field.getKey().length() + field.getValue().length();
+        }
+        return bytes;
     }
 
     private Exchange(Exchange call, Guard settled) {
@@ -176,7 +190,13 @@ public final class Exchange {
     public Future<Buffer> body(int bytesMax, ErrorCode tooLarge) {
         requireNoCoding();
         return RequestBody.read(
-                request, place, bytesMax, () -> HttpErrors.tooLarge(tooLarge, bytesMax), bounds, vertx());
+                request,
+                place.memory(),
+                bytesMax,
+                () -> HttpErrors.tooLarge(tooLarge, bytesMax),
+                bounds,
+                context,
+                timeout());
     }
 
     private void requireNoCoding() {
@@ -190,11 +210,12 @@ public final class Exchange {
     public Future<Void> requireNoBody() {
         return RequestBody.read(
                         request,
-                        place,
+                        place.memory(),
                         0,
                         () -> HttpErrors.unsupportedMediaType(method() + " must not have a body here"),
                         bounds,
-                        vertx())
+                        context,
+                        Duration.ZERO)
                 .mapEmpty();
     }
 
@@ -209,7 +230,7 @@ public final class Exchange {
     /** Parses a body, on a worker thread if it is long. */
     public <T> Future<T> parse(Buffer body, Callable<T> parser) {
         if (body.length() > PARSED_ON_LOOP_BYTES_MAX) {
-            return onWorker(parser);
+            return place.memory().parse(body.length(), context, timeout(), () -> onWorker(parser));
         }
         try {
             return Future.succeededFuture(parser.call());
@@ -230,13 +251,52 @@ public final class Exchange {
 
     /** Executes several queries on one state, at the read level of the request. */
     public Future<RevisionedReply> query(List<Query> queries) {
-        long most = queries.stream().mapToLong(AnswerSize::most).sum();
-        return place.read(most, () -> here(service.query(queries, readMode(), timeout())));
+        return place.memory()
+                .read(
+                        HeapSize.most(queries),
+                        () -> service.query(queries, readMode(), timeout()),
+                        HeapSize::withResponse,
+                        context,
+                        memoryWait());
     }
 
     /** Executes a query with the given read level and timeout. */
     public Future<RevisionedReply> query(Query query, ReadMode mode, Duration timeout) {
-        return place.read(AnswerSize.most(query), () -> here(service.query(query, mode, timeout)));
+        return place.memory()
+                .read(0, () -> service.query(query, mode, timeout), HeapSize::withResponse, context, memoryWait());
+    }
+
+    /** A response that has begun can't become a 503, so it waits longer. */
+    private Duration memoryWait() {
+        return request.response().headWritten() ? bounds.bodyWithin() : timeout();
+    }
+
+    /**
+     * Charges what the request keeps of an answer while it asks for others; negative bytes end that.
+     *
+     * @throws ProblemException if the node has too little memory
+     */
+    public void keep(long bytes) {
+        place.memory().keep(bytes);
+    }
+
+    /**
+     * Charges the objects that were parsed from the body.
+     *
+     * @throws ProblemException if the node has too little memory
+     */
+    public void hold(List<? extends Operation> parsed) {
+        place.memory().holdMore(HeapSize.ofParsed(parsed));
+    }
+
+    private Future<RevisionedReply> change(Command command, @Nullable IdempotencyKey key) {
+        return place.memory()
+                .change(
+                        HeapSize.most(command),
+                        () -> service.execute(command, key, timeout()),
+                        HeapSize::withResponse,
+                        context,
+                        timeout());
     }
 
     /**
@@ -255,24 +315,24 @@ public final class Exchange {
      * @param guard further locks and conditions
      */
     public Future<RevisionedReply> execute(Command command, Buffer body, Guard guard) {
+        if (command instanceof Operation single) {
+            place.memory().holdMore(HeapSize.ofParsed(single));
+        }
         return audited(
-                here(service.execute(guarded(command, guard), idempotencyKey(body), timeout())),
+                change(guarded(command, guard), idempotencyKey(body)),
                 (by, result) -> AuditLog.changed(by, command, result));
     }
 
     /** Executes a later command of the same request, without the idempotency key, which belongs to the first. */
     public Future<RevisionedReply> executeNext(Command command, Guard guard) {
         Guard locks = guard.tokensOnly().with(RequestHeaders.lockTokens(headers()));
-        return audited(
-                here(service.execute(locks.around(command), null, timeout())),
-                (by, result) -> AuditLog.changed(by, command, result));
+        return audited(change(locks.around(command), null), (by, result) -> AuditLog.changed(by, command, result));
     }
 
     /** Changes users or tokens. An idempotency key is ignored: it would leave a quick hash of the password in the log. */
     public Future<RevisionedReply> execute(AccountChange change) {
         Command command = new Command.Account(change);
-        return audited(
-                here(service.execute(command, null, timeout())), (by, result) -> AuditLog.changed(by, command, result));
+        return audited(change(command, null), (by, result) -> AuditLog.changed(by, command, result));
     }
 
     private Future<RevisionedReply> audited(Future<RevisionedReply> answer, AuditLog.Entry entry) {
@@ -367,7 +427,15 @@ public final class Exchange {
 
     /** Writes the whole content of a file; see {@link ContentService#write}. */
     public Future<RevisionedReply> write(ContentWrite write, ReadStream<Buffer> bytes) {
-        return audited(contents.write(write, bytes), (by, result) -> AuditLog.wrote(by, write, result));
+        return audited(
+                place.memory()
+                        .change(
+                                0,
+                                () -> contents.write(write, bytes).toCompletionStage(),
+                                HeapSize::withResponse,
+                                context,
+                                timeout()),
+                (by, result) -> AuditLog.wrote(by, write, result));
     }
 
     /** Looks up a file to read its content, at the read level of the request; see {@link ContentService#read}. */
@@ -377,7 +445,13 @@ public final class Exchange {
 
     /** Looks up a file to read its content, at the given read level. */
     public Future<ContentRead> read(FilePath path, ReadMode mode) {
-        return contents.read(path, mode, timeout());
+        return place.memory()
+                .read(
+                        0,
+                        () -> contents.read(path, mode, timeout()).toCompletionStage(),
+                        HeapSize::of,
+                        context,
+                        memoryWait());
     }
 
     private @Nullable IdempotencyKey idempotencyKey(Buffer body) {

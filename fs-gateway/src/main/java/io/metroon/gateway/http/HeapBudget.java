@@ -3,11 +3,14 @@ package io.metroon.gateway.http;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
+import java.util.function.Supplier;
 
 /**
  * Limits the memory for a part of all requests, such as the content in one direction. Requests that find none free wait in order; if too
@@ -24,13 +27,43 @@ public final class HeapBudget {
 
     private final Queue<Turn> turns = new ArrayDeque<>();
     private final Map<String, Long> held = new HashMap<>();
+    private final long capacity;
     private final long share;
+    private final int waitingMax;
     private long left;
 
     /** A budget in bytes. More than that can never be reserved. */
     public HeapBudget(long bytes) {
+        this(bytes, WAITING_MAX);
+    }
+
+    HeapBudget(long bytes, int waitingMax) {
+        capacity = bytes;
         left = bytes;
         share = bytes / 4 * 3;
+        this.waitingMax = waitingMax;
+    }
+
+    long capacity() {
+        return capacity;
+    }
+
+    /**
+     * Takes memory for something that exists already, also if others wait.
+     *
+     * @param overdraft by how much the budget may be exceeded; a client's share by half of that
+     */
+    synchronized boolean tryTake(long bytes, String client, long overdraft) {
+        boolean granted = left + overdraft >= bytes && isWithinShare(client, bytes - overdraft / 2);
+        if (granted) {
+            take(client, bytes);
+        }
+        return granted;
+    }
+
+    /** Whether more than this part of an overdraft is taken. */
+    synchronized boolean isOverdrawn(String client, long overdraft) {
+        return left + overdraft < 0 || !isWithinShare(client, -overdraft / 2);
     }
 
     /** Reserves memory for no particular client, if it is free and nobody waits for it. */
@@ -58,17 +91,44 @@ public final class HeapBudget {
         if (tryReserve(bytes, client)) {
             return Future.succeededFuture();
         }
-        if (turns.size() >= WAITING_MAX) {
+        if (turns.size() >= waitingMax) {
             return Future.failedFuture(
-                    HttpErrors.unavailable("too many transfers are waiting: the limit is " + WAITING_MAX));
+                    HttpErrors.unavailable("too many transfers are waiting: the limit is " + waitingMax));
         }
-        if (!client.equals(NO_CLIENT) && waiting(client) >= WAITING_MAX / 2) {
+        if (!client.equals(NO_CLIENT) && waiting(client) >= waitingMax / 2) {
             return Future.failedFuture(HttpErrors.unavailable(
-                    "too many transfers of " + client + " are waiting: the limit for a client is " + WAITING_MAX / 2));
+                    "too many transfers of " + client + " are waiting: the limit for a client is " + waitingMax / 2));
         }
         Turn turn = new Turn(client, bytes, context, Promise.promise());
         turns.add(turn);
         return turn.granted().future();
+    }
+
+    /** The same, but fails when the time is over. */
+    Future<Void> reserve(
+            long bytes, String client, Context context, Duration wait, Supplier<RuntimeException> tooLate) {
+        Future<Void> granted = reserve(bytes, client, context);
+        if (!granted.isComplete()) {
+            long timer = context.owner()
+                    .setTimer(
+                            Math.max(1, wait.toMillis()),
+                            id -> withdraw(granted)
+                                    .ifPresent(turn -> turn.granted().fail(tooLate.get())));
+            granted.onComplete(done -> context.owner().cancelTimer(timer));
+        }
+        return granted;
+    }
+
+    private synchronized Optional<Turn> withdraw(Future<Void> granted) {
+        Optional<Turn> found = turns.stream()
+                .filter(turn -> turn.granted().future().equals(granted))
+                .findFirst();
+        found.ifPresent(turn -> {
+            turns.remove(turn);
+            // Those behind it may fit.
+            release(0);
+        });
+        return found;
     }
 
     private long waiting(String client) {

@@ -1,5 +1,6 @@
 package io.metroon.gateway.http;
 
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -8,6 +9,7 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -16,19 +18,26 @@ import java.util.function.Supplier;
  * length is too long is refused before it is read. Confined to the request's event loop.
  */
 final class RequestBody {
+    /** A body is in memory once as it came, and once as a command. */
+    static final int COPIES = 2;
+
     private static final Buffer NONE = Buffer.buffer();
+    /** A longer body waits for its memory before it is read. */
+    private static final int UNRESERVED_BYTES_MAX = 64 << 10;
+    /** After this time a body has only the memory for what has arrived, so that a slow one takes little. */
+    private static final long RESERVED_MILLIS = 2_000;
 
     private final HttpServerRequest request;
-    private final Admission.Place place;
+    private final RequestMemory memory;
     private final int bytesMax;
     private final Supplier<ProblemException> tooLong;
     private final Promise<Buffer> whole = Promise.promise();
     private final Buffer bytes = Buffer.buffer();
 
     private RequestBody(
-            HttpServerRequest request, Admission.Place place, int bytesMax, Supplier<ProblemException> tooLong) {
+            HttpServerRequest request, RequestMemory memory, int bytesMax, Supplier<ProblemException> tooLong) {
         this.request = request;
-        this.place = place;
+        this.memory = memory;
         this.bytesMax = bytesMax;
         this.tooLong = tooLong;
     }
@@ -52,33 +61,46 @@ final class RequestBody {
     /**
      * Reads the body. Call it before the request handler returns.
      *
-     * @param place where its memory is counted
+     * @param memory where it is charged
+     * @param wait how long it waits for that
      * @param tooLong the error for more than {@code bytesMax} bytes
      */
     static Future<Buffer> read(
             HttpServerRequest request,
-            Admission.Place place,
+            RequestMemory memory,
             int bytesMax,
             Supplier<ProblemException> tooLong,
             GatewayConfig.Bounds bounds,
-            Vertx vertx) {
+            Context context,
+            Duration wait) {
         if (!isPending(request)) {
             return Future.succeededFuture(NONE);
         }
-        RequestBody body = new RequestBody(request, place, bytesMax, tooLong);
-        body.requireAnnouncedLengthWithinBound();
-        body.start(vertx, bounds);
-        return body.whole.future();
+        RequestBody body = new RequestBody(request, memory, bytesMax, tooLong);
+        long announced = body.announcedLength();
+        if (announced <= UNRESERVED_BYTES_MAX) {
+            return body.start(context.owner(), bounds);
+        }
+        requireKnownExpectation(request);
+        request.pause();
+        return memory.awaitBody(COPIES * announced, context, wait).compose(reserved -> {
+            long timer = context.owner()
+                    .setTimer(RESERVED_MILLIS, id -> memory.shrinkBody((long) COPIES * body.bytes.length()));
+            return body.start(context.owner(), bounds)
+                    .onComplete(done -> context.owner().cancelTimer(timer));
+        });
     }
 
-    private void requireAnnouncedLengthWithinBound() {
+    /** 0 if there is none. */
+    private long announcedLength() {
         String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
         if (length != null && (length.length() > 18 || Long.parseLong(length) > bytesMax)) {
             throw tooLong.get();
         }
+        return length == null ? 0 : Long.parseLong(length);
     }
 
-    private void start(Vertx vertx, GatewayConfig.Bounds bounds) {
+    private Future<Buffer> start(Vertx vertx, GatewayConfig.Bounds bounds) {
         continueIfExpected(request);
         BodyRate rate = new BodyRate(vertx, bounds, whole::tryFail);
         rate.resume();
@@ -90,6 +112,7 @@ final class RequestBody {
                 .endHandler(end -> whole.tryComplete(bytes))
                 .exceptionHandler(broken -> whole.tryFail(HttpErrors.bodyBroken()))
                 .resume();
+        return whole.future();
     }
 
     /**
@@ -128,7 +151,7 @@ final class RequestBody {
             return;
         }
         try {
-            place.hold(piece.length());
+            memory.holdBody((long) COPIES * (bytes.length() + piece.length()));
             bytes.appendBuffer(piece);
         } catch (ProblemException tooMuch) {
             whole.tryFail(tooMuch);

@@ -56,6 +56,9 @@ public final class ResponseWriter {
             measure(request, resource, response, beganNanos);
         }
         return writePayload(out, response, request.method().equals(HttpMethod.HEAD))
+                .recover(failure -> failure instanceof ProblemException refused && !out.headWritten() && !out.closed()
+                        ? writeInstead(request, resource, ProblemJson.response(refused.problem()), unread)
+                        : Future.failedFuture(failure))
                 .onComplete(written -> {
                     if (!endless) {
                         measure(request, resource, response, beganNanos);
@@ -64,6 +67,13 @@ public final class ResponseWriter {
                         drainAndClose(request);
                     }
                 });
+    }
+
+    /** Replaces a response that was refused before its first byte, such as a listing whose first page found no memory. */
+    private Future<Void> writeInstead(HttpServerRequest request, Resource resource, Response refusal, boolean unread) {
+        request.response().setChunked(false).headers().clear();
+        writeHead(request, resource, refusal, unread);
+        return writePayload(request.response(), refusal, false);
     }
 
     private void measure(HttpServerRequest request, Resource resource, Response response, long beganNanos) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -28,6 +29,7 @@ public final class StrictJsonObject {
                     .disable(JsonFactory.Feature.CHARSET_DETECTION)
                     .streamReadConstraints(StreamReadConstraints.builder()
                             .maxNestingDepth(DEPTH_MAX)
+                            .maxTokenCount(HeapSize.TOKENS_MAX)
                             .build())
                     .build())
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
@@ -68,6 +70,10 @@ public final class StrictJsonObject {
         try {
             return MAPPER.readTree(body.getBytes());
         } catch (JsonProcessingException e) {
+            if (e instanceof StreamConstraintsException
+                    && e.getOriginalMessage().startsWith("Token count")) {
+                throw HeapSize.tooManyParts();
+            }
             throw HttpErrors.invalid("the body is not valid JSON: " + e.getOriginalMessage());
         } catch (IOException e) {
             throw HttpErrors.invalid("the body is not UTF-8: " + e.getMessage());

@@ -24,6 +24,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TreeWalk {
     private static final int SLICE_ENTRIES = 256;
+    private static final int SLICE_BYTES = 512 << 10;
+    /** Whoever shows a symlink may read the attributes of its target. */
+    private static final int SYMLINK_BYTES = 16 << 10;
+    /** After a larger page the next one has fewer entries. */
+    private static final int PAGE_BYTES = 1 << 20;
+
     private static final int PAGE_ENTRIES = 1_000;
     private static final int PAGE_ENTRIES_BELOW = 256;
     // With pages of this size even the deepest path takes only a few megabytes.
@@ -35,6 +41,7 @@ public final class TreeWalk {
     private final boolean infinite;
     private final ReadMode freshness;
     private final Deque<Level> levels = new ArrayDeque<>();
+    private long entryBytes = 1;
 
     /**
      * Starts a walk.
@@ -67,6 +74,7 @@ public final class TreeWalk {
     private static final class Level {
         private final FilePath directory;
         private List<Reply.Entry> entries = List.of();
+        private long bytes;
         private int next;
         private boolean begun;
         private @Nullable String cursor;
@@ -90,15 +98,17 @@ public final class TreeWalk {
             if (!level.isRead()) {
                 return read(level).compose(read -> next());
             }
-            levels.pop();
+            forget(levels.pop());
         }
         return Future.succeededFuture(List.of());
     }
 
     private List<Entry> slice(Level level) {
         List<Entry> slice = new ArrayList<>();
-        while (slice.size() < SLICE_ENTRIES && level.next < level.entries.size()) {
+        long bytes = 0;
+        while (slice.size() < SLICE_ENTRIES && bytes < SLICE_BYTES && level.next < level.entries.size()) {
             Reply.Entry entry = level.entries.get(level.next++);
+            bytes += entry.stat().type() == EntryType.SYMLINK ? SYMLINK_BYTES : HeapSize.of(entry);
             if (!level.directory.hasRoomFor(entry.name())) {
                 continue;
             }
@@ -112,8 +122,16 @@ public final class TreeWalk {
         return slice;
     }
 
+    private void forget(Level level) {
+        call.keep(-level.bytes);
+        level.bytes = 0;
+        level.entries = List.of();
+    }
+
     private Future<Void> read(Level level) {
-        Query.GetPage query = new Query.GetPage(level.directory, pageEntries(), level.cursor, null);
+        forget(level);
+        int limit = (int) Math.max(1, Math.min(pageEntries(), PAGE_BYTES / entryBytes));
+        Query.GetPage query = new Query.GetPage(level.directory, limit, level.cursor, null);
         return call.query(query, freshness, call.timeout()).map(answer -> {
             boolean root = levels.size() == 1 && !level.begun;
             if (answer.reply() instanceof Refusal refusal
@@ -121,10 +139,13 @@ public final class TreeWalk {
                     && !root
                     && !level.begun) {
                 // The directory was deleted or replaced after it was listed.
-                level.entries = List.of();
                 level.cursor = null;
             } else {
                 Reply.Listed page = (Reply.Listed) found.apply(answer);
+                long bytes = HeapSize.of(page);
+                call.keep(bytes);
+                level.bytes = bytes;
+                entryBytes = Math.max(1, bytes / Math.max(1, page.entries().size()));
                 level.entries = page.entries();
                 level.cursor = page.cursor();
             }

@@ -1,22 +1,25 @@
 package io.metroon.gateway.rest;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.io.SerializedString;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.metroon.gateway.http.Access;
 import io.metroon.gateway.http.Exchange;
+import io.metroon.gateway.http.HeapSize;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.Json;
 import io.metroon.gateway.http.JsonBodies;
-import io.metroon.gateway.http.JsonStream;
 import io.metroon.gateway.http.Preconditions;
 import io.metroon.gateway.http.Problem;
 import io.metroon.gateway.http.ProblemJson;
 import io.metroon.gateway.http.Resource;
 import io.metroon.gateway.http.Response;
+import io.metroon.gateway.http.SlicedBody;
 import io.metroon.gateway.http.StrictJsonObject;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.FilePath;
+import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
@@ -60,7 +63,11 @@ final class BatchRoutes {
         requireOnlyBody(call);
         return JsonBodies.read(call)
                 .compose(body -> call.parse(body, () -> changes(call, body))
-                        .compose(changes -> call.execute(new Command.Transaction(changes), body))
+                        .compose(changes -> {
+                            call.hold(
+                                    changes.stream().map(Operation.class::cast).toList());
+                            return call.execute(new Command.Transaction(changes), body);
+                        })
                         .map(answer -> response(Format.ofResponse(call), answer)));
     }
 
@@ -99,6 +106,7 @@ final class BatchRoutes {
     }
 
     private static Future<RevisionedReply> decide(Exchange call, List<Command.Keyed> items, Buffer body) {
+        call.hold(items.stream().map(Command.Keyed::operation).toList());
         List<Query> queries = new ArrayList<>();
         for (Command.Keyed item : items) {
             if (item.operation() instanceof Query query) {
@@ -122,8 +130,11 @@ final class BatchRoutes {
             throw HttpErrors.tooMany("operations", itemsMax);
         }
         List<Command.Keyed> items = new ArrayList<>(operations.size());
+        HeapSize.Parsed parsed = new HeapSize.Parsed();
         for (JsonNode operation : operations) {
-            items.add(OperationJson.parse(operation, "operation " + items.size(), client));
+            Command.Keyed item = OperationJson.parse(operation, "operation " + items.size(), client);
+            parsed.add(item.operation());
+            items.add(item);
         }
         return items;
     }
@@ -145,21 +156,22 @@ final class BatchRoutes {
 
     private static Response response(Format format, RevisionedReply answer) {
         List<Reply.Result> results = ((Reply.Results) RestResponses.accepted(answer)).items();
-        if (format == Format.PROTOBUF) {
-            return Response.whole(Response.OK, format.mediaType(), ReplyProtobuf.results(answer, results))
-                    .at(answer);
-        }
-        Response response = JsonStream.response(json -> open(json, answer), results, BatchRoutes::write, json -> {
-            json.writeEndArray();
-            json.writeEndObject();
-        });
-        return response.at(answer);
+        SlicedBody.Encoder<Reply.Result> encoder = format == Format.PROTOBUF
+                ? (slice, first, last) -> ReplyProtobuf.results(first ? answer.revision() : 0, slice)
+                : (slice, first, last) -> json(answer.revision(), slice, first, last);
+        return SlicedBody.response(format.mediaType(), results, result -> HeapSize.of(result.reply()), encoder)
+                .at(answer);
     }
 
-    private static void open(JsonGenerator json, RevisionedReply answer) throws IOException {
-        json.writeStartObject();
-        json.writeNumberField("revision", answer.revision());
-        json.writeArrayFieldStart("results");
+    private static Buffer json(long revision, List<Reply.Result> slice, boolean first, boolean last) {
+        return Json.document(json -> {
+            json.setRootValueSeparator(new SerializedString(","));
+            json.writeRaw(first ? "{\"revision\":" + revision + ",\"results\":[" : ",");
+            for (Reply.Result result : slice) {
+                write(json, result);
+            }
+            json.writeRaw(last ? "]}" : "");
+        });
     }
 
     private static void write(JsonGenerator json, Reply.Result result) throws IOException {

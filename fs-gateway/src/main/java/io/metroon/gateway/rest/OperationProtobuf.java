@@ -5,6 +5,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
+import io.metroon.gateway.http.HeapSize;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.PathDecoder;
 import io.metroon.gateway.http.Preconditions;
@@ -26,6 +27,7 @@ import io.metroon.namespace.Command;
 import io.metroon.namespace.Command.IfExists;
 import io.metroon.namespace.Condition;
 import io.metroon.namespace.EntryType;
+import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
@@ -41,12 +43,15 @@ final class OperationProtobuf {
     private static final int OPERATION_TAG =
             BatchMessage.OPERATIONS_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
     private static final int MODE_MAX = 07777;
+    /** Twice what content, extended attributes, a layout and paths can have together. */
+    private static final int OPERATION_BYTES_MAX = 512 << 10;
 
     private OperationProtobuf() {}
 
     /** Parses the operations of a client, with their idempotency keys. */
     static List<Command.Keyed> parse(byte[] body, int itemsMax, String client) {
         List<Command.Keyed> items = new ArrayList<>();
+        HeapSize.Parsed parsed = new HeapSize.Parsed();
         CodedInputStream in = CodedInputStream.newInstance(body);
         try {
             for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
@@ -57,7 +62,9 @@ final class OperationProtobuf {
                 if (items.size() == itemsMax) {
                     throw HttpErrors.tooMany("operations", itemsMax);
                 }
-                items.add(item(in.readByteArray(), items.size(), client));
+                Command.Keyed item = item(in.readByteArray(), items.size(), client);
+                parsed.add(item.operation());
+                items.add(item);
             }
         } catch (IOException e) {
             throw malformed("the body is not a valid metroon.v1.BatchMessage", e);
@@ -73,6 +80,10 @@ final class OperationProtobuf {
     }
 
     private static Command.Keyed item(byte[] bytes, int index, String client) {
+        // Two bytes can be an extended attribute, which becomes several objects.
+        if (bytes.length > OPERATION_BYTES_MAX) {
+            throw HttpErrors.tooLarge(ErrorCode.E2BIG, OPERATION_BYTES_MAX);
+        }
         OperationMessage message;
         try {
             message = OperationMessage.parseFrom(bytes);

@@ -16,7 +16,6 @@ import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Name;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
-import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.Stat;
 import io.metroon.namespace.Stat.ContentState;
 import io.vertx.core.buffer.Buffer;
@@ -150,10 +149,10 @@ final class ReplyProtobuf {
         return bytes;
     }
 
-    /** The results of a batch, a {@link ResultsMessage}. */
-    static Buffer results(RevisionedReply answer, List<Reply.Result> results) {
+    /** The results of a batch, a {@link ResultsMessage}. Further ones, with revision 0, can be appended to it. */
+    static Buffer results(long revision, List<Reply.Result> results) {
         ProtobufWriter out = new ProtobufWriter();
-        out.number(ResultsMessage.REVISION_FIELD_NUMBER, answer.revision());
+        out.number(ResultsMessage.REVISION_FIELD_NUMBER, revision);
         for (Reply.Result result : results) {
             int start = out.begin(ResultsMessage.RESULTS_FIELD_NUMBER);
             result(out, result);

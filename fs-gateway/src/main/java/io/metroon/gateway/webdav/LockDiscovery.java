@@ -56,6 +56,7 @@ final class LockDiscovery {
     }
 
     private void add(List<LockState> page, List<LockState> all, boolean withOwners) {
+        long before = bytes;
         for (LockState lock : page) {
             LockState kept = withOwners ? lock : lock.anonymous();
             all.add(kept);
@@ -65,5 +66,6 @@ final class LockDiscovery {
             throw HttpErrors.unavailable(
                     "the locks at " + path + " take over " + BYTES_MAX + " bytes; /v1/locks lists them in pages");
         }
+        call.keep(bytes - before);
     }
 }

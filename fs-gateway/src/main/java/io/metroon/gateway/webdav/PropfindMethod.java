@@ -21,7 +21,9 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +33,9 @@ import java.util.Optional;
  * left out of its directory, and one to a directory is not entered.
  */
 final class PropfindMethod {
+    private static final int PIECE_BYTES = 64 << 10;
+    private static final int UNCHARGED_BYTES = 2 << 10;
+
     private final NodeInfo node;
 
     PropfindMethod(NodeInfo node) {
@@ -93,6 +98,8 @@ final class PropfindMethod {
         private final List<LockState> covering;
         private final Map<Long, List<LockState>> below = new HashMap<>();
         private final XmlOutput out = new XmlOutput();
+        private Iterator<TreeWalk.Entry> unwritten = Collections.emptyIterator();
+        private int largestPiece = UNCHARGED_BYTES;
 
         Run(
                 Exchange call,
@@ -118,7 +125,7 @@ final class PropfindMethod {
                     Response.MULTI_STATUS,
                     revision,
                     List.of(new Header(HttpHeaders.CONTENT_TYPE, XmlOutput.MEDIA_TYPE)),
-                    new Response.Whole(out.end().endDocument().take()));
+                    new Response.Whole(charged(out.end().endDocument().take())));
         }
 
         Response streamed(Stat stat, boolean infinite) {
@@ -139,12 +146,36 @@ final class PropfindMethod {
         }
 
         private Future<Boolean> step(TreeWalk walk, BodyOutput body) {
+            if (unwritten.hasNext()) {
+                return writePiece(body);
+            }
             return walk.next().compose(this::resolved).compose(slice -> {
-                slice.entries()
-                        .forEach(met -> requested.write(new DavEntry(met.path(), met.stat(), locks(met), quota), out));
-                Buffer piece = slice.last() ? out.end().endDocument().take() : out.take();
-                return body.write(piece).map(!slice.last());
+                unwritten = slice.entries().iterator();
+                return slice.last()
+                        ? body.write(charged(out.end().endDocument().take())).map(false)
+                        : writePiece(body);
             });
+        }
+
+        /** Each entry repeats the names that were asked for, and the locks above it, so a slice can be of any size. */
+        private Future<Boolean> writePiece(BodyOutput body) {
+            while (unwritten.hasNext()) {
+                TreeWalk.Entry met = unwritten.next();
+                requested.write(new DavEntry(met.path(), met.stat(), locks(met), quota), out);
+                if (out.length() >= PIECE_BYTES) {
+                    break;
+                }
+            }
+            return body.write(charged(out.take())).map(true);
+        }
+
+        private Buffer charged(Buffer piece) {
+            if (piece.length() > largestPiece) {
+                // The writer keeps its array, which may be twice as long.
+                call.keep(3L * (piece.length() - largestPiece));
+                largestPiece = piece.length();
+            }
+            return piece;
         }
 
         private record Slice(List<TreeWalk.Entry> entries, boolean last) {}

@@ -149,6 +149,11 @@ final class XmlOutput {
         return piece;
     }
 
+    /** About how many bytes {@link #take} would return. */
+    int length() {
+        return bytes.size();
+    }
+
     /** An element as XML that declares all its namespaces, so it can be inserted anywhere. */
     static byte[] standalone(XmlElement element) {
         return standalone(List.of(new XmlElement.Child(element)));

@@ -41,6 +41,11 @@ public record Stat(
         Map<String, byte[]> xattrs,
         byte @Nullable [] layout) {
 
+    /** Packs the extended attributes if there are many. */
+    public Stat {
+        xattrs = PackedXattrs.ifMany(xattrs);
+    }
+
     /** Where a file's bytes are. */
     public enum ContentState {
         /** In the namespace. Empty files are inline too. */

@@ -1,0 +1,281 @@
+package io.metroon.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Many clients send the largest legal form of each route at once, to a node with the heap that {@code up} sets. The node may answer 503,
+ * but it lives, and serves each form when it is sent alone.
+ */
+@Tag("full")
+class LargestRequestsTest {
+    private static final int CLIENTS = 24;
+    private static final int ENTRIES = 150;
+    private static final String JSON = "application/json";
+    private static final String BYTES = "application/octet-stream";
+    private static final String XML = "application/xml";
+    private static final String CONTENT = base64(65_536);
+    private static final String LARGE = "{'xattrs':{'user.a':'" + base64(65_000) + "'},'layout':'" + CONTENT + "'}";
+    private static final String MANY = "{'xattrs':{" + joined(6_000, i -> "'user." + i + "':''") + "}}";
+    private static final String DEEP = "/d".repeat(1_000);
+
+    /** Their requests and answers are small whatever the cluster holds, or they are for operators and have a fixed form. */
+    private static final Pattern SMALL = Pattern.compile(
+            "/v1|/v1/cluster.*|/health/.*|/metrics|/openapi.yaml|/metroon.proto|/v1/audit/.*|/v1/(users|tokens).*");
+
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private String url = "";
+
+    /** A request, which may be refused with a status of its own. In its body ' stands for a quote. */
+    private record Form(String method, String path, String type, String body, int refusal, String... headers) {
+        Form(String method, String path) {
+            this(method, path, "", "", 0);
+        }
+
+        Form(String method, String path, String json) {
+            this(method, path, JSON, json, 0);
+        }
+
+        @Override
+        public String toString() {
+            return method + " " + path.substring(0, Math.min(60, path.length())) + " "
+                    + body.substring(0, Math.min(60, body.length()));
+        }
+    }
+
+    private static List<Form> forms() {
+        String write = "{'op':'write','path':'/written/%','content':'" + CONTENT + "'}";
+        String names = joined(200, i -> "<x:p" + i + "n".repeat(900) + "/>").replace(",", "");
+        return List.of(
+                batch(100, "{'op':'read','path':'/large/%'}"),
+                batch(1_000, "{'op':'stat','path':'/large/1'}"),
+                new Form(
+                        "POST",
+                        "/v1/batch",
+                        JSON,
+                        operations(1_000, "{'op':'stat','path':'/large/1'}"),
+                        0,
+                        "Accept",
+                        "application/x-protobuf"),
+                batch(25, "{'op':'list','path':'/large','limit':400}"),
+                batch(1_000, "{'op':'stat','path':'/many/1'}"),
+                batch(90, write),
+                batch(1_000, "{'op':'patch','path':'/large/1','attributes':{'mode':'0644'}}"),
+                new Form("POST", "/v1/batch", JSON, operations(1_000, "{'op':'stat','path':'" + DEEP + "'}"), 413),
+                new Form(
+                        "POST",
+                        "/v1/batch",
+                        JSON,
+                        operations(90, "{'op':'patch','path':'/many/1','attributes':" + MANY + "}"),
+                        413),
+                new Form("POST", "/v1/batch", JSON, operations(2_500_000, "{}"), 413),
+                new Form("POST", "/v1/transactions", operations(90, write).replace("operations", "do")),
+                new Form("GET", "/v1/fs/large?list&limit=10000"),
+                new Form("GET", "/v1/fs/many?list&limit=10000"),
+                new Form("GET", "/v1/fs" + DEEP),
+                new Form("PUT", "/v1/fs/large/2?exists=ok", LARGE),
+                new Form("PATCH", "/v1/fs/many/2", MANY),
+                new Form("DELETE", "/v1/fs" + DEEP + "/none", "", "", 404),
+                new Form("GET", "/v1/content/large/1"),
+                new Form("PUT", "/v1/content/chunks", BYTES, "x".repeat(9 << 20), 0),
+                new Form("GET", "/v1/content/chunks"),
+                new Form("POST", "/v1/rename", "{'from':'/large/3','to':'/large/4','mode':'exchange'}"),
+                new Form(
+                        "POST",
+                        "/v1/locks/locked",
+                        JSON,
+                        "{'exclusive':false,'owner':'" + "o".repeat(1_000) + "'}",
+                        423),
+                new Form("GET", "/v1/locks/"),
+                new Form("POST", "/v1/snapshots/large?name=again", "", "", 409),
+                new Form("GET", "/v1/snapshots/large?from=empty"),
+                new Form("POST", "/v1/restore", JSON, "{'from':'/large/.snapshot/again','to':'/restored'}", 409),
+                new Form("POST", "/v1/rollback", JSON, "{'path':'/large','snapshot':'again'}", 409),
+                new Form("POST", "/v1/undelete", JSON, "{'path':'" + DEEP + "/none'}", 404),
+                new Form("GET", "/v1/trash"),
+                new Form("GET", "/v1/watch/?live=false&after=0"),
+                new Form("GET", "/v1/backup?content=false"),
+                new Form("PROPFIND", "/dav/large", "", "", 0, "Depth", "1"),
+                new Form("PROPFIND", "/dav/many", "", "", 0, "Depth", "infinity"),
+                new Form(
+                        "PROPFIND",
+                        "/dav/written",
+                        XML,
+                        "<propfind xmlns='DAV:' xmlns:x='x'><prop>" + names + "</prop></propfind>",
+                        0,
+                        "Depth",
+                        "1"),
+                new Form("GET", "/dav/large/"),
+                new Form("GET", "/webhdfs/v1/large?op=LISTSTATUS"),
+                new Form("GET", "/webhdfs/v1/many?op=LISTSTATUS_BATCH"),
+                new Form("GET", "/webhdfs/v1/large?op=GETCONTENTSUMMARY"));
+    }
+
+    @Test
+    void everyRoute_hasAForm() throws IOException {
+        Set<String> missing = new TreeSet<>();
+        Matcher routes = Pattern.compile("(?m)^  (/\\S*):$")
+                .matcher(Files.readString(DocumentsTest.CHECKOUT.resolve("docs/openapi.yaml")));
+        List<Form> forms = forms();
+        while (routes.find()) {
+            String route = routes.group(1);
+            if (!SMALL.matcher(route).matches()
+                    && forms.stream().noneMatch(form -> form.path().startsWith(route.replace("{path}", "")))) {
+                missing.add(route);
+            }
+        }
+        assertThat(missing).isEmpty();
+    }
+
+    @Test
+    void aNodeWith256MiB_answersOrRefuses_andLives() throws Exception {
+        try (TestCluster cluster = TestCluster.start(1)) {
+            cluster.optimize();
+            cluster.restartWith("256m", "");
+            url = cluster.url(1);
+            fill();
+            for (Form form : forms()) {
+                Map<Integer, Long> statuses = new TreeMap<>();
+                HttpRequest request = request(form, 4);
+                long began = System.nanoTime();
+                IntStream.range(0, CLIENTS)
+                        .mapToObj(client -> send(request))
+                        .toList()
+                        .forEach(sent -> statuses.merge(sent.join(), 1L, Long::sum));
+                System.out.println((System.nanoTime() - began) / 1_000_000 + " ms " + statuses + " " + form);
+                assertThat(cluster.isRunning(1))
+                        .as("the node after %s: %s", form, statuses)
+                        .isTrue();
+                // A timeout and a stream that ends early are the node's right too.
+                assertThat(statuses.keySet())
+                        .as("%s", form)
+                        .allMatch(status ->
+                                isServed(form, status) || Set.of(0, 503, 504).contains(status));
+                if (statuses.keySet().stream().noneMatch(status -> isServed(form, status))) {
+                    requireServed(form);
+                }
+            }
+            withClientsThatReadNothing(cluster);
+            requireServed(forms().get(1));
+        }
+    }
+
+    private void withClientsThatReadNothing(TestCluster cluster) throws IOException {
+        List<Socket> deaf = new ArrayList<>();
+        try {
+            for (int client = 0; client < 200; client++) {
+                Socket socket = new Socket();
+                deaf.add(socket);
+                socket.setReceiveBufferSize(4_096);
+                socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), cluster.port()));
+                socket.getOutputStream()
+                        .write("GET /v1/fs/large?list HTTP/1.1\r\nHost: localhost\r\n\r\n"
+                                .getBytes(StandardCharsets.US_ASCII));
+            }
+            Set<String> statuses = new TreeSet<>();
+            for (Socket socket : deaf) {
+                socket.setSoTimeout(120_000);
+                statuses.add(new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII));
+            }
+            assertThat(statuses).containsExactly("HTTP/1.1 200", "HTTP/1.1 503");
+            requireServed(new Form("PUT", "/v1/fs/small?exists=ok"));
+        } finally {
+            for (Socket socket : deaf) {
+                socket.close();
+            }
+        }
+    }
+
+    private void fill() {
+        for (String directory : List.of("/large", "/many", "/written", "/locked", DEEP)) {
+            requireServed(new Form("PUT", "/v1/fs" + directory + "?type=directory&parents=true&exists=ok"));
+        }
+        requireServed(new Form("POST", "/v1/snapshots/large?name=empty", "", "", 409));
+        for (int i = 0; i < ENTRIES; i++) {
+            requireServed(new Form("PUT", "/v1/fs/large/" + i + "?exists=ok", LARGE));
+            if (i < 100) {
+                requireServed(new Form("PUT", "/v1/content/large/" + i, BYTES, "x".repeat(65_536), 0));
+            }
+            if (i < 40) {
+                requireServed(new Form("PUT", "/v1/fs/many/" + i + "?exists=ok", MANY));
+            }
+        }
+    }
+
+    private void requireServed(Form form) {
+        HttpRequest request = request(form, 60);
+        Awaitility.await(form.toString())
+                .atMost(Duration.ofMinutes(1))
+                .pollDelay(Duration.ZERO)
+                .pollInSameThread()
+                .until(() -> send(request).join(), status -> isServed(form, status));
+    }
+
+    private static boolean isServed(Form form, int status) {
+        return status / 100 == 2 || (status == form.refusal() && status != 0);
+    }
+
+    private HttpRequest request(Form form, int waitSeconds) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url + form.path()))
+                .timeout(Duration.ofMinutes(2))
+                .header("Prefer", "wait=" + waitSeconds)
+                .method(
+                        form.method(),
+                        HttpRequest.BodyPublishers.ofString(form.body().replace('\'', '"')));
+        if (!form.type().isEmpty()) {
+            request.header("Content-Type", form.type());
+        }
+        return (form.headers().length == 0 ? request : request.headers(form.headers())).build();
+    }
+
+    /** The status; 0 if the connection ends first. */
+    private CompletableFuture<Integer> send(HttpRequest request) {
+        return http.sendAsync(request, HttpResponse.BodyHandlers.discarding())
+                .handle((response, lost) -> lost == null ? response.statusCode() : 0);
+    }
+
+    private static Form batch(int count, String operation) {
+        return new Form("POST", "/v1/batch", operations(count, operation));
+    }
+
+    /** In the operation, % stands for its number. */
+    private static String operations(int count, String operation) {
+        return "{'operations':[" + joined(count, i -> operation.replace("%", Integer.toString(i))) + "]}";
+    }
+
+    private static String joined(int count, IntFunction<String> element) {
+        return IntStream.range(0, count).mapToObj(element).collect(Collectors.joining(","));
+    }
+
+    private static String base64(int bytes) {
+        return Base64.getEncoder().encodeToString(new byte[bytes]);
+    }
+}

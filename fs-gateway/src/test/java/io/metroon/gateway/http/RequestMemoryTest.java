@@ -1,0 +1,125 @@
+package io.metroon.gateway.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxExtension;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** An answer is a number here, which is its size. */
+@ExtendWith(VertxExtension.class)
+final class RequestMemoryTest {
+    private static final long MIB = 1 << 20;
+    private static final Duration LONG = Duration.ofHours(1);
+
+    private final HeapBudget answers = new HeapBudget(8 * MIB);
+    private final AtomicInteger calls = new AtomicInteger();
+    private Context context;
+
+    @BeforeEach
+    void start(Vertx vertx) {
+        context = vertx.getOrCreateContext();
+    }
+
+    @Test
+    void aReadWithoutRoom_isRepeatedWhenThereIs_andSmallOnesPassMeanwhile() {
+        RequestMemory slow = request("slow");
+        read(slow, 6 * MIB, LONG).await();
+
+        RequestMemory next = request("next");
+        Future<Long> waiting = read(next, 3 * MIB, LONG);
+        read(request("small"), RequestMemory.FREE_BYTES, LONG).await();
+        assertThat(waiting.isComplete()).isFalse();
+
+        slow.end();
+        assertThat(waiting.await()).isEqualTo(3 * MIB);
+        assertThat(calls).hasValue(4);
+        next.end();
+        assertThat(answers.tryReserve(8 * MIB)).isTrue();
+    }
+
+    @Test
+    void aWaitThatEnds_is503_andLeavesTheQueue() {
+        read(request("slow"), 6 * MIB, LONG).await();
+
+        requireStatus(read(request("late"), 3 * MIB, Duration.ofMillis(1)), 503);
+
+        assertThat(answers.tryReserve(2 * MIB)).isTrue();
+    }
+
+    @Test
+    void aChangeThatWasMade_isNever503() {
+        read(request("slow"), 8 * MIB, LONG).await();
+
+        requireStatus(change(request("large"), 3 * MIB), 504);
+        assertThat(change(request("within the overdraft"), 2 * MIB).await()).isEqualTo(2 * MIB);
+
+        int made = calls.get();
+        requireStatus(change(request("refused"), 1), 503);
+        assertThat(calls).hasValue(made);
+    }
+
+    @Test
+    void whatTheServiceStillBuilds_staysChargedWhenTheClientIsGone() {
+        RequestMemory gone = request("gone");
+        CompletableFuture<Long> building = new CompletableFuture<>();
+        Future<Long> read = gone.read(8 * MIB, () -> building, size -> size, context, LONG);
+        await().until(() -> building.getNumberOfDependents() > 0);
+
+        gone.end();
+        assertThat(answers.tryReserve(1)).isFalse();
+
+        building.complete(MIB);
+        read.await();
+        assertThat(answers.tryReserve(8 * MIB)).isTrue();
+    }
+
+    @Test
+    void answersReplaceEachOther_unlessTheyAreKept() {
+        RequestMemory walk = request("walk");
+        read(walk, 4 * MIB, LONG).await();
+        read(walk, 4 * MIB, LONG).await();
+        walk.keep(4 * MIB);
+
+        requireStatus(read(walk, 4 * MIB, Duration.ofMillis(1)), 503);
+
+        walk.keep(-4 * MIB);
+        read(walk, 4 * MIB, LONG).await();
+        walk.end();
+        assertThat(answers.tryReserve(8 * MIB)).isTrue();
+    }
+
+    private RequestMemory request(String client) {
+        return new RequestMemory(
+                new RequestMemory.Budgets(new HeapBudget(0), new HeapBudget(0), answers), () -> client);
+    }
+
+    private Future<Long> read(RequestMemory request, long bytes, Duration wait) {
+        return request.read(0, () -> answer(bytes), size -> size, context, wait);
+    }
+
+    private Future<Long> change(RequestMemory request, long bytes) {
+        return request.change(0, () -> answer(bytes), size -> size, context, LONG);
+    }
+
+    private CompletableFuture<Long> answer(long bytes) {
+        calls.incrementAndGet();
+        return CompletableFuture.completedFuture(bytes);
+    }
+
+    private static void requireStatus(Future<Long> answer, int status) {
+        assertThatThrownBy(answer::await)
+                .isInstanceOfSatisfying(
+                        ProblemException.class,
+                        refused -> assertThat(refused.problem().status()).isEqualTo(status));
+    }
+}

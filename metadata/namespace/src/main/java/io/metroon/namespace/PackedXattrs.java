@@ -1,0 +1,110 @@
+package io.metroon.namespace;
+
+import java.io.ByteArrayOutputStream;
+import java.util.AbstractMap;
+import java.util.AbstractSet;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Many extended attributes in a few arrays, sorted by name. Replies are bounded by their encoded size, and an entry can have thousands of
+ * tiny attributes, which as objects take ten times that. Immutable.
+ */
+public final class PackedXattrs extends AbstractMap<String, byte[]> {
+    /** Fewer stay as they are. */
+    private static final int COUNT_MIN = 8;
+
+    private final String names;
+    private final byte[] values;
+    /** Where each begins, and where the last one ends. */
+    private final int[] nameBounds;
+
+    private final int[] valueBounds;
+
+    private PackedXattrs(Map<String, byte[]> sorted) {
+        StringBuilder allNames = new StringBuilder();
+        ByteArrayOutputStream allValues = new ByteArrayOutputStream();
+        nameBounds = new int[sorted.size() + 1];
+        valueBounds = new int[sorted.size() + 1];
+        int count = 0;
+        for (Map.Entry<String, byte[]> xattr : sorted.entrySet()) {
+            allNames.append(xattr.getKey());
+            allValues.writeBytes(xattr.getValue());
+            count++;
+            nameBounds[count] = allNames.length();
+            valueBounds[count] = allValues.size();
+        }
+        names = allNames.toString();
+        values = allValues.toByteArray();
+    }
+
+    static Map<String, byte[]> ifMany(Map<String, byte[]> xattrs) {
+        if (xattrs.size() < COUNT_MIN || xattrs instanceof PackedXattrs) {
+            return xattrs;
+        }
+        return new PackedXattrs(xattrs instanceof TreeMap ? xattrs : new TreeMap<>(xattrs));
+    }
+
+    /** What they take of the heap. */
+    public long heapBytes() {
+        return (long) names.length() + values.length + 2L * Integer.BYTES * nameBounds.length;
+    }
+
+    private String name(int index) {
+        return names.substring(nameBounds[index], nameBounds[index + 1]);
+    }
+
+    private byte[] value(int index) {
+        return Arrays.copyOfRange(values, valueBounds[index], valueBounds[index + 1]);
+    }
+
+    @Override
+    public byte @Nullable [] get(Object key) {
+        int low = 0;
+        int high = size();
+        while (low < high && key instanceof String wanted) {
+            int middle = (low + high) >>> 1;
+            int order = name(middle).compareTo(wanted);
+            if (order == 0) {
+                return value(middle);
+            } else if (order < 0) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return null;
+    }
+
+    @Override
+    public boolean containsKey(Object key) {
+        return get(key) != null;
+    }
+
+    @Override
+    public int size() {
+        return nameBounds.length - 1;
+    }
+
+    @Override
+    public Set<Map.Entry<String, byte[]>> entrySet() {
+        return new AbstractSet<>() {
+            @Override
+            public Iterator<Map.Entry<String, byte[]>> iterator() {
+                return IntStream.range(0, size())
+                        .mapToObj(index -> Map.entry(name(index), value(index)))
+                        .iterator();
+            }
+
+            @Override
+            public int size() {
+                return PackedXattrs.this.size();
+            }
+        };
+    }
+}
