@@ -165,12 +165,10 @@ class LargestRequestsTest {
             for (Form form : forms()) {
                 Map<Integer, Long> statuses = new TreeMap<>();
                 HttpRequest request = request(form, 4);
-                long began = System.nanoTime();
                 IntStream.range(0, CLIENTS)
                         .mapToObj(client -> send(request))
                         .toList()
                         .forEach(sent -> statuses.merge(sent.join(), 1L, Long::sum));
-                System.out.println((System.nanoTime() - began) / 1_000_000 + " ms " + statuses + " " + form);
                 assertThat(cluster.isRunning(1))
                         .as("the node after %s: %s", form, statuses)
                         .isTrue();
