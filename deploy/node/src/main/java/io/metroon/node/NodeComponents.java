@@ -113,6 +113,7 @@ final class NodeComponents {
     private final AtomicBoolean failed = new AtomicBoolean();
     private volatile @Nullable Replica<RevisionedReply> replica;
     private volatile @Nullable StoreMaintenance maintenance;
+    private volatile @Nullable Housekeeping housekeeping;
     private long renewal = -1;
     private String earlyDamage = "";
 
@@ -376,6 +377,7 @@ final class NodeComponents {
         metrics.watch(content.serve(opened, holders));
         Housekeeping duty = new Housekeeping(
                 namespace, service, opened, content, config.content().lingerMillis(), readers);
+        housekeeping = duty;
         surroundings.withTicks(HOUSEKEEPING, duty::runIfDue);
         NodeCertificates renewed = certificates;
         if (renewed != null) {
@@ -389,6 +391,9 @@ final class NodeComponents {
         alarms.addAll(archiver == null ? List.of() : archiver.alarms());
         StoreMaintenance upkeep = maintenance;
         alarms.addAll(upkeep == null ? List.of() : upkeep.alarms());
+        alarms.addAll(service.alarms());
+        Housekeeping duty = housekeeping;
+        alarms.addAll(duty == null ? List.of() : duty.alarms());
         if (certificates != null) {
             alarms.addAll(certificates.alarms());
         }
