@@ -3,15 +3,28 @@ package io.metroon.namespace.store;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The rows of all tables at one moment, in layers that never change. Others with the same rows may replace them. */
 final class Layers implements View {
+    /** A scan that passes more removed rows than this before its first row is remembered. */
+    private static final int REMOVED_ROWS_MAX = 64;
+
     private volatile List<SortedRows> newestFirst;
-    private final EmptyRanges empty;
+    /** Scans add to it. If two do at once, one of them is forgotten. */
+    private volatile EmptyRanges empty;
+
+    private final Consumer<byte[]> onSlowScan;
 
     Layers(List<SortedRows> newestFirst, EmptyRanges empty) {
+        this(newestFirst, empty, start -> {});
+    }
+
+    private Layers(List<SortedRows> newestFirst, EmptyRanges empty, Consumer<byte[]> onSlowScan) {
+        this.onSlowScan = onSlowScan;
         this.newestFirst = newestFirst;
         this.empty = empty;
     }
@@ -23,10 +36,31 @@ final class Layers implements View {
 
     /** The same rows under a newer layer. */
     Layers under(SortedRows newest, EmptyRanges known) {
+        return under(newest, known, start -> {});
+    }
+
+    /** The same, which tells where scans began that passed many removed rows. */
+    Layers under(SortedRows newest, EmptyRanges known, Consumer<byte[]> slow) {
         List<SortedRows> layers = new ArrayList<>(newestFirst.size() + 1);
         layers.add(newest);
         layers.addAll(newestFirst);
-        return new Layers(layers, known);
+        return new Layers(layers, known, slow);
+    }
+
+    /** What is known to be empty, also by the scans so far. */
+    EmptyRanges empty() {
+        return empty;
+    }
+
+    /** Passes some removed rows from a place on, and remembers that. Returns whether more follow. */
+    boolean passRemoved(byte[] start, int rowsMax) {
+        byte[] from = empty.skip(start);
+        AtomicInteger passed = new AtomicInteger();
+        Row next = new MergedRows(newestFirst, from, place -> passed.incrementAndGet() > rowsMax).peek();
+        if (passed.get() > 0) {
+            empty = empty.with(from, next == null ? new byte[] {Byte.MAX_VALUE} : next.key());
+        }
+        return next != null && next.value().length == 0;
     }
 
     @Override
@@ -54,7 +88,14 @@ final class Layers implements View {
         byte[] start = table.place(from);
         // A removed row behind the range ends the scan too. Otherwise it would pass all of them.
         Predicate<byte[]> behind = place -> !beginAlike(place, start, 1 + prefixBytes);
-        return new TableScan(table, new MergedRows(newestFirst, empty.skip(start), behind), behind);
+        byte[] first = empty.skip(start);
+        MergedRows rows = new MergedRows(newestFirst, first, behind);
+        Row found = rows.peek();
+        if (rows.removedRows() > REMOVED_ROWS_MAX) {
+            empty = empty.with(first, found == null || !table.hasPlace(found.key()) ? table.end() : found.key());
+            onSlowScan.accept(start);
+        }
+        return new TableScan(rows, behind);
     }
 
     static boolean beginAlike(byte[] key, byte[] other, int bytes) {
@@ -63,12 +104,11 @@ final class Layers implements View {
 
     /** Rows of one table, without the table's code in their keys. */
     static final class TableScan extends Lookahead<Row> {
-        private final Table table;
+
         private final MergedRows rows;
         private final Predicate<byte[]> behind;
 
-        private TableScan(Table table, MergedRows rows, Predicate<byte[]> behind) {
-            this.table = table;
+        private TableScan(MergedRows rows, Predicate<byte[]> behind) {
             this.rows = rows;
             this.behind = behind;
         }
@@ -81,17 +121,6 @@ final class Layers implements View {
             }
             rows.next();
             return new Row(Table.key(row.key()), row.value());
-        }
-
-        /** The first place that may have a row. Only before the first row is taken. */
-        byte[] firstPlace() {
-            Row first = rows.peek();
-            return first == null || !table.hasPlace(first.key()) ? table.end() : first.key();
-        }
-
-        /** The removed rows that it has passed. */
-        int removedRows() {
-            return rows.removedRows();
         }
     }
 

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class NamespaceStore implements View, AutoCloseable {
     private static final byte[] REMOVED = {};
 
-    /** A scan that passes more removed rows than this before its first row is remembered. */
-    private static final int REMOVED_ROWS_MAX = 64;
+    /** Removed rows that are passed after one log entry, for the readers: about a quarter of a millisecond. */
+    private static final int PASSED_ROWS_MAX = 2_000;
 
     /**
      * The tree is written after this many changes even if it is small, since after a crash they are applied again: those
@@ -50,6 +51,9 @@ public final class NamespaceStore implements View, AutoCloseable {
     private EmptyRanges empty = EmptyRanges.NONE;
     private RecentChanges recentChanges = new RecentChanges();
     private final RowCache cache = new RowCache();
+
+    /** Where a reader has had to pass many removed rows, as at the head of a queue. What it has learnt holds only for its own state. */
+    private final AtomicReference<byte @Nullable []> slowScan = new AtomicReference<>();
 
     /** Since the last published state, oldest first. */
     private final List<Undo> undos = new ArrayList<>();
@@ -139,11 +143,9 @@ public final class NamespaceStore implements View, AutoCloseable {
 
     @Override
     public Lookahead<Row> scan(Table table, byte[] from, int prefixBytes) {
-        Layers.TableScan rows = below.under(recent.version(), empty).scan(table, from, prefixBytes);
-        byte[] first = rows.firstPlace();
-        if (rows.removedRows() > REMOVED_ROWS_MAX) {
-            empty = empty.with(empty.skip(table.place(from)), first);
-        }
+        Layers now = below.under(recent.version(), empty);
+        Lookahead<Row> rows = now.scan(table, from, prefixBytes);
+        empty = now.empty();
         return rows;
     }
 
@@ -228,6 +230,7 @@ public final class NamespaceStore implements View, AutoCloseable {
     public NamespaceState publish(StateHeader at) {
         head = at;
         undos.clear();
+        passRemovedRows();
         savepoint();
         if (loaded) {
             runs.commit(at, notes.get());
@@ -241,9 +244,20 @@ public final class NamespaceStore implements View, AutoCloseable {
         if (moved || files != runs.newestFirst()) {
             stack();
         }
-        Layers rows = below.under(recent.version(), empty);
+        Layers rows = below.under(recent.version(), empty, slowScan::set);
         published = rows;
         return new NamespaceState(at, rows, recentChanges);
+    }
+
+    private void passRemovedRows() {
+        byte[] start = slowScan.get();
+        if (start != null) {
+            Layers now = below.under(recent.version(), empty);
+            if (!now.passRemoved(start, PASSED_ROWS_MAX)) {
+                slowScan.compareAndSet(start, null);
+            }
+            empty = now.empty();
+        }
     }
 
     private boolean dropWritten() {

@@ -24,6 +24,7 @@ import io.metroon.namespace.store.View;
 import java.util.Iterator;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -95,6 +96,38 @@ class ReadCostTest {
         assertThat(tester.names("/small/.snapshot/s")).containsExactly("f");
 
         assertThat(scanned).isBetween(1, 50);
+    }
+
+    @Test
+    void theHeadOfAQueue_isFoundWithoutPassingAllThatWasTaken_whetherOrNotItChanges() {
+        Tester tester = new Tester(new NamespaceStore(new CountedRuns(), Runnable::run, 1 << 20), Limits.DEFAULT);
+        tester.must(directory("/q"));
+        for (int i = 100_000; i < 130_000; i++) {
+            tester.run(file("/q/" + i));
+        }
+        for (int i = 100_000; i < 106_000; i++) {
+            tester.run(Tester.delete("/q/" + i));
+        }
+        Supplier<String> head = () -> {
+            scanned = 0;
+            return ((Reply.Listed) tester.ask(new Query.GetPage(path("/q"), 1, null, null)))
+                    .entries()
+                    .get(0)
+                    .name()
+                    .toString();
+        };
+        assertThat(head.get()).isEqualTo("106000");
+        assertThat(scanned).as("the control").isGreaterThan(500);
+
+        assertThat(head.get()).isEqualTo("106000");
+        assertThat(scanned).isLessThan(200);
+        for (int i = 106_000; i < 106_010; i++) {
+            tester.run(Tester.delete("/q/" + i));
+        }
+        assertThat(head.get()).isEqualTo("106010");
+        assertThat(scanned).isLessThan(200);
+        tester.run(file("/q/103000"));
+        assertThat(head.get()).isEqualTo("103000");
     }
 
     @Test
