@@ -18,11 +18,13 @@ import io.metroon.namespace.codec.ReplyCodec;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.tree.Namespace;
 import io.metroon.namespace.tree.Tester;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,6 +84,26 @@ class FeatureLevelTest {
         Tester second = new Tester(new Namespace(NamespaceStore.inMemory(), Limits.DEFAULT));
         second.must(new Command.RaiseLevel(FeatureLevel.SECOND));
         requireState(applied(second), SECOND_DIGEST, SECOND_SNAPSHOT);
+    }
+
+    /**
+     * Twelve logs of random commands with users, locks, snapshots, schedules and stacked restores. Each has the number of its entries,
+     * the entries, and the digest that commit 894748ab computes from them.
+     */
+    @Test
+    void logsOfTheTenthLevel_giveTheDigestsOfItsRelease() throws IOException {
+        try (DataInputStream in = new DataInputStream(
+                new GZIPInputStream(FeatureLevelTest.class.getResourceAsStream("level-10-logs.gz")))) {
+            for (int log = 0; log < 12; log++) {
+                Namespace namespace =
+                        new Namespace(NamespaceStore.inMemory(), new Limits(64 << 10, 400, 32, 5, 2, 50, 20_000));
+                for (int entries = in.readInt(); entries > 0; entries--) {
+                    namespace.apply(in.readLong(), in.readLong(), in.readNBytes(in.readInt()));
+                }
+                assertThat(namespace.featureLevel()).isEqualTo(FeatureLevel.TENTH);
+                assertThat(namespace.digest().digest()).as("log %d", log).hasToString(in.readUTF());
+            }
+        }
     }
 
     private static void requireState(Tester tester, String digest, String snapshot)

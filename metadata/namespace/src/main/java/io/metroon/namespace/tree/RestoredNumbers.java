@@ -42,7 +42,10 @@ record RestoredNumbers(long first, long ordinary, long stacked, long end) {
             return NONE;
         }
         List<PendingRestore> shown = unwritten.upTo(snapshot).all();
-        long first = LOWEST + RowCounter.RESTORED_NUMBERS.of(rows);
+        // Revisions jump when a cluster goes back to a backup. So do these numbers, past those of the history that was
+        // given up.
+        long used = RowCounter.RESTORED_NUMBERS.of(rows);
+        long first = LOWEST + Math.max(used, rows.revision());
         long ordinary = rows.counters().nextInode();
         long stacked = shown.isEmpty() ? first : shown.get(0).numbers().first;
         long size =
@@ -55,7 +58,7 @@ record RestoredNumbers(long first, long ordinary, long stacked, long end) {
             throw Checks.refused(
                     ErrorCode.ENOSPC, path, "the inode numbers for large restores are used up: restore it in parts");
         }
-        RowCounter.RESTORED_NUMBERS.add(rows, size);
+        RowCounter.RESTORED_NUMBERS.add(rows, first + size - LOWEST - used);
         return new RestoredNumbers(first, ordinary, stacked, first + size);
     }
 
