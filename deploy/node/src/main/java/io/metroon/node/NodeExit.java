@@ -1,7 +1,11 @@
 package io.metroon.node;
 
 import io.metroon.replica.log.StoreRefusedException;
+import java.io.IOException;
 import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
@@ -27,12 +31,23 @@ public final class NodeExit {
 
     private NodeExit() {}
 
-    /** The code for a failure; {@code otherwise} if it is no refusal. */
-    static int of(Throwable failure, int otherwise) {
-        boolean early = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                .anyMatch(cause -> cause instanceof BindException
-                        && String.valueOf(cause.getMessage()).contains("assign requested address"));
-        return early ? NOT_YET : isRefusal(failure) ? REFUSED : otherwise;
+    /** The code for the failure of a node that listens at these hosts; {@code otherwise} if it is no refusal. */
+    static int of(Throwable failure, List<String> hosts, int otherwise) {
+        boolean unbound = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .anyMatch(BindException.class::isInstance);
+        return unbound && hosts.stream().anyMatch(NodeExit::isMissing)
+                ? NOT_YET
+                : isRefusal(failure) ? REFUSED : otherwise;
+    }
+
+    /** A taken port gives the same exception as a missing address, so this tries any free port. */
+    private static boolean isMissing(String host) {
+        try (ServerSocket probe = new ServerSocket()) {
+            probe.bind(new InetSocketAddress(host, 0));
+            return false;
+        } catch (IOException e) {
+            return true;
+        }
     }
 
     /** Whether the node can't run as it is configured: its directory belongs to another node, or a port is taken. */

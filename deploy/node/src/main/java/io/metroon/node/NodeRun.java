@@ -1,5 +1,6 @@
 package io.metroon.node;
 
+import io.metroon.gateway.http.GatewayConfig;
 import io.metroon.node.config.ConfigException;
 import io.metroon.node.config.DirectoryMark;
 import io.metroon.node.config.NodeConfig;
@@ -10,10 +11,12 @@ import io.metroon.replica.log.MetaFile;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +27,7 @@ public final class NodeRun {
     private final Source source;
     private final boolean moved;
     private final Logger log = LoggerFactory.getLogger(NodeRun.class);
+    private volatile List<String> hosts = List.of();
 
     /** Reads the settings. */
     @FunctionalInterface
@@ -55,6 +59,9 @@ public final class NodeRun {
             settings.ignored()
                     .forEach(name -> log.warn("the environment variable {} is no setting, and is ignored", name));
             NodeConfig config = settings.config();
+            hosts = Stream.of(config.own().http(), config.own().peer())
+                    .map(own -> GatewayConfig.listening(own.host()))
+                    .toList();
             // Before anything is written: the directory may be a new disk, or the place where the disk is not mounted
             // yet.
             if (!Files.isDirectory(config.data()) || !MetaFile.isFormatted(new RealDisk(config.data()))) {
@@ -66,7 +73,7 @@ public final class NodeRun {
                 new DirectoryMark(new NodeDirectory(config.data())).write();
             }
             Vertx vertx = ConnectionLimit.vertx(config);
-            NodeVerticle node = new NodeVerticle(config, NodeRun::fail);
+            NodeVerticle node = new NodeVerticle(config, this::fail);
             vertx.deployVerticle(node).toCompletionStage().toCompletableFuture().join();
             Runtime.getRuntime().addShutdownHook(new Thread(() -> close(vertx, node), "metroon-shutdown"));
             new CountDownLatch(1).await();
@@ -76,7 +83,7 @@ public final class NodeRun {
             log.error(
                     "the node can't start: {}",
                     String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
-            return NodeExit.of(e, NodeExit.REFUSED);
+            return NodeExit.of(e, hosts, NodeExit.REFUSED);
         } catch (InterruptedException e) {
             log.error("the node's main thread was interrupted");
         }
@@ -98,7 +105,7 @@ public final class NodeRun {
     }
 
     // Not System.exit: a clean close would write a state that can't be trusted, or to a failed disk.
-    private static void fail(String reason, Throwable cause) {
-        Runtime.getRuntime().halt(NodeExit.of(cause, NodeExit.FAILED));
+    private void fail(String reason, Throwable cause) {
+        Runtime.getRuntime().halt(NodeExit.of(cause, hosts, NodeExit.FAILED));
     }
 }

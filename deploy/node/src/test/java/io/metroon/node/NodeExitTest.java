@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.metroon.replica.log.StoreRefusedException;
 import java.io.IOException;
 import java.net.BindException;
+import java.util.List;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
@@ -20,9 +21,11 @@ class NodeExitTest {
 
     @Test
     void anAddressThatTheMachineLacks_isWorthAnotherStart_butATakenPortIsNot() {
-        Throwable early = new IllegalStateException(new BindException("Cannot assign requested address"));
-        assertThat(NodeExit.of(early, NodeExit.FAILED)).isEqualTo(NodeExit.NOT_YET);
-        assertThat(NodeExit.of(new BindException("Address already in use"), NodeExit.FAILED))
-                .isEqualTo(NodeExit.REFUSED);
+        Throwable unbound = new IllegalStateException(new BindException());
+
+        // The second address is reserved for documentation.
+        assertThat(NodeExit.of(unbound, List.of("127.0.0.1", "192.0.2.1"), NodeExit.FAILED))
+                .isEqualTo(NodeExit.NOT_YET);
+        assertThat(NodeExit.of(unbound, List.of("127.0.0.1"), NodeExit.FAILED)).isEqualTo(NodeExit.REFUSED);
     }
 }
