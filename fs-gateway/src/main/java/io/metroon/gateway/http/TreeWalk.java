@@ -88,6 +88,11 @@ public final class TreeWalk {
         }
     }
 
+    /** Reads the first page, so that a directory that can't be listed is refused before a status is sent. */
+    public Future<TreeWalk> begun() {
+        return read(levels.element()).map(this);
+    }
+
     /** The next entries; empty only at the end. */
     public Future<List<Entry>> next() {
         while (!levels.isEmpty()) {

@@ -21,20 +21,24 @@ final class DirectoryIndex {
     private DirectoryIndex() {}
 
     static Future<Response> get(Exchange call, Target target) {
-        return call.query(new Query.GetStat(target.path(), true, true)).map(answer -> {
+        return call.query(new Query.GetStat(target.path(), true, true)).compose(answer -> {
             Stat stat = DavRefusals.stat(answer);
-            Response response = switch (Preconditions.of(call.headers(), true).evaluate(stat)) {
-                case PROCEED -> page(call, target, answer.revision());
-                case NOT_MODIFIED -> Response.empty(Response.NOT_MODIFIED);
+            Future<Response> response = switch (Preconditions.of(call.headers(), true)
+                    .evaluate(stat)) {
+                case PROCEED ->
+                    new TreeWalk(call, DavRefusals::found, target.path(), false, answer.revision())
+                            .begun()
+                            .map(walk -> page(target, walk));
+                case NOT_MODIFIED -> Future.succeededFuture(Response.empty(Response.NOT_MODIFIED));
                 case FAILED ->
                     throw HttpErrors.preconditionFailed("the collection has changed or is not the expected one");
             };
-            return Preconditions.validated(response, stat, true).at(answer.revision());
+            return response.map(
+                    made -> Preconditions.validated(made, stat, true).at(answer.revision()));
         });
     }
 
-    private static Response page(Exchange call, Target target, long revision) {
-        TreeWalk walk = new TreeWalk(call, DavRefusals::found, target.path(), false, revision);
+    private static Response page(Target target, TreeWalk walk) {
         return Response.streamed("text/html; charset=utf-8", out -> write(target, walk, out))
                 .with(HeaderNames.CONTENT_TYPE_OPTIONS, "nosniff")
                 .with(HeaderNames.CONTENT_SECURITY_POLICY, "default-src 'none'; sandbox");

@@ -56,11 +56,20 @@ final class PropfindMethod {
                     Stat stat = DavRefusals.stat(answer);
                     Future<Reply.Locks> locks = locks(call, target.path(), depth, requested, answer.revision());
                     Future<DavEntry.Quota> quota = quota(call, requested, answer.revision());
-                    return Future.all(locks, quota).map(both -> {
+                    return Future.all(locks, quota).compose(both -> {
                         Run run = new Run(
                                 call, target.path(), requested, locks.result(), quota.result(), answer.revision());
                         boolean alone = depth == Depth.ZERO || stat.type() != EntryType.DIRECTORY;
-                        return alone ? run.whole(stat) : run.streamed(stat, depth == Depth.INFINITY);
+                        return alone
+                                ? Future.succeededFuture(run.whole(stat))
+                                : new TreeWalk(
+                                                call,
+                                                DavRefusals::found,
+                                                target.path(),
+                                                depth == Depth.INFINITY,
+                                                answer.revision())
+                                        .begun()
+                                        .map(walk -> run.streamed(stat, walk));
                     });
                 });
     }
@@ -128,8 +137,7 @@ final class PropfindMethod {
                     new Response.Whole(charged(out.end().endDocument().take())));
         }
 
-        Response streamed(Stat stat, boolean infinite) {
-            TreeWalk walk = new TreeWalk(call, DavRefusals::found, root, infinite, revision);
+        Response streamed(Stat stat, TreeWalk walk) {
             return new Response(
                     Response.MULTI_STATUS,
                     revision,

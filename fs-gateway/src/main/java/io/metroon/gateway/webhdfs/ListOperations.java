@@ -29,9 +29,10 @@ final class ListOperations {
     static Future<Response> list(HdfsRequest request) {
         return request.call()
                 .query(new Query.GetStat(request.path(), true, false))
-                .map(answer -> HdfsResponses.stat(answer).type() == EntryType.DIRECTORY
+                .compose(answer -> HdfsResponses.stat(answer).type() == EntryType.DIRECTORY
                         ? stream(request, answer)
-                        : itself(HdfsResponses.stat(answer)).at(answer.revision()));
+                        : Future.succeededFuture(
+                                itself(HdfsResponses.stat(answer)).at(answer.revision())));
     }
 
     private static Response itself(Stat stat) {
@@ -42,10 +43,11 @@ final class ListOperations {
         });
     }
 
-    private static Response stream(HdfsRequest request, RevisionedReply answer) {
-        TreeWalk walk = new TreeWalk(request.call(), HdfsResponses::found, request.path(), false, answer.revision());
-        return Response.streamed(Json.MEDIA_TYPE, out -> new Streamed(walk, out).write())
-                .at(answer.revision());
+    private static Future<Response> stream(HdfsRequest request, RevisionedReply answer) {
+        return new TreeWalk(request.call(), HdfsResponses::found, request.path(), false, answer.revision())
+                .begun()
+                .map(walk -> Response.streamed(Json.MEDIA_TYPE, out -> new Streamed(walk, out).write())
+                        .at(answer.revision()));
     }
 
     /** One listing, sent in slices. */

@@ -26,10 +26,12 @@ import java.util.Base64;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
@@ -37,6 +39,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Every route, WebDAV method and WebHDFS operation, with every kind of credentials. A new one without a row fails. All work on
@@ -233,10 +237,14 @@ final class AccessMatrixTest {
     }
 
     private static void check(Map<String, Ask> matrix) {
+        check(matrix, (route, ask) -> ask.in(prepare()));
+    }
+
+    private static void check(Map<String, Ask> matrix, BiFunction<String, Ask, Ask> prepared) {
         Map<String, String> expected = new LinkedHashMap<>();
         Map<String, String> found = new LinkedHashMap<>();
         matrix.forEach((route, ask) -> {
-            Ask here = ask.in(prepare());
+            Ask here = prepared.apply(route, ask);
             List<String> outcomes = new ArrayList<>();
             for (Who who : Who.values()) {
                 outcomes.add(outcome(send(who, route.split(" ", 2)[0], here)));
@@ -363,15 +371,77 @@ final class AccessMatrixTest {
         check(matrix);
     }
 
+    /** The directory was closed when its snapshot was taken and its revision held, and is open now; or the other way round. */
+    @ParameterizedTest
+    @CsvSource({"0700,0777", "0777,0700"})
+    void everyWayToThePast_needsTheRightsOfThenAndOfNow(String then, String now) {
+        String old = "/private/.snapshot/s";
+        String read = "{\"operations\":[{\"op\":\"read\",\"path\":\"%s/f\"}]}";
+        Map<String, Ask> matrix = new LinkedHashMap<>();
+        for (String target : List.of(
+                "/v1/fs" + old + "/f",
+                "/v1/fs" + old + "?list",
+                "/v1/content" + old + "/f",
+                "/v1/locks" + old + "/f",
+                "/v1/snapshots/private?from=s",
+                "/dav" + old + "/f",
+                "/dav" + old + "/",
+                "/webhdfs/v1" + old + "?op=LISTSTATUS",
+                "/webhdfs/v1" + old + "/f?op=OPEN&data=true",
+                "/webhdfs/v1/private?op=GETSNAPSHOTDIFF&oldsnapshotname=s&snapshotname=")) {
+            matrix.put("GET " + target, new Ask(Row.READ, target, ""));
+        }
+        for (String target :
+                List.of("/v1/fs/private?list", "/v1/content/private/f", "/v1/locks/private/f", "/dav/private/f")) {
+            matrix.put("GET at a revision " + target, new Ask(Row.READ, target, "", "Metroon-At", "HELD"));
+        }
+        matrix.put("POST a batch", new Ask(Row.READ, "/v1/batch", String.format(Locale.ROOT, read, old)));
+        matrix.put(
+                "POST a batch at a revision",
+                new Ask(Row.READ, "/v1/batch", String.format(Locale.ROOT, read, "/private"), "Metroon-At", "HELD"));
+        matrix.put("PROPFIND a snapshot", new Ask(Row.READ, "/dav" + old, "", "Depth", "1"));
+        matrix.put(
+                "COPY from a snapshot", new Ask(Row.CHANGE, "/dav" + old + "/f", "", "Destination", "/dav/private/g"));
+        matrix.put(
+                "POST a restore",
+                new Ask(Row.CHANGE, "/v1/restore", "{\"from\":\"" + old + "/f\",\"to\":\"/private/g\"}"));
+
+        check(matrix, (route, ask) -> {
+            String directory = prepare();
+            String root = LOGINS.getOrDefault(Who.ROOT, "");
+            must(
+                    200,
+                    metroon.sendJson(
+                            "PATCH", "/v1/fs/" + directory, "{\"mode\":\"" + then + "\"}", "Authorization", root));
+            must(201, metroon.send("POST", "/v1/snapshots/" + directory + "?name=s", "Authorization", root));
+            String held = metroon.send("GET", "/v1/fs/", "Metroon-At", "now", "Authorization", root)
+                    .header("metroon-revision");
+            must(
+                    200,
+                    metroon.sendJson(
+                            "PATCH", "/v1/fs/" + directory, "{\"mode\":\"" + now + "\"}", "Authorization", root));
+            Ask here = ask.in(directory);
+            String[] headers = Arrays.stream(here.headers())
+                    .map(header -> header.replace("HELD", held))
+                    .toArray(String[]::new);
+            return new Ask(here.row(), here.target(), here.body(), headers);
+        });
+    }
+
     @Test
     void everyOperationOfWebHdfs_letsInWhomItShould() {
-        Set<String> aboutNoFile =
-                Set.of("GET GETHOMEDIRECTORY", "GET GETTRASHROOT", "GET GETSERVERDEFAULTS", "GET GETSTATUS");
+        Set<String> aboutNoFile = Set.of(
+                "GET GETDELEGATIONTOKEN",
+                "GET GETHOMEDIRECTORY",
+                "GET GETTRASHROOT",
+                "GET GETSERVERDEFAULTS",
+                "GET GETSTATUS");
         Map<String, String> elsewhere =
                 Map.of("PUT CREATESYMLINK", "/webhdfs/v1/private/link", "PUT MKDIRS", "/webhdfs/v1/private/d");
         Map<String, Ask> matrix = new LinkedHashMap<>();
         HdfsOperations.all().forEach((operation, served) -> {
-            boolean reads = operation.startsWith("GET ");
+            // SETREPLICATION only looks at the file.
+            boolean reads = operation.startsWith("GET ") || operation.equals("PUT SETREPLICATION");
             Row row = !served || aboutNoFile.contains(operation) ? Row.ANY_USER : reads ? Row.READ : Row.CHANGE;
             String path = elsewhere.getOrDefault(operation, "/webhdfs/v1/private/f");
             String parameters =
