@@ -306,6 +306,8 @@ class FileCommandsTest {
                         moved   /a came from elsewhere
                         gap: the changes up to revision 7 are no longer known; list again
                         """);
+        // The first command may have connected again before it ended, and taken the second stream.
+        metroon.cluster().stream(changes, changes);
         done("watch", "--json", "--once", "/");
         assertThat(metroon.out().lines())
                 .satisfiesExactly(
