@@ -1,3 +1,4 @@
+#!/bin/sh
 # Keeps the files of directory $1 in directory $2. Each is replaced in one step.
 set -eu
 umask 027
