@@ -11,7 +11,8 @@ package io.metroon.consensus;
  * @param queueBytes maximum bytes of waiting proposals; more are refused
  * @param backlogBytes maximum bytes of entries that a node has and has not applied, and of records that its disk has
  *     not synced; above it a leader refuses proposals, and a follower accepts no entries until it has caught up
- * @param messageBytes maximum sum of payloads in one message, which always holds at least one entry
+ * @param messageBytes maximum sum of payloads in one message, which always holds at least one entry. One with entries
+ *     from the log may hold an eighth of {@code windowBytes}
  * @param cacheBytes applied entries kept in memory for slow peers
  * @param reads settings of bounded-staleness reads and leases
  */

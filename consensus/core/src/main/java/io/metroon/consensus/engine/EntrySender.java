@@ -39,15 +39,20 @@ final class EntrySender {
                     from,
                     new EpochMessage.LearnResponse(request.fromSlot(), List.of(), List.of(), learner.chosenUpTo()));
         } else if (request.fromSlot() > votes.floor()) {
-            send(from, request, inMemory(request));
+            send(from, request, inMemory(request), context.settings().messageBytes());
         } else if (request.fromSlot() <= learner.compactedThrough()) {
             context.send(from, new EpochMessage.SnapshotOffer(learner.compactedThrough()));
         } else if (loads.size() < LOADS_MAX) {
             loads.put(++loadTicket, new Load(from, request));
             long to = Math.min(request.toSlot(), learner.chosenUpTo());
             context.emit(new Effect.LoadLog(
-                    loadTicket, request.fromSlot(), to, context.settings().messageBytes()));
+                    loadTicket, request.fromSlot(), to, bytesFromLog()));
         }
+    }
+
+    /** A peer that needs the log is far behind, and gets one answer for each round trip. It must still be faster than the writes. */
+    private int bytesFromLog() {
+        return Math.max(context.settings().messageBytes(), context.settings().windowBytes() / 8);
     }
 
     private List<Entry> inMemory(EpochMessage.LearnRequest request) {
@@ -71,13 +76,13 @@ final class EntrySender {
         boolean wanted =
                 !entries.isEmpty() && entries.get(0).slot() == load.request().fromSlot();
         if (wanted) {
-            send(load.receiver(), load.request(), entries);
+            send(load.receiver(), load.request(), entries, bytesFromLog());
         } else if (load.request().fromSlot() <= learner.compactedThrough()) {
             context.send(load.receiver(), new EpochMessage.SnapshotOffer(learner.compactedThrough()));
         }
     }
 
-    private void send(int receiver, EpochMessage.LearnRequest request, List<Entry> chosen) {
+    private void send(int receiver, EpochMessage.LearnRequest request, List<Entry> chosen, int bytesMax) {
         Map<Long, Hash128> held = new HashMap<>();
         request.held().forEach(value -> held.put(value.slot(), value.hash()));
         List<Entry> entries = new ArrayList<>();
@@ -87,7 +92,7 @@ final class EntrySender {
             if (entry.hash().equals(held.get(entry.slot()))) {
                 confirmed.add(new Message.ValueId(entry.slot(), entry.hash()));
             } else if (entries.isEmpty()
-                    || bytes + entry.weight() <= context.settings().messageBytes()) {
+                    || bytes + entry.weight() <= bytesMax) {
                 entries.add(entry);
                 bytes += entry.weight();
             } else {
