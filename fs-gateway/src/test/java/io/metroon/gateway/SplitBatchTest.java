@@ -16,7 +16,7 @@ import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.ServiceException;
 import io.metroon.namespace.SnapshotChange;
-import io.metroon.namespace.SplitBatch;
+import io.metroon.namespace.batch.SplitBatch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -11,7 +11,7 @@ import io.metroon.namespace.Query;
 import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.ServiceException;
-import io.metroon.namespace.SplitBatch;
+import io.metroon.namespace.batch.SplitBatch;
 import io.metroon.namespace.codec.CommandCodec;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.tree.Namespace;

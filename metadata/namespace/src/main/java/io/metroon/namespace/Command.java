@@ -203,7 +203,7 @@ public sealed interface Command {
 
     /**
      * Up to 1,000 operations, decided in order and separately: at one revision, unless they need more work than one log entry may do
-     * ({@link SplitBatch}).
+     * ({@code SplitBatch}).
      *
      * @param items the operations with their idempotency keys
      */

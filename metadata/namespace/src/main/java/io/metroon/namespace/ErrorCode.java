@@ -50,7 +50,7 @@ public enum ErrorCode {
     ELOCKED("locked"),
     /** A counter or the disk is full. */
     ENOSPC("no space left"),
-    /** The log entry of a batch has used up its budget before this operation. {@link SplitBatch} sends the rest again. */
+    /** The log entry of a batch has used up its budget before this operation. {@code SplitBatch} sends the rest again. */
     EAGAIN("not executed yet"),
     /** The nodes failed to apply the command, which is a bug. Nothing has changed. */
     EIO("internal error");

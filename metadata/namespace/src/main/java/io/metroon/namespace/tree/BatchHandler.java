@@ -7,7 +7,7 @@ import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
-import io.metroon.namespace.SplitBatch;
+import io.metroon.namespace.batch.SplitBatch;
 import io.metroon.namespace.codec.ReplyCodec;
 import io.metroon.namespace.store.Budget;
 import io.metroon.namespace.store.OverBudgetException;

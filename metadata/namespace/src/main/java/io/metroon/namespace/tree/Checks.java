@@ -13,7 +13,7 @@ import io.metroon.namespace.LockState;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.RefusedException;
-import io.metroon.namespace.SplitBatch;
+import io.metroon.namespace.batch.SplitBatch;
 import io.metroon.namespace.store.Budget;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

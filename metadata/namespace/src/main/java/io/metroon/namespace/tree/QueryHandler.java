@@ -5,10 +5,10 @@ import io.metroon.namespace.Limits;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.RefusedException;
 import io.metroon.namespace.Reply;
-import io.metroon.namespace.SplitBatch;
 import io.metroon.namespace.Stat;
 import io.metroon.namespace.Stat.ContentState;
 import io.metroon.namespace.Token;
+import io.metroon.namespace.batch.SplitBatch;
 import java.util.List;
 import java.util.function.LongSupplier;
 

@@ -1,5 +1,18 @@
-package io.metroon.namespace;
+package io.metroon.namespace.batch;
 
+import io.metroon.namespace.Caller;
+import io.metroon.namespace.Command;
+import io.metroon.namespace.ErrorCode;
+import io.metroon.namespace.FilePath;
+import io.metroon.namespace.Guard;
+import io.metroon.namespace.IdempotencyKey;
+import io.metroon.namespace.NamespaceService;
+import io.metroon.namespace.Query;
+import io.metroon.namespace.ReadMode;
+import io.metroon.namespace.Refusal;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.RevisionedReply;
+import io.metroon.namespace.ServiceException;
 import io.metroon.namespace.codec.ReplyCodec;
 import java.time.Duration;
 import java.util.ArrayList;
