@@ -1,5 +1,6 @@
 package io.metroon.namespace.mapdb;
 
+import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.store.Row;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -84,6 +85,18 @@ record Block(byte[] bytes) {
 
     /** Compares the key of a row with another one, as unsigned bytes. */
     int compare(int row, byte[] key) {
-        return Arrays.compareUnsigned(bytes, startOf(2 * row), startOf(2 * row + 1), key, 0, key.length);
+        // For short keys this is faster than Arrays.compareUnsigned.
+        int from = startOf(2 * row);
+        int length = startOf(2 * row + 1) - from;
+        int common = Math.min(length, key.length);
+        int order = 0;
+        int at = 0;
+        for (; order == 0 && at + Long.BYTES <= common; at += Long.BYTES) {
+            order = Long.compareUnsigned(ByteWriter.int64At(bytes, from + at), ByteWriter.int64At(key, at));
+        }
+        for (; order == 0 && at < common; at++) {
+            order = Byte.compareUnsigned(bytes[from + at], key[at]);
+        }
+        return order == 0 ? length - key.length : order;
     }
 }

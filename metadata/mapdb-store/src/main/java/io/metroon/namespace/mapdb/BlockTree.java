@@ -1,13 +1,15 @@
 package io.metroon.namespace.mapdb;
 
-import io.metroon.namespace.store.Lookahead;
 import io.metroon.namespace.store.Row;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.mapdb.DataInput2;
 import org.mapdb.DataOutput2;
@@ -48,6 +50,9 @@ final class BlockTree implements StoredRows {
     private final Block root;
     private final AtomicReferenceArray<@Nullable Cached> cache = new AtomicReferenceArray<>(CACHED_INNER_BLOCKS);
 
+    /** Lookups of neighbouring keys mostly follow each other. A thread may see any earlier value. */
+    private @Nullable Cached lastLeaf;
+
     private record Cached(long record, Block block) {}
 
     /** Opens the tree whose root is in this record, which the store's volume must check. */
@@ -69,7 +74,7 @@ final class BlockTree implements StoredRows {
         ByteBuffer reference = ByteBuffer.wrap(parent.value(row));
         long record = reference.getLong();
         int place = (int) ((record * 0x9E3779B97F4A7C15L) >>> 40) & (CACHED_INNER_BLOCKS - 1);
-        Cached cached = parent.height() > 1 ? cache.get(place) : null;
+        Cached cached = parent.height() > 1 ? cache.get(place) : lastLeaf;
         if (cached != null && cached.record() == record) {
             return cached.block();
         }
@@ -78,8 +83,10 @@ final class BlockTree implements StoredRows {
         if (reference.hasRemaining() && reference.getInt() != CheckedVolume.crc(bytes)) {
             throw new IllegalStateException("block " + record + " has a wrong checksum");
         }
-        if (parent.height() > 1 && bytes.length <= CACHED_BYTES_MAX) {
+        if (bytes.length <= CACHED_BYTES_MAX && parent.height() > 1) {
             cache.lazySet(place, new Cached(record, block));
+        } else if (bytes.length <= CACHED_BYTES_MAX) {
+            lastLeaf = new Cached(record, block);
         }
         return block;
     }
@@ -100,40 +107,61 @@ final class BlockTree implements StoredRows {
 
     @Override
     public Iterator<Row> scan(byte[] from) {
-        return new Scan(from);
+        return scan(from, Supplier::get);
+    }
+
+    /** The same; {@code guard} runs each read of a block, and nothing else touches the file. */
+    Iterator<Row> scan(byte[] from, Function<Supplier<Block>, Block> guard) {
+        return new Scan(from, guard);
     }
 
     /** The rows from a key on. A block is read only when a row of it is needed. */
-    private final class Scan extends Lookahead<Row> {
+    private final class Scan implements Iterator<Row> {
         /** By height: the block on the way to the next row, and its next row. */
         private final Block[] path = new Block[root.height() + 1];
 
         private final int[] next = new int[path.length];
         private final byte[] from;
+        private final Function<Supplier<Block>, Block> guard;
         private int height = root.height();
 
-        Scan(byte[] from) {
+        Scan(byte[] from, Function<Supplier<Block>, Block> guard) {
             this.from = from;
+            this.guard = guard;
             path[height] = root;
             next[height] = root.ceiling(from);
         }
 
         @Override
-        protected @Nullable Row advance() {
+        public boolean hasNext() {
+            return (height == 0 && next[0] < path[0].rows()) || findsLeaf();
+        }
+
+        @Override
+        public Row next() {
+            if (!hasNext()) {
+                throw new NoSuchElementException();
+            }
+            int row = next[0]++;
+            return new Row(path[0].key(row), path[0].value(row));
+        }
+
+        private boolean findsLeaf() {
             while (height < path.length) {
                 Block block = path[height];
-                int row = next[height]++;
+                int row = next[height];
                 if (row >= block.rows()) {
                     height++;
                 } else if (height == 0) {
-                    return new Row(block.key(row), block.value(row));
+                    return true;
                 } else {
-                    boolean first = path[--height] == null;
-                    path[height] = child(block, row);
-                    next[height] = first ? path[height].ceiling(from) : 0;
+                    Block below = guard.apply(() -> child(block, row));
+                    next[height--]++;
+                    next[height] = path[height] == null ? below.ceiling(from) : 0;
+                    path[height] = below;
                 }
             }
-            return null;
+            return false;
         }
     }
 

@@ -293,7 +293,12 @@ final class RunFile implements SortedRows {
 
     @Override
     public Iterator<Row> scan(byte[] from) {
-        Iterator<Row> rows = Objects.requireNonNull(read(() -> content().rows().scan(from)));
+        StoredRows stored = Objects.requireNonNull(read(this::content)).rows();
+        if (stored instanceof BlockTree tree) {
+            // A guard around each row would slow listings down.
+            return tree.scan(from, block -> Objects.requireNonNull(read(block)));
+        }
+        Iterator<Row> rows = Objects.requireNonNull(read(() -> stored.scan(from)));
         Supplier<@Nullable Row> next = () -> rows.hasNext() ? rows.next() : null;
         return new Lookahead<>() {
             @Override

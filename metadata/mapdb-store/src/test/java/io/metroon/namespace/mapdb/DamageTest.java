@@ -165,7 +165,7 @@ class DamageTest {
         }
 
         for (int round = 0; round < 2_000; round++) {
-            assertThatThrownBy(() -> state.view().get(TABLE, key(ROWS - 1))).isInstanceOf(DamagedStoreException.class);
+            assertThatThrownBy(() -> state.view().get(TABLE, key(ROWS - 10))).isInstanceOf(DamagedStoreException.class);
         }
         assertThat(reports).singleElement().asString().contains("a page can't be read");
     }
