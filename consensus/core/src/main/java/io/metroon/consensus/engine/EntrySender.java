@@ -45,8 +45,7 @@ final class EntrySender {
         } else if (loads.size() < LOADS_MAX) {
             loads.put(++loadTicket, new Load(from, request));
             long to = Math.min(request.toSlot(), learner.chosenUpTo());
-            context.emit(new Effect.LoadLog(
-                    loadTicket, request.fromSlot(), to, bytesFromLog()));
+            context.emit(new Effect.LoadLog(loadTicket, request.fromSlot(), to, bytesFromLog()));
         }
     }
 
@@ -91,8 +90,7 @@ final class EntrySender {
         for (Entry entry : chosen) {
             if (entry.hash().equals(held.get(entry.slot()))) {
                 confirmed.add(new Message.ValueId(entry.slot(), entry.hash()));
-            } else if (entries.isEmpty()
-                    || bytes + entry.weight() <= bytesMax) {
+            } else if (entries.isEmpty() || bytes + entry.weight() <= bytesMax) {
                 entries.add(entry);
                 bytes += entry.weight();
             } else {
