@@ -36,6 +36,10 @@ final class LogRecovery {
         SegmentScan last = scan(lastNumber);
         replay.segment(last, true);
         replay.finish();
+        if (replay.config().members().size() == 1 && replay.hasLosses()) {
+            // The new segment leaves out what is damaged, and no peer has it: an operator may still read most of it.
+            files.keepAsDamaged(lastNumber);
+        }
         Segment active = new CopyForward(files, settings, meta, replay).of(last);
         WriteAheadLog log = new WriteAheadLog(files, settings, meta, sealed, active, replay);
         return new RecoveredLog(

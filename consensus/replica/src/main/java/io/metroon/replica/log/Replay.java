@@ -377,6 +377,12 @@ final class Replay {
         return slots.faults(snapshotSlot, stateSlot, config, enteredLsn);
     }
 
+    /** Whether records, or the value of a vote in the last segment, can't be read. */
+    boolean hasLosses() {
+        return !faults().isEmpty()
+                || kept.stream().anyMatch(found -> found.header().kind().isVote() && found.state() != State.WHOLE);
+    }
+
     /** The valid records of the last segment, in order, and a record for each loss, to be written again. */
     List<Found> keptOfLastSegment(long afterLsn) {
         List<Found> all = new ArrayList<>(kept);

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SegmentFiles {
     private static final String SUFFIX = ".segment";
+    private static final String DAMAGED = ".damaged";
     private static final String SPARE = "spare";
     private static final String TEMPORARY = ".tmp";
     static final int SLICE = 1 << 20;
@@ -79,6 +80,24 @@ final class SegmentFiles {
 
     DiskFile openForWriting(long number) throws IOException {
         return disk.openForWriting(path(name(number)));
+    }
+
+    /** Copies a segment to a name that the log neither reads nor deletes. An earlier copy has more, and stays. */
+    void keepAsDamaged(long number) throws IOException {
+        String copy = path(name(number) + DAMAGED);
+        if (disk.exists(copy)) {
+            return;
+        }
+        try (DiskFile from = openForReading(number);
+                DiskFile to = disk.create(copy + TEMPORARY)) {
+            ByteBuffer slice = ByteBuffer.allocate(SLICE);
+            for (long at = 0; from.read(at, slice.clear()) > 0; at += slice.limit()) {
+                to.write(at, slice.flip());
+            }
+            to.sync();
+        }
+        disk.rename(copy + TEMPORARY, copy);
+        disk.syncDirectory(directory);
     }
 
     void delete(long number) throws IOException {

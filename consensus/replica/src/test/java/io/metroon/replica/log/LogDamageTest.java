@@ -6,8 +6,10 @@ import static io.metroon.replica.log.LogModel.promised;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.consensus.Vote;
+import io.metroon.replica.disk.DiskFile;
 import io.metroon.replica.disk.MemoryDisk;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
 /** Damage of synced records is reported. A damaged vote is never recovered as absent or as another vote. */
@@ -56,6 +58,35 @@ class LogDamageTest {
             assertThat(LogModel.votes(opened).stream().filter(vote -> vote.state() == Vote.State.ID_ONLY))
                     .hasSizeLessThan(2);
             assertThat(LogModel.votes(opened)).hasSize(4);
+        }
+    }
+
+    @Test
+    void anOnlyMember_keepsTheSegmentWithAValueThatItLost() throws IOException {
+        LogModel model = filled();
+        String copy = FIRST + ".damaged";
+        int lost = 0;
+        for (int offset = 0; offset < SMALL.segmentBytes(); offset += 7) {
+            MemoryDisk damaged = model.disk.copy();
+            damaged.flip(FIRST, offset, 0x10);
+            ByteBuffer found = content(damaged, FIRST);
+            if (!LogModel.votes(model.reopen(damaged)).stream().allMatch(Vote::hasValue)) {
+                lost++;
+                model.reopen(damaged);
+                assertThat(content(damaged, copy)).isEqualTo(found);
+            }
+        }
+        assertThat(lost).isPositive();
+        MemoryDisk intact = model.disk.copy();
+        model.reopen(intact);
+        assertThat(intact.exists(copy)).isFalse();
+    }
+
+    private static ByteBuffer content(MemoryDisk disk, String name) throws IOException {
+        try (DiskFile file = disk.openForReading(name)) {
+            ByteBuffer all = ByteBuffer.allocate((int) file.size());
+            file.read(0, all);
+            return all.flip();
         }
     }
 
