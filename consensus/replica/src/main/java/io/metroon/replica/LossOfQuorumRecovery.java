@@ -13,6 +13,7 @@ import io.metroon.replica.disk.Disk;
 import io.metroon.replica.log.LogSettings;
 import io.metroon.replica.log.Meta;
 import io.metroon.replica.log.MetaFile;
+import io.metroon.replica.log.NextLog;
 import io.metroon.replica.log.RecoveredLog;
 import io.metroon.replica.log.StoreRefusedException;
 import io.metroon.replica.log.WriteAheadLog;
@@ -33,8 +34,6 @@ import java.util.stream.LongStream;
 public final class LossOfQuorumRecovery {
     private static final String SNAPSHOTS = "snapshots";
     private static final String LOG = "log";
-    private static final String NEXT_LOG = "log.next";
-    private static final String FORMER_LOG = "log.former";
     /** Epoch numbers that are skipped, since lost members may have begun epochs that the survivor doesn't know. */
     private static final long EPOCHS_SKIPPED = 1_000;
     /** Of values after a damaged one, which are dropped anyway. */
@@ -235,11 +234,8 @@ public final class LossOfQuorumRecovery {
                 applier.apply(entries, () -> {});
             }
         }
-        // Of an attempt that was interrupted. The log in use has just been read.
-        deleteLog(NEXT_LOG);
-        deleteLog(FORMER_LOG);
         EpochConfig alone = proceed(agreed);
-        WriteAheadLog.format(disk, NEXT_LOG, settings, MetaFile.load(disk).meta(), slot);
+        NextLog.prepare(disk, LOG, settings, MetaFile.load(disk).meta(), slot);
         machine.skip(slot, 0);
         try (StateMachine.Frozen state = machine.freeze()) {
             store.write(slot, applier.runningHash().then(new Hash128(slot, 0)), alone, out -> {
@@ -247,20 +243,8 @@ public final class LossOfQuorumRecovery {
                 state.writeTo(out);
             });
         }
-        disk.rename(LOG, FORMER_LOG);
-        disk.rename(NEXT_LOG, LOG);
-        disk.syncDirectory("");
-        deleteLog(FORMER_LOG);
+        NextLog.adopt(disk, LOG, slot);
         return alone;
-    }
-
-    private void deleteLog(String directory) throws IOException {
-        if (disk.exists(directory)) {
-            for (String name : disk.list(directory)) {
-                disk.delete(directory + "/" + name);
-            }
-            disk.delete(directory);
-        }
     }
 
     private EpochConfig alone(EpochConfig last, long slot) {

@@ -138,6 +138,7 @@ public final class WriteAheadLog implements AutoCloseable {
             long stateSlot,
             long waitingBytesMax)
             throws IOException {
+        NextLog.adopt(disk, directory, snapshotSlot);
         return new LogRecovery(disk, directory, settings, meta, snapshotSlot, stateSlot).open(waitingBytesMax);
     }
 
