@@ -70,6 +70,17 @@ class LauncherTest {
     }
 
     @Test
+    void withAnAsciiLocale_takesOtherNamesAsUtf8() throws IOException {
+        Path file = Files.writeString(temporary.resolve("für alle"), "longer than the head of a backup");
+        for (String locale : List.of("LC_ALL=C", "LC_ALL=POSIX", "LC_ALL=xx_XX.UTF-8")) {
+            Launcher.Result result = Launcher.run(
+                    Path.of("/usr/bin/env"),
+                    List.of(locale, Launcher.home().resolve("bin/metroon").toString(), "verify", file.toString()));
+            assertThat(result.err()).as(locale).contains(file + ": the backup is damaged");
+        }
+    }
+
+    @Test
     void withoutJava_saysWhatToInstall() throws Exception {
         refused(Map.of(), "metroon: Java was not found: install a JDK, 17 to 25, or set JAVA_HOME.");
     }
