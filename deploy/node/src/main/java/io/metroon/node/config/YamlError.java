@@ -29,6 +29,9 @@ record YamlError(JsonProcessingException failure) {
     private static final Pattern DUPLICATE = Pattern.compile("Duplicate \\w+ ['\"](.*)['\"]");
     private static final Pattern FIRST_WORD = Pattern.compile("(\\w+\\.)*(\\w+)");
 
+    /** No setting is deeper, and a pointer costs as much as its depth. */
+    private static final int DEPTH_MAX = 8;
+
     String reason() {
         if (failure instanceof UnrecognizedPropertyException unknown) {
             List<String> known = unknown.getKnownPropertyIds().stream()
@@ -166,9 +169,11 @@ record YamlError(JsonProcessingException failure) {
         Map<String, Integer> lines = new HashMap<>();
         try (JsonParser parser = new YAMLFactory().createParser(text)) {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
-                lines.putIfAbsent(
-                        parser.getParsingContext().pathAsPointer().toString(),
-                        parser.currentTokenLocation().getLineNr());
+                if (parser.getParsingContext().getNestingDepth() <= DEPTH_MAX) {
+                    lines.putIfAbsent(
+                            parser.getParsingContext().pathAsPointer().toString(),
+                            parser.currentTokenLocation().getLineNr());
+                }
             }
         } catch (IOException laterError) {
             // The lines up to it are known.

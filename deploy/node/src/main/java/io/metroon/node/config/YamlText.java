@@ -17,6 +17,9 @@ final class YamlText {
             "(?<![^\\s\\[{,])(?:(?<quoted>\"(?:[^\"\\\\]|\\\\.)*+\"|'(?:[^']|'')*+')|(?<comment>#.*))|.",
             Pattern.DOTALL);
 
+    private static final Pattern BLANK = Pattern.compile("\\h");
+    private static final String TYPOGRAPHIC_QUOTES = "\u201C\u201D\u201E\u2018";
+
     private YamlText() {}
 
     static String read(Path file) throws IOException, ConfigException {
@@ -39,12 +42,13 @@ final class YamlText {
 
     private static String line(Path file, int number, String line) throws ConfigException {
         StringBuilder kept = new StringBuilder();
+        Matcher blank = BLANK.matcher("");
         for (Matcher part = PART.matcher(line); part.find() && part.group("comment") == null; ) {
             boolean quoted = part.group("quoted") != null;
-            if (!quoted && part.group().matches("[\u201C\u201D\u201E\u2018]")) {
+            if (!quoted && TYPOGRAPHIC_QUOTES.contains(part.group())) {
                 throw refused(file, number, part.group() + " is a typographic quotation mark: write \"");
             }
-            kept.append(quoted ? part.group() : part.group().replaceAll("\\h", " "));
+            kept.append(blank.reset(part.group()).matches() ? " " : part.group());
         }
         String words = kept.toString().stripTrailing();
         if (!words.isEmpty() && line.matches(" *\t.*")) {
