@@ -37,6 +37,7 @@ class ErrorTypesTest {
 
     private static boolean isProductionCode(Path file) {
         String name = file.toString();
-        return name.endsWith(".java") && name.contains("/src/main/");
+        // The upgrade tests unpack earlier releases below target.
+        return name.endsWith(".java") && name.contains("/src/main/") && !name.contains("/target/");
     }
 }
