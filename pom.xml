@@ -21,7 +21,7 @@
   </developers>
   <modules>
     <module>.mvn/compiler</module>
-    <module>testing</module>
+    <module>testing/support</module>
     <module>consensus/core</module>
     <module>consensus/replica</module>
     <module>consensus/simulator</module>
@@ -35,10 +35,11 @@
     <module>deploy/certificates</module>
     <module>deploy/node</module>
     <module>deploy/embedded</module>
-    <module>deploy/local-cluster</module>
+    <module>deploy/admin</module>
     <module>deploy/benchmarks</module>
     <module>deploy/distribution</module>
-    <module>deploy/cluster-tests</module>
+    <module>testing/benchmarks</module>
+    <module>testing/cluster-tests</module>
   </modules>
   <scm child.scm.connection.inherit.append.path="false" child.scm.url.inherit.append.path="false">
     <connection>scm:git:${repository.url}</connection>
@@ -674,7 +675,7 @@
       <!-- What `mvn verify` leaves out, and nothing that it runs. -->
       <id>full</id>
       <modules>
-        <module>deploy/hadoop-tests</module>
+        <module>testing/hadoop-tests</module>
       </modules>
       <properties>
         <groups>full</groups>

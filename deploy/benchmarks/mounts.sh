@@ -45,7 +45,7 @@ round() { # server, URL
     local local=$work/local-$1
     mkdir "$local"
     mount_davfs2 "$2"
-    "$checkout/deploy/cluster-tests/mount/scenarios.sh" "$work/mounted" "$local" "$checkout" >"$local/output" 2>&1 \
+    "$checkout/testing/cluster-tests/mount/scenarios.sh" "$work/mounted" "$local" "$checkout" >"$local/output" 2>&1 \
         || { cat "$local/output"; exit 1; }
     unmount
     sed "s/^/davfs2 on $1: /" "$local/figures"

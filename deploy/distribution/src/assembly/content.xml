@@ -44,6 +44,12 @@
         <exclude>org.apache.httpcomponents.client5:*</exclude>
         <exclude>org.apache.httpcomponents.core5:*</exclude>
         <exclude>org.reactivestreams:*</exclude>
+        <exclude>io.metroon:metroon-benchmarks</exclude>
+        <exclude>io.metroon:metroon-simulator</exclude>
+        <exclude>org.apache.commons:commons-statistics-*</exclude>
+        <exclude>org.apache.commons:commons-numbers-*</exclude>
+        <exclude>org.apache.commons:commons-rng-*</exclude>
+        <exclude>org.webjars.npm:uplot</exclude>
         <!-- Only annotations, which no program reads. -->
         <exclude>org.checkerframework:*</exclude>
         <exclude>com.google.errorprone:*</exclude>
@@ -65,6 +71,22 @@
         <include>org.apache.httpcomponents.client5:*</include>
         <include>org.apache.httpcomponents.core5:*</include>
         <include>org.reactivestreams:*</include>
+      </includes>
+    </dependencySet>
+    <dependencySet>
+      <!-- For "metroon compare". No node loads them. -->
+      <outputDirectory>lib/tools</outputDirectory>
+      <useProjectArtifact>false</useProjectArtifact>
+      <scope>runtime</scope>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+      <includes>
+        <include>io.metroon:metroon-benchmarks</include>
+        <include>io.metroon:metroon-simulator</include>
+        <include>org.apache.commons:commons-statistics-*</include>
+        <include>org.apache.commons:commons-numbers-*</include>
+        <include>org.apache.commons:commons-rng-*</include>
+        <include>org.webjars.npm:uplot</include>
       </includes>
     </dependencySet>
   </dependencySets>

@@ -19,7 +19,7 @@ class EmbeddingExampleTest {
     Path temporary;
 
     @ParameterizedTest
-    @ValueSource(strings = {"../../docs/examples/embedding", "../local-cluster/src/test/released/dd7643b8"})
+    @ValueSource(strings = {"../../docs/examples/embedding", "../admin/src/test/released/dd7643b8"})
     void theExample_compilesAndRunsTwiceInTheSameDirectory(String directory) throws Exception {
         String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
         int compiled = ToolProvider.getSystemJavaCompiler()

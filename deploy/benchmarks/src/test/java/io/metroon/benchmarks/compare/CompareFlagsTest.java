@@ -15,7 +15,7 @@ class CompareFlagsTest {
     @ParameterizedTest
     @ValueSource(strings = {"dd7643b8", "894748ab"})
     void theFlagsOfARelease_areStillThere(String commit) throws Exception {
-        assertThat(Files.readAllLines(Path.of("../local-cluster/src/test/released", commit, "names.txt")).stream()
+        assertThat(Files.readAllLines(Path.of("../admin/src/test/released", commit, "names.txt")).stream()
                         .filter(name -> name.startsWith(FLAG))
                         .map(name -> name.substring(FLAG.length())))
                 .isNotEmpty()

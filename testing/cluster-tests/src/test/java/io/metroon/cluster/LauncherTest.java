@@ -1,0 +1,229 @@
+package io.metroon.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * When {@code deploy/metroon} builds. On machines that lack something it says what, in one sentence, and changes nothing. Each
+ * machine is simulated by a PATH with only the usual tools.
+ */
+class LauncherTest {
+    private static final Path CHECKOUT = Path.of(System.getProperty("metroon.checkout", "../.."))
+            .toAbsolutePath()
+            .normalize();
+    private static final List<String> TOOLS = List.of(
+            "sh",
+            "dirname",
+            "readlink",
+            "sed",
+            "head",
+            "cat",
+            "find",
+            "cksum",
+            "cut",
+            "ln",
+            "rm",
+            "mkdir",
+            "touch",
+            "date",
+            "tar",
+            "tee",
+            "sleep",
+            "grep",
+            "sort");
+
+    @TempDir
+    Path temporary;
+
+    private Path bin = Path.of("");
+
+    @BeforeEach
+    void gatherTools() throws IOException {
+        bin = Files.createDirectory(temporary.resolve("bin"));
+        for (String tool : TOOLS) {
+            for (String place : List.of("/usr/bin", "/bin")) {
+                Path original = Path.of(place, tool);
+                if (Files.exists(original) && Files.notExists(bin.resolve(tool))) {
+                    Files.createSymbolicLink(bin.resolve(tool), original.toRealPath());
+                }
+            }
+        }
+    }
+
+    /** JUnit would print a warning for each link. */
+    @AfterEach
+    void deleteLinks() {
+        TestCluster.delete(bin);
+    }
+
+    @Test
+    void withAnAsciiLocale_takesOtherNamesAsUtf8() throws IOException {
+        Path file = Files.writeString(temporary.resolve("für alle"), "longer than the head of a backup");
+        for (String locale : List.of("LC_ALL=C", "LC_ALL=POSIX", "LC_ALL=xx_XX.UTF-8")) {
+            Launcher.Result result = Launcher.run(
+                    Path.of("/usr/bin/env"),
+                    List.of(locale, Launcher.home().resolve("bin/metroon").toString(), "verify", file.toString()));
+            assertThat(result.err()).as(locale).contains(file + ": the backup is damaged");
+        }
+    }
+
+    @Test
+    void withoutJava_saysWhatToInstall() throws Exception {
+        refused(Map.of(), "metroon: Java was not found: install a JDK, 17 to 25, or set JAVA_HOME.");
+    }
+
+    @Test
+    void withAnInvalidJavaHome_namesIt() throws Exception {
+        refused(
+                Map.of("JAVA_HOME", temporary.toString()),
+                "metroon: JAVA_HOME is " + temporary + ", but there is no bin/java in it.");
+    }
+
+    @Test
+    void withAnOldJava_namesItsVersion() throws Exception {
+        Path old = javaHome("1.8.0_402", true);
+        refused(
+                Map.of("JAVA_HOME", old.toString()),
+                "metroon: Java 17 or newer is needed; " + old.resolve("bin/java") + " is version 8.");
+        Path eleven = javaHome("11.0.22", true);
+        refused(
+                Map.of("JAVA_HOME", eleven.toString()),
+                "metroon: Java 17 or newer is needed; " + eleven.resolve("bin/java") + " is version 11.");
+    }
+
+    @Test
+    void withARuntimeOnly_saysThatABuildNeedsAJdk() throws Exception {
+        Path runtime = javaHome("17.0.15", false);
+        refused(
+                Map.of("JAVA_HOME", runtime.toString()),
+                "metroon: Building from a checkout needs a JDK, 17 to 25; " + runtime + " is only a runtime.");
+    }
+
+    @Test
+    void withoutMaven_saysWhatIsNeeded() throws Exception {
+        refused(
+                Map.of("JAVA_HOME", javaHome("17.0.15", true).toString()),
+                "metroon: Building from a checkout needs Maven 3.8.7 or newer; mvn was not found.");
+    }
+
+    @Test
+    void withAnOldMaven_namesItsVersion() throws Exception {
+        script(bin.resolve("mvn"), "echo 'Apache Maven 3.6.3 (cecedd343002696d0abb50b32b541b8a6ba2883f)'");
+        refused(
+                Map.of("JAVA_HOME", javaHome("17.0.15", true).toString()),
+                "metroon: Building from a checkout needs Maven 3.8.7 or newer; " + bin.resolve("mvn")
+                        + " is version 3.6.3.");
+    }
+
+    @Test
+    void temporaryFiles_areInTheShellsTemporaryDirectory() throws Exception {
+        Path launcher =
+                Files.createDirectories(temporary.resolve("installed/bin")).resolve("metroon");
+        Files.copy(CHECKOUT.resolve("deploy/metroon"), launcher, StandardCopyOption.COPY_ATTRIBUTES);
+        Files.createDirectory(temporary.resolve("installed/lib"));
+        Path java = javaHome("17.0.15", false);
+        script(java.resolve("bin/java"), "printf '%s\\n' \"$@\"");
+        ProcessBuilder builder = new ProcessBuilder(launcher.toString(), "version");
+        builder.environment().put("JAVA_HOME", java.toString());
+        builder.environment().put("TMPDIR", bin.toString());
+        Process process = builder.start();
+        assertThat(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                .contains("-Djava.io.tmpdir=" + bin + "\n");
+    }
+
+    @Test
+    void aChangeOfAnyShippedSource_startsABuild_andOneOfATestDoesNot() throws Exception {
+        List<String> shipped =
+                new ArrayList<>(List.of("pom.xml", "LICENSE", "docs/openapi.yaml", "deploy/monitoring/alerts.yml"));
+        Pattern.compile("<module>((?!testing/).*)</module>")
+                .matcher(Files.readString(CHECKOUT.resolve("pom.xml")))
+                .results()
+                .forEach(module -> shipped.add(module.group(1) + "/src/main/java/A.java"));
+        List<String> others = List.of("consensus/simulator/src/test/A.java", "testing/cluster-tests/a.sh", "docs/a.md");
+        Path checkout = temporary.resolve("checkout");
+        for (String file : Stream.concat(shipped.stream(), others.stream()).toList()) {
+            Files.createDirectories(checkout.resolve(file).getParent());
+            Files.createFile(checkout.resolve(file));
+        }
+        Path launcher = checkout.resolve("deploy/metroon");
+        Files.copy(CHECKOUT.resolve("deploy/metroon"), launcher, StandardCopyOption.COPY_ATTRIBUTES);
+        List<String> command = List.of(
+                "PATH=" + bin + ":/usr/bin:/bin",
+                "JAVA_HOME=" + javaHome("17.0.15", true),
+                "METROON_BUILD_DIR=" + temporary.resolve("builds"),
+                launcher.toString());
+        Path env = Path.of("/usr/bin/env");
+        script(bin.resolve("mvn"), """
+                [ "$2" = --version ] || mkdir -p "${4%/*}/deploy/distribution/target/metroon/lib"
+                echo Apache Maven 3.9.9""");
+        assertThat(Launcher.run(env, command).err()).contains("Built in");
+
+        // From here on, a build ends at once.
+        script(bin.resolve("mvn"), "echo Apache Maven 3.6.3");
+        FileTime later = FileTime.from(Instant.now().plus(Duration.ofDays(1)));
+        for (String file : others) {
+            Files.setLastModifiedTime(checkout.resolve(file), later);
+        }
+        assertThat(shipped).contains("consensus/simulator/src/main/java/A.java");
+        for (String file : shipped) {
+            Files.setLastModifiedTime(checkout.resolve(file), later);
+            assertThat(Launcher.run(env, command).err()).as(file).contains("Building from a checkout");
+            Files.setLastModifiedTime(checkout.resolve(file), FileTime.fromMillis(0));
+        }
+        assertThat(Launcher.run(env, command).exit()).isZero();
+    }
+
+    private Path javaHome(String version, boolean isJdk) throws IOException {
+        Path home = Files.createDirectories(temporary.resolve("java-" + version));
+        Files.createDirectories(home.resolve("bin"));
+        Files.writeString(home.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
+        script(home.resolve("bin/java"), "exit 0");
+        if (isJdk) {
+            script(home.resolve("bin/javac"), "exit 0");
+        }
+        return home;
+    }
+
+    private static void script(Path file, String commands) throws IOException {
+        Files.writeString(file, "#!/bin/sh\n" + commands + "\n");
+        assertThat(file.toFile().setExecutable(true)).isTrue();
+    }
+
+    private void refused(Map<String, String> environment, String sentence) throws Exception {
+        Path output = temporary.resolve("output");
+        Path builds = temporary.resolve("builds");
+        ProcessBuilder launcher =
+                new ProcessBuilder(List.of(CHECKOUT.resolve("deploy/metroon").toString(), "version"));
+        launcher.environment().clear();
+        launcher.environment().putAll(new TreeMap<>(environment));
+        launcher.environment().put("PATH", bin.toString());
+        launcher.environment().put("HOME", temporary.toString());
+        launcher.environment().put("METROON_BUILD_DIR", builds.toString());
+        Process process = launcher.redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();
+        assertThat(Files.readString(output)).isEqualTo(sentence + "\n");
+        assertThat(process.exitValue()).isEqualTo(1);
+        assertThat(builds).doesNotExist();
+    }
+}
