@@ -216,6 +216,19 @@ class FileCommandsTest {
     }
 
     @Test
+    void find_matchesCharacters_andTakesBothNegations() {
+        done("touch", "/a", "/\u00e4", "/^", "/[^a]");
+        done("find", "/", "-name", "?");
+        assertThat(metroon.out()).isEqualTo("/^\n/a\n/\u00e4\n");
+        for (String negated : new String[] {"[!a]", "[^a]"}) {
+            done("find", "/", "-name", negated);
+            assertThat(metroon.out()).isEqualTo("/^\n/\u00e4\n");
+        }
+        done("find", "/", "-name", "\\[^a]");
+        assertThat(metroon.out()).isEqualTo("/[^a]\n");
+    }
+
+    @Test
     void du_printsTotalsBottomUp() {
         done("mkdir", "-p", "/a/b");
         metroon.input(new byte[1000]);

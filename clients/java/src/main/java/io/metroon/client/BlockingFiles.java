@@ -162,7 +162,7 @@ abstract sealed class BlockingFiles permits BlockingContent {
      * may throw a {@link MetroonException}. The stream needs no closing.
      */
     public Stream<Entry> entries(MetroonPath path, Listing listing) {
-        return stream(new EntryIterator(operations, path, listing));
+        return stream(new EntryIterator(page -> list(path, page), listing));
     }
 
     /** Same as {@link #entries(MetroonPath, Listing)}. */
@@ -186,7 +186,10 @@ abstract sealed class BlockingFiles permits BlockingContent {
      * Symlinks below the path are not followed. The stream needs no closing.
      */
     public Stream<Stat> walk(MetroonPath path) {
-        return stream(new TreeIterator(operations, stat(path)));
+        Stat top = stat(path);
+        return top.isDirectory()
+                ? Stream.concat(Stream.of(top), stream(new TreeWalk(operations, top, true)))
+                : Stream.of(top);
     }
 
     /** Same as {@link #walk(MetroonPath)}. */
@@ -199,7 +202,7 @@ abstract sealed class BlockingFiles permits BlockingContent {
      * text, {@code ?} any character, {@code [a-z]} one of a set.
      */
     public Stream<Stat> find(MetroonPath path, String glob) {
-        Glob pattern = new Glob(glob);
+        Glob pattern = Glob.of(glob);
         return walk(path)
                 .filter(found ->
                         !found.path().isRoot() && pattern.matches(found.path().name()));

@@ -2,6 +2,7 @@ package io.metroon.client;
 
 import java.util.Iterator;
 import java.util.NoSuchElementException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,8 +10,7 @@ import org.jspecify.annotations.Nullable;
  * for ten minutes; who reads more slowly gets the later entries as they are then. Not thread-safe.
  */
 final class EntryIterator implements Iterator<Entry> {
-    private final ClientOperations operations;
-    private final MetroonPath directory;
+    private final Function<Listing, Page> pages;
     private final Listing listing;
     private Iterator<Entry> page;
     private @Nullable String cursor;
@@ -18,11 +18,10 @@ final class EntryIterator implements Iterator<Entry> {
     private @Nullable Entry next;
 
     /** Fetches the first page. */
-    EntryIterator(ClientOperations operations, MetroonPath directory, Listing listing) {
-        this.operations = operations;
-        this.directory = directory;
+    EntryIterator(Function<Listing, Page> pages, Listing listing) {
+        this.pages = pages;
         this.listing = listing;
-        Page first = operations.list(directory, listing).await();
+        Page first = pages.apply(listing);
         page = first.entries().iterator();
         cursor = first.cursor();
     }
@@ -45,16 +44,12 @@ final class EntryIterator implements Iterator<Entry> {
 
     private Page following(@Nullable String after) {
         try {
-            return operations
-                    .list(directory, after == null ? listing : listing.after(after))
-                    .await();
+            return pages.apply(after == null ? listing : listing.after(after));
         } catch (RefusedException refused) {
             if (!refused.code().equals("ESTALE")) {
                 throw refused;
             }
-            return operations
-                    .list(directory, new Listing(listing.limit(), null, listing.glob()))
-                    .await();
+            return pages.apply(new Listing(listing.limit(), null, listing.glob()));
         }
     }
 

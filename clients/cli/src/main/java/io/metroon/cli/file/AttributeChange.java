@@ -7,6 +7,7 @@ import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
 import io.metroon.client.Precondition;
 import io.metroon.client.Stat;
+import io.metroon.client.TreeWalk;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

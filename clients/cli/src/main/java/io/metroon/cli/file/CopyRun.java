@@ -10,6 +10,7 @@ import io.metroon.client.Outcome;
 import io.metroon.client.Precondition;
 import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
+import io.metroon.client.TreeWalk;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -6,6 +6,7 @@ import io.metroon.cli.console.Output;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Stat;
+import io.metroon.client.TreeWalk;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -3,12 +3,17 @@ package io.metroon.cli.file;
 import io.metroon.cli.console.ClusterOptions;
 import io.metroon.cli.console.Output;
 import io.metroon.client.EntryType;
+import io.metroon.client.Glob;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Stat;
+import io.metroon.client.TreeWalk;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -32,7 +37,7 @@ public final class Find implements Runnable {
             names = {"-name", "--name"},
             paramLabel = "GLOB",
             description = "Only entries whose name matches, such as \"*.log\".",
-            converter = Glob.Converter.class)
+            converter = GlobConverter.class)
     private @Nullable Glob name;
 
     @Option(
@@ -67,6 +72,18 @@ public final class Find implements Runnable {
 
         TypeLetter(EntryType type) {
             this.type = type;
+        }
+    }
+
+    /** Takes {@code [^a]} for {@code [!a]}, as the Unix command does. */
+    static final class GlobConverter implements ITypeConverter<Glob> {
+        private static final Pattern ESCAPE_OR_SET = Pattern.compile("(?s)\\\\.|\\[[!^]?+.[^]]*]");
+
+        @Override
+        public Glob convert(String text) {
+            return Glob.of(ESCAPE_OR_SET
+                    .matcher(text)
+                    .replaceAll(part -> Matcher.quoteReplacement(part.group().replaceFirst("^\\[\\^", "[!"))));
         }
     }
 

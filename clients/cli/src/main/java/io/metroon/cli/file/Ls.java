@@ -9,6 +9,7 @@ import io.metroon.client.Octets;
 import io.metroon.client.Operation;
 import io.metroon.client.Page;
 import io.metroon.client.Stat;
+import io.metroon.client.TreeWalk;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

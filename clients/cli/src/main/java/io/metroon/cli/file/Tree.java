@@ -5,6 +5,7 @@ import io.metroon.cli.console.Output;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Stat;
+import io.metroon.client.TreeWalk;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
