@@ -90,6 +90,7 @@
     <progressbar.version>0.10.1</progressbar.version>
     <jna.version>5.17.0</jna.version>
     <commons-statistics.version>1.1</commons-statistics.version>
+    <commons-text.version>1.15.0</commons-text.version>
     <uplot.version>1.6.30</uplot.version>
   </properties>
   <dependencyManagement>

@@ -33,6 +33,18 @@
       <groupId>me.tongfei</groupId>
       <artifactId>progressbar</artifactId>
     </dependency>
+    <!-- For the edit distance, which needs no other library. The parent doesn't manage it: Hadoop's tests need Hadoop's. -->
+    <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-text</artifactId>
+      <version>${commons-text.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- Java can't read or write access control lists on Linux. -->
     <dependency>
       <groupId>net.java.dev.jna</groupId>

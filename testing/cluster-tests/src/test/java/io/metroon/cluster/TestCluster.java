@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.metroon.benchmarks.network.FaultyNetwork;
+import io.metroon.testing.Ports;
 import io.metroon.testing.StackTraces;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,11 +2,9 @@ package io.metroon.hadoop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.metroon.testing.Ports;
 import io.metroon.testing.StackTraces;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -16,7 +14,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -33,11 +30,6 @@ final class Cluster implements AutoCloseable {
     private static final Pattern LEADER = Pattern.compile("\"leader\":\"(\\d+)\"");
     private static final Pattern REVISION = Pattern.compile("\"revision\":(\\d+)");
     private static final Pattern PID = Pattern.compile("\"pid\"\\s*:\\s*(\\d+)");
-    /** Below the system's range for outgoing connections. */
-    private static final int FIRST_PORT = 15_000;
-
-    private static final int LAST_PORT = 32_000;
-    private static final int PEER_OFFSET = 100;
 
     private final HttpClient http =
             HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(5)).build();
@@ -53,7 +45,7 @@ final class Cluster implements AutoCloseable {
 
     /** Starts a cluster and waits until each node is ready. */
     static Cluster start(int nodes, String... options) throws IOException {
-        Cluster cluster = new Cluster(Files.createTempDirectory("metroon-hadoop"), nodes, freePorts(nodes));
+        Cluster cluster = new Cluster(Files.createTempDirectory("metroon-hadoop"), nodes, Ports.freeBlock(nodes));
         try {
             cluster.up(options);
             return cluster;
@@ -143,25 +135,5 @@ final class Cluster implements AutoCloseable {
         builder.environment().putIfAbsent("METROON_JAVA_OPTS", "-Xmx192m -XX:TieredStopAtLevel=1");
         Program.Result result = Program.run(builder);
         assertThat(result.exit()).as("%s: %s", command, result.output()).isZero();
-    }
-
-    private static int freePorts(int nodes) {
-        for (int tries = 0; tries < 1_000; tries++) {
-            int first = ThreadLocalRandom.current().nextInt(FIRST_PORT, LAST_PORT);
-            if (IntStream.range(first, first + nodes).allMatch(port -> isFree(port) && isFree(port + PEER_OFFSET))) {
-                return first;
-            }
-        }
-        throw new IllegalStateException("no " + nodes + " free ports in a row");
-    }
-
-    private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.setReuseAddress(true);
-            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-            return true;
-        } catch (IOException e) {
-            return false;
-        }
     }
 }

@@ -5,6 +5,7 @@ import static java.util.Map.entry;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import org.apache.commons.text.similarity.DamerauLevenshteinDistance;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
@@ -72,38 +73,17 @@ final class Suggestion {
         }
         int allowed = typed.length() < 4 ? 1 : 2;
         int fewest = commands.stream()
-                .mapToInt(command -> mistakes(typed, command, allowed))
+                .mapToInt(command -> mistakes(typed, command))
                 .min()
                 .orElse(Integer.MAX_VALUE);
         return commands.stream()
-                .filter(command -> fewest <= allowed && mistakes(typed, command, allowed) == fewest)
+                .filter(command -> fewest <= allowed && mistakes(typed, command) == fewest)
                 .limit(SHOWN_MAX)
                 .toList();
     }
 
-    /**
-     * How many letters are missing, extra, wrong, or swapped with their neighbour: the optimal string alignment
-     * distance. More than {@code interesting} if the lengths differ by more.
-     */
-    private static int mistakes(String typed, String command, int interesting) {
-        if (Math.abs(typed.length() - command.length()) > interesting) {
-            return interesting + 1;
-        }
-        int[][] fewest = new int[typed.length() + 1][command.length() + 1];
-        for (int i = 0; i <= typed.length(); i++) {
-            for (int j = 0; j <= command.length(); j++) {
-                fewest[i][j] = i == 0 || j == 0 ? i + j : next(fewest, typed, command, i, j);
-            }
-        }
-        return fewest[typed.length()][command.length()];
-    }
-
-    private static int next(int[][] fewest, String typed, String command, int i, int j) {
-        char letter = typed.charAt(i - 1);
-        char wanted = command.charAt(j - 1);
-        int replaced = fewest[i - 1][j - 1] + (letter == wanted ? 0 : 1);
-        int best = Math.min(replaced, 1 + Math.min(fewest[i - 1][j], fewest[i][j - 1]));
-        boolean swapped = i > 1 && j > 1 && letter == command.charAt(j - 2) && wanted == typed.charAt(i - 2);
-        return swapped ? Math.min(best, fewest[i - 2][j - 2] + 1) : best;
+    /** How many letters are missing, extra, wrong, or swapped with their neighbour. */
+    private static int mistakes(String typed, String command) {
+        return new DamerauLevenshteinDistance().apply(typed, command);
     }
 }

@@ -1,4 +1,4 @@
-package io.metroon.cluster;
+package io.metroon.testing;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -8,20 +8,20 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
 /** Finds free ports. */
-final class Ports {
+public final class Ports {
     /** Below the system's range for outgoing connections, which may take a port at any time. */
     private static final int FIRST = 15_000;
 
     private static final int LAST = 32_000;
     /** From a node's port for HTTP to its port for peers. */
-    static final int PEER_OFFSET = 100;
+    public static final int PEER_OFFSET = 100;
 
     private static final int TRIES = 1_000;
 
     private Ports() {}
 
     /** The first of {@code nodes} free ports in a row whose peer ports are free as well. */
-    static int freeBlock(int nodes) {
+    public static int freeBlock(int nodes) {
         for (int i = 0; i < TRIES; i++) {
             int base = ThreadLocalRandom.current().nextInt(FIRST, LAST);
             boolean free =
