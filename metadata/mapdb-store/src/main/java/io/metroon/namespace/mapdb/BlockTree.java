@@ -19,7 +19,7 @@ import org.mapdb.Store;
 /**
  * A B+tree that is written once, with each {@link Block} in a MapDB record. A row of an inner block has the last key of a child and a
  * reference to it: record (8) and CRC32C (4). A block is copied out of the file and then compared with the checksum in its parent, each
- * time it is read. In runs of earlier releases a reference is the record alone, and {@link CheckedVolume} does the checking. See ADR 27.
+ * time it is read. In runs of earlier releases a reference is the record alone, and {@link CheckedVolume} does the checking. See ADR 36.
  */
 final class BlockTree implements StoredRows {
     /** Small, since a lookup copies and checks a whole leaf. A larger row gets a leaf of its own. */
