@@ -46,13 +46,18 @@ public final class Main {
     /** Runs the command in this process. */
     public static int run(Terminal terminal, String... typed) {
         String[] args = withList(typed);
+        return commandLine(terminal, args).execute(args);
+    }
+
+    /** The parser for these arguments. Without any, it has all commands. */
+    public static CommandLine commandLine(Terminal terminal, String... args) {
         CommandLine metroon = new CommandLine(new Metroon(terminal), new TerminalFactory(terminal));
         if (!addNamed(metroon, args)) {
             Metroon.COMMANDS.values().forEach(metroon::addSubcommand);
             ServiceLoader.load(MetroonCommand.class)
                     .forEach(other -> parent(metroon, other.below()).addSubcommand(other));
         }
-        return configured(metroon, terminal).execute(args);
+        return configured(metroon, terminal);
     }
 
     /** Turns {@code members --json} into {@code members list --json}. */

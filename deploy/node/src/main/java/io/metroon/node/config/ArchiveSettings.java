@@ -5,14 +5,16 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The section {@code archive}: where the leader archives the log. All nodes need the same. An absent or zero value means the
- * default, which is given here.
+ * The section {@code archive}: where the leader archives the log. All nodes need the same. An absent or zero value
+ * means the default.
  *
- * @param location an absolute directory that all nodes share, or {@code s3://BUCKET/PREFIX?PARAMETERS}
- * @param flushSeconds how long an entry waits before it is written, 1 to 60; 5
- * @param baseHours time between copies of the whole state; 24
- * @param keepHours how far back a restore can go; 168
- * @param sizeMibMax above this size the oldest history is deleted early; no limit
+ * @param location an absolute directory that all nodes share, or {@code s3://BUCKET/PREFIX?PARAMETERS}.
+ * @param flushSeconds how long a change waits before it is archived, 1 to 60. Default: {@code 5}.
+ * @param baseHours the time between bases, 1 to 720. A base is written earlier when the log since the last one is
+ *     larger than that base and than 256 MiB. Default: {@code 24}.
+ * @param keepHours how far back a restore can go, 1 to 8,784. Default: {@code 168}.
+ * @param sizeMibMax above this size the oldest revisions are deleted early. The newest base and the log after it
+ *     always stay; an alarm says when they are too large. Default: no limit.
  */
 public record ArchiveSettings(
         @JsonProperty(required = true) String location,

@@ -13,17 +13,20 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Where a node keeps content that is too large for the namespace, and how it maintains it. The times may differ between
- * nodes.
+ * Where a node keeps content that is too large for the namespace, and how it maintains it. The times may differ
+ * between nodes.
  *
- * @param store name of the content store; {@code embedded} is the directory of each node
- * @param settings further settings of the store
- * @param fileBytesMax largest file, bytes
- * @param chunkLifeMillis minimum time, by the log clock, that a chunk is kept before it is part of a file or staged
- *     upload
- * @param lingerMillis how long, by the log clock, replaced or deleted content can still be read to its end
- * @param sweepMillis interval between comparisons of the store with the namespace
- * @param scrubBytesPerSecond how fast chunks are read back to find damage; 0 for not at all
+ * @param store {@code embedded} for the directory of each node, {@code s3}, or the name of a store that the service
+ *     loader finds. Default: {@code embedded}.
+ * @param settings the keys and values that this store takes. Default: none.
+ * @param fileBytesMax the size of the largest file. Default: {@code 1099511627776}.
+ * @param chunkLifeMillis the minimum time, by the log clock, for which a chunk is stored before it is part of a file
+ *     or staged upload. One second to one day. Default: {@code 3600000}.
+ * @param lingerMillis how long, by the log clock, replaced or deleted content can still be read to its end. At most 30
+ *     days. Default: {@code 600000}.
+ * @param sweepMillis the interval between comparisons of the store with the namespace, 100 ms to one day. Default:
+ *     {@code 60000}.
+ * @param scrubBytesPerSecond how fast chunks are read back to find damage; 0 for never. Default: {@code 8388608}.
  */
 @JsonDeserialize(using = ContentSettings.Reader.class)
 public record ContentSettings(

@@ -12,25 +12,30 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The section {@code http}: how clients reach a node, and the limits for them. An absent value means the default, which
- * is given here.
+ * The section {@code http}: how clients reach a node, and the limits for them. An absent value means the default.
  *
- * @param publicUrls of the cluster behind a reverse proxy, {@code scheme://host[:port]}; none
- * @param trustedProxies addresses and networks whose {@code Forwarded} and {@code X-Forwarded-*} are trusted; this
- *     machine
- * @param corsOrigins other origins whose pages may read responses and change files; none
- * @param connectionsMax open connections; 4,096, and never more than half of the process's file descriptors
- * @param idleSeconds after which an idle connection is closed, 61 or more, since a request may wait for 60; 75
- * @param requestsMax requests in flight; 4,096
- * @param requestsOfClientMax the same, of one client; half of {@code requestsMax}
- * @param servedOfClientMax how many of these are served at a time while others use the node; four for each processor
- * @param waitingReadsMax reads that wait for a revision; a quarter of {@code requestsMax}
- * @param waitingReadsOfClientMax the same, of one client; half of {@code waitingReadsMax}
- * @param bodyBytesPerSecondMin least rate of an upload or download; 1,024, and 0 for none
- * @param watchersMax open streams of changes; half of {@code connectionsMax}
- * @param watchersOfClientMax the same, of one client; half of {@code watchersMax}
- * @param tls another certificate for clients than for nodes. With an authority, clients must show one of its certificates
- * @param identityProvider whose tokens log users in, besides those of the cluster; nobody's
+ * @param publicUrls the URLs of the cluster behind a reverse proxy, as {@code scheme://host[:port]}. Default: none.
+ * @param trustedProxies addresses and networks whose {@code Forwarded} and {@code X-Forwarded-*} are trusted. Default:
+ *     this machine.
+ * @param corsOrigins other origins whose web pages may read responses and change files. Default: none.
+ * @param connectionsMax open connections; never more than half of the process's file descriptors. Default:
+ *     {@code 4096}.
+ * @param idleSeconds how long a connection may be silent. At least 61, since a request may wait for 60. Default:
+ *     {@code 75}.
+ * @param requestsMax requests in flight. Default: {@code 4096}.
+ * @param requestsOfClientMax requests of one client in flight. Default: half of {@code requestsMax}.
+ * @param servedOfClientMax requests of one client that are served at a time while others use the node. Default: four
+ *     for each processor.
+ * @param waitingReadsMax reads that wait for a revision that the node has not applied yet. Default: a quarter of
+ *     {@code requestsMax}.
+ * @param waitingReadsOfClientMax such reads of one client. Default: half of {@code waitingReadsMax}.
+ * @param bodyBytesPerSecondMin the minimum rate of an upload or download, after 20 s of grace; 0 for none. Default:
+ *     {@code 1024}.
+ * @param watchersMax open watches. Default: half of {@code connectionsMax}.
+ * @param watchersOfClientMax open watches of one client. Default: half of {@code watchersMax}.
+ * @param tls another certificate for clients than for nodes. With {@code authority}, clients must present a
+ *     certificate. Default: that of {@code tls}.
+ * @param identityProvider a provider whose JSON Web Tokens log users in. Default: none.
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record HttpSettings(

@@ -8,19 +8,24 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The section {@code http.identityProvider}: whose tokens log users in. An absent value means the default, which is given here.
+ * The section {@code http.identityProvider}: whose tokens log users in. An absent value means the default.
  *
- * @param issuer the provider's URL, exactly as in the claim {@code iss}
- * @param audience what the claim {@code aud} must contain, so that tokens for other programs don't count
- * @param keysUrl where the provider's public keys are, as a JSON Web Key Set; the provider's own description tells
- * @param keysFile the same as a file, for a provider without such a URL
- * @param user the claim with the name of the user; {@code sub}
- * @param groups the claim with the groups; groups are managed in Metroon
- * @param addUsers whether unknown users are added when they first log in; false
- * @param clockSkewSeconds how much the clocks of provider and node may differ, 0 to 300; 30
- * @param authority who signs the provider's certificate; those that the JVM trusts
- * @param keysTokenFile file with a bearer token for fetching the keys, as a Kubernetes API server requires; none
- * @param clearAbsentGroups whether a token without the claim {@code groups} removes the user's groups; false
+ * @param issuer the provider's URL, exactly as in the claim {@code iss}.
+ * @param audience what the claim {@code aud} must contain, so that tokens for other programs are refused.
+ * @param keysUrl the URL of the provider's public keys, as a JSON Web Key Set. Default: from
+ *     {@code ISSUER/.well-known/openid-configuration}.
+ * @param keysFile a file with these keys, instead of {@code keysUrl}. Default: none.
+ * @param user the claim with the user's name. Choose one that users can't change themselves. Default: {@code sub}.
+ * @param groups the claim with the user's groups; {@code a.b} is also the member {@code b} of the claim {@code a}.
+ *     Default: groups are managed in Metroon.
+ * @param addUsers whether unknown users are added when they first log in. Default: {@code false}.
+ * @param clockSkewSeconds how much the clocks of provider and node may differ, 0 to 300. Default: {@code 30}.
+ * @param authority a file with the authority that signed the provider's certificate. Default: those that the JVM
+ *     trusts.
+ * @param keysTokenFile a file with a bearer token for fetching the keys, as a Kubernetes API server requires. Default:
+ *     none.
+ * @param clearAbsentGroups whether a token without the claim {@code groups} removes the user's groups. Default:
+ *     {@code false}.
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record IdentitySettings(

@@ -10,20 +10,23 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The configuration of one node: its number, its directory and the members' addresses. The identities of cluster and
- * store are in the directory, so that a configuration can't change them.
+ * store are in the directory, so that a configuration can't change them. {@code docs/settings.md} is generated from
+ * the descriptions of the components, here and in the records of the sections.
  *
- * @param node this node's number, 1 or more
- * @param data its own directory
- * @param members all members with their addresses, including this node; each number once
- * @param diskHeadroomMib disk space that should stay free, 1 or more; with less, only deletes and reads are admitted;
- *     256 if absent
- * @param lease how long a leader may answer reads by itself; no leases if absent
- * @param content where content is kept that is too large for the namespace
- * @param http how clients reach this node, and the limits for them
- * @param tls certificates for connections between nodes and, unless {@code http} names others, with clients; no TLS if
- *     absent
- * @param insecureAllowAnyone whether other machines may connect without TLS
- * @param archive where the log is archived; nowhere if absent
+ * @param node the number of this node, 1 or more. Never reuse the number of a removed node.
+ * @param data the node's own directory.
+ * @param members all members including this node, each with the keys {@code node}, {@code http} for clients and
+ *     {@code peer} for other members. An address is {@code HOST:PORT}.
+ * @param diskHeadroomMib disk space that should stay free. With less, only deletes and reads are admitted. Default:
+ *     {@code 256}.
+ * @param lease lets a leader answer reads of the level {@code lease} without messages. Default: no leases.
+ * @param content where content is stored that is too large for the namespace.
+ * @param http how clients reach this node, and the limits for them.
+ * @param tls certificates for connections between nodes and, unless {@code http.tls} is set, with clients. Default: no
+ *     TLS.
+ * @param insecureAllowAnyone whether other machines may connect without TLS and without users. They can then read,
+ *     change and delete everything. Default: {@code false}.
+ * @param archive where the leader archives the log. All nodes need the same section. Default: no archive.
  */
 public record NodeConfig(
         @JsonProperty(required = true) int node,
@@ -61,13 +64,15 @@ public record NodeConfig(
     }
 
     /**
-     * The assumptions behind leases. All three are required: turning leases on means vouching for the machines' clocks.
+     * The assumptions behind leases. All three are required: turning leases on means vouching for the machines'
+     * clocks.
      *
-     * @param spanMillis how long a voter that acknowledged a leader refuses to elect another; at least 1
-     * @param clockRateBound maximum relative difference between the rates of two machines' monotonic clocks: 0.01 is
-     *     one percent
-     * @param marginMillis how much shorter a lease is than the clocks allow, which covers an unnoticed suspend of the
-     *     machine; at least 1, and less than the span after drift
+     * @param spanMillis how long a voter that acknowledged a leader refuses to elect another, 1 to 10,000. Any excess
+     *     over the election timeout of 500 ms is added to every failover.
+     * @param clockRateBound the maximum relative difference between the rates of two machines' monotonic clocks: 0.01
+     *     is one percent.
+     * @param marginMillis how much shorter a lease is than the clocks allow, and so how long a suspend of the machine
+     *     may go unnoticed. At least 1, and less than the span after drift.
      */
     public record Lease(
             @JsonProperty(required = true) int spanMillis,

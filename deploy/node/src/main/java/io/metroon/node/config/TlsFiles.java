@@ -10,10 +10,11 @@ import org.jspecify.annotations.Nullable;
  * A certificate with its key, and whose certificates are accepted, as files in PEM format. A running node reads them
  * again when they change.
  *
- * @param certificate followed by those between it and the authority, if any
- * @param key its key, without password
- * @param authority certificates of the authorities that sign those of the other side
- * @param revoked lists of certificates that these authorities have revoked (RFC 5280, section 5)
+ * @param certificate a PEM file with the certificate, followed by intermediate certificates, if any.
+ * @param key a PEM file with its key, without a password.
+ * @param authority a PEM file with the authorities that sign the certificates of the other side. Required in the
+ *     section {@code tls}. Default: none.
+ * @param revoked a PEM file with the revocation lists of these authorities (RFC 5280, section 5). Default: none.
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record TlsFiles(
