@@ -1,6 +1,7 @@
 # One node of a Metroon cluster: metroon node --config FILE; check it with metroon config check FILE.
 # Unknown keys are refused. Optional keys are shown with their defaults. Environment variables take precedence, such as
 # METROON_DISK_HEADROOM_MIB and METROON_HTTP_IDLE_SECONDS. "metroon config show" says where each setting comes from.
+# docs/settings.md lists all keys.
 
 # The number of this node. Never reuse the number of a removed node.
 node: 1
@@ -27,8 +28,8 @@ diskHeadroomMib: 256
 # Lets everyone on the network read, change and delete everything, if the addresses above are not on the loopback interface.
 # insecureAllowAnyone: false
 
-# How clients reach the cluster, and the limits for them. See "Behind a reverse proxy" and "Bounds for clients" in
-# docs/operations. corsOrigins lists pages of other origins that may read and change files.
+# How clients reach the cluster, and the limits for them. See docs/operations/reverse-proxy.md and
+# docs/operations/client-bounds.md. corsOrigins lists pages of other origins that may read and change files.
 # http:
 #   publicUrls: [https://files.example.org]
 #   trustedProxies: [127.0.0.0/8, "::1"]
@@ -44,7 +45,7 @@ diskHeadroomMib: 256
 #   watchersMax: 2048
 #   watchersOfClientMax: 1024
 #   tls: {certificate: /etc/metroon/files.crt, key: /etc/metroon/files.key}  # for clients, instead of the node's own
-#   identityProvider: {issuer: https://id.example.org, audience: metroon}  # whose tokens log users in; see docs/operations/users.md
+#   identityProvider: {issuer: https://id.example.org, audience: metroon}  # whose tokens log users in; see docs/operations/single-sign-on.md
 
 # Where the leader archives the log, for "metroon restore --at": a directory that all nodes share, or an s3:// URL. The same on
 # every node. See docs/operations/backup.md.

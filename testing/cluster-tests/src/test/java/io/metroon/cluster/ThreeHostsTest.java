@@ -202,7 +202,7 @@ class ThreeHostsTest {
     @Test
     void behindNginx_redirectsAndDestinations_haveThePublicUrl() throws Exception {
         Program.require("nginx");
-        String page = "docs/operations/README.md";
+        String page = "docs/operations/reverse-proxy.md";
         String settings = Document.section(page, "Behind a reverse proxy", "yaml")
                 .get(0)
                 .replace("192.0.2.10", '"' + client.address() + '"');

@@ -68,7 +68,7 @@ final class DiskHarm {
 
     /**
      * Loses a write in a sealed segment, where later writes prove that it was synced. Nothing could prove that for the
-     * end of the log (docs/testing.md).
+     * end of the log (docs/testing/simulation.md).
      */
     private void inSealedSegment(SeededRandom random, String situation, SimulatedDisk.Loss loss) {
         SimulatedHost<?, ?> host = cluster.host(damaged);

@@ -1,0 +1,96 @@
+package io.metroon.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks the links of the documentation, and the form of the pages with measurements. */
+class PagesTest {
+    private static final Path CHECKOUT = Path.of("../..");
+    private static final Pattern LINK = Pattern.compile("]\\(([^):#]*)(?:#([^)]+))?\\)");
+    private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
+    private static final Pattern NUMBER = Pattern.compile("\\d+([.,]\\d+)*");
+
+    private static String withoutCodeBlocks(Path page) throws IOException {
+        return Files.readString(page).replaceAll("(?ms)^```.*?^```$", "");
+    }
+
+    /** The anchors that GitHub gives to the headings of a page. */
+    private static List<String> anchors(Path page) throws IOException {
+        return HEADING.matcher(withoutCodeBlocks(page))
+                .results()
+                .map(heading -> heading.group(1)
+                        .toLowerCase(Locale.ROOT)
+                        .replaceAll("[^\\w -]", "")
+                        .replace(' ', '-'))
+                .toList();
+    }
+
+    /** The cells of each row of the tables in a text, without the headings. */
+    private static List<List<String>> rows(String text) {
+        return text.replaceAll("(?m)^\\|.*\n\\|---.*\n", "")
+                .lines()
+                .filter(line -> line.startsWith("|"))
+                .map(line -> Stream.of(line.substring(1, line.length() - 1).split("\\|", -1))
+                        .map(String::strip)
+                        .toList())
+                .toList();
+    }
+
+    @Test
+    void everyLink_leadsToAFile_andToAHeadingInIt() throws IOException {
+        List<String> broken = new ArrayList<>();
+        try (Stream<Path> top = Files.list(CHECKOUT);
+                Stream<Path> docs = Files.walk(CHECKOUT.resolve("docs"))) {
+            for (Path page : Stream.concat(top, docs)
+                    .filter(file -> file.toString().endsWith(".md"))
+                    .toList()) {
+                for (Matcher link = LINK.matcher(withoutCodeBlocks(page)); link.find(); ) {
+                    Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
+                    if (!Files.exists(target)
+                            || (link.group(2) != null && !anchors(target).contains(link.group(2)))) {
+                        broken.add(CHECKOUT.relativize(page) + ": " + link.group());
+                    }
+                }
+            }
+        }
+        assertThat(broken).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"docs/performance.md", "docs/choosing-an-engine.md"})
+    void aPageOfFigures_hasAtMost120Lines_andOneNumberInACell(String name) throws IOException {
+        String page = Files.readString(CHECKOUT.resolve(name));
+        assertThat(page.lines().count()).isLessThanOrEqualTo(120);
+        assertThat(rows(page.replaceAll("`[^`\n]+`", "")).stream().flatMap(List::stream))
+                .isNotEmpty()
+                .filteredOn(cell -> NUMBER.matcher(cell).results().count() > 1)
+                .as("cells with several numbers")
+                .isEmpty();
+    }
+
+    @Test
+    void theRatiosOfTheReadme_areThoseOfThePerformancePage() throws IOException {
+        // A row is the measure, Metroon's own figure if the table has it, and the ratios to three peers.
+        Map<String, List<String>> measured = rows(Files.readString(CHECKOUT.resolve("docs/performance.md"))).stream()
+                .filter(row -> row.size() == 5)
+                .collect(Collectors.toMap(row -> row.get(0), row -> row.subList(2, 5)));
+        assertThat(rows(Files.readString(CHECKOUT.resolve("README.md"))))
+                .filteredOn(row -> row.size() == 4)
+                .isNotEmpty()
+                .allSatisfy(row -> assertThat(measured).containsEntry(row.get(0), row.subList(1, 4)));
+    }
+}
