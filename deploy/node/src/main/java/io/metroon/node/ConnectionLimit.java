@@ -74,6 +74,7 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
     private final NodeConfig config;
     private final Map<InetAddress, Integer> openByAddress = new HashMap<>();
     private final Map<InetAddress, Integer> newByAddress = new HashMap<>();
+    private final PendingHeads heads = new PendingHeads(Runtime.getRuntime().maxMemory() / 16);
     private long newSinceNanos;
     private int open;
     private long warnedNanos = System.nanoTime() - WARNING_INTERVAL_NANOS;
@@ -180,6 +181,9 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
                 openByAddress.computeIfPresent(address, (same, count) -> count == 1 ? null : count - 1);
             });
         });
+        if (quota == CLIENTS) {
+            heads.watch(connection);
+        }
         context.fireChannelRead(message);
     }
 

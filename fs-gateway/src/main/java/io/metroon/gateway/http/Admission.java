@@ -53,13 +53,14 @@ public final class Admission {
      * event loop.
      */
     final class Place {
-        private volatile String client;
+        private String client;
         private boolean held;
-        private final RequestMemory memory = new RequestMemory(budgets, () -> client);
+        private final RequestMemory memory;
         private Runnable transfer = () -> {};
 
         private Place(String client) {
             this.client = client;
+            memory = new RequestMemory(budgets, client);
         }
 
         /**
@@ -89,6 +90,7 @@ public final class Admission {
                 held = false;
                 taken.decrementAndGet();
                 enter();
+                memory.passTo(user);
             }
         }
 

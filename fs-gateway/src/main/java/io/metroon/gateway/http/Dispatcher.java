@@ -93,6 +93,13 @@ public final class Dispatcher {
         HttpServerRequest request = routing.request();
         Sender sender = proxyRules.senderOf(request);
         Admission.Place place = resource.admissionOr(admission).placeFor(sender.client());
+        try {
+            place.memory().holdHead(request);
+        } catch (ProblemException full) {
+            // At once: while it waited for a turn, the head would stay in memory.
+            writer.write(request, resource, resource.error(request, full.problem(), facade), beganNanos);
+            return;
+        }
         Turns.Turn turn = turns.next(RequestBody.isLargePost(request));
         Runnable end = () -> {
             place.leave();
@@ -101,6 +108,7 @@ public final class Dispatcher {
         place.onTransfer(turn::end);
         request.response().closeHandler(gone -> end.run());
         answer(request, sender, place, turn, facade, resource)
+                .map(response -> charged(request, resource, response, place))
                 .otherwise(failure ->
                         resource.error(request, HttpErrors.of(failure), facade).at(HttpErrors.revisionOf(failure)))
                 // Refusals have their turns too: they would keep the event loop busy for a client that ignores them.
@@ -117,6 +125,17 @@ public final class Dispatcher {
                 // Abort an incomplete response, so that no client takes a part for the whole.
                 .onFailure(lost -> request.response().reset())
                 .onComplete(written -> end.run());
+    }
+
+    /** The response to a change is charged with its reply, and can't be refused. Chunks for other nodes have their own budget. */
+    private static Response charged(
+            HttpServerRequest request, Resource resource, Response response, Admission.Place place) {
+        if (response.payload() instanceof Response.Whole whole
+                && BrowserRules.READS.contains(request.method())
+                && resource.access() != Access.PEER) {
+            place.memory().holdResponse(whole.bytes().length());
+        }
+        return response;
     }
 
     private Future<Response> answer(

@@ -30,7 +30,6 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
@@ -44,8 +43,7 @@ import org.jspecify.annotations.Nullable;
 public final class Exchange {
     // Larger bodies are parsed on a worker thread, to keep the event loop free.
     private static final int PARSED_ON_LOOP_BYTES_MAX = 64 << 10;
-    private static final int URI_TO_HEAP = 16;
-    private static final int FIELD_BYTES = 96;
+
     private static final Set<HttpMethod> MAKING = Set.of(HttpMethod.PUT, HttpMethod.MKCOL, HttpMethod.LOCK);
 
     private final HttpServerRequest request;
@@ -82,16 +80,6 @@ public final class Exchange {
         this.timeout = timeout;
         this.user = user;
         settled = Guard.NONE;
-        place.memory().holdMore(headBytes(request));
-    }
-
-    private static long headBytes(HttpServerRequest request) {
-        // Two bytes of a path can be a name, which is an object.
-        long bytes = (long) URI_TO_HEAP * request.uri().length();
-        for (Map.Entry<String, String> field : request.headers()) {
-            bytes += FIELD_BYTES + field.getKey().length() + field.getValue().length();
-        }
-        return bytes;
     }
 
     private Exchange(Exchange call, Guard settled) {

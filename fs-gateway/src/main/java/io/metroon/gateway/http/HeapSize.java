@@ -13,6 +13,7 @@ import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.Stat;
 import io.metroon.namespace.batch.SplitBatch;
+import io.vertx.core.http.HttpServerRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
@@ -30,6 +31,12 @@ public final class HeapSize {
     private static final int NAME_BYTES = 48;
     /** Extended attributes, a layout, a target and a path. */
     private static final int STAT_BYTES_MAX = 144 << 10;
+    /** The answer to a create or delete: two inherited ACLs of 17 KiB, or a refusal with a path of 1,024 names. */
+    static final int SMALL_CHANGE_BYTES = 64 << 10;
+    /** Two bytes of a path can be a name, which is an object. */
+    private static final int URI_TO_HEAP = 16;
+    /** The objects of a header field. */
+    private static final int FIELD_BYTES = 96;
     /** The namespace ends a page after this. */
     private static final long PAGE_BYTES_MAX = 8 << 20;
     /** And a batch of reads after this. */
@@ -56,10 +63,7 @@ public final class HeapSize {
         return STAT_BYTES_MAX + (query instanceof Query.GetContent ? Limits.DEFAULT.contentBytesMax() : 0L);
     }
 
-    /**
-     * The same for a change. Those that create or delete one entry count as nothing: they are the most frequent, and their replies have
-     * little that the request didn't bring.
-     */
+    /** The same for a change. */
     static long most(Command command) {
         if (command instanceof Command.Guarded guarded) {
             return most(guarded.command());
@@ -72,8 +76,20 @@ public final class HeapSize {
                     : Math.min(SplitBatch.REPLY_BYTES_MAX, (long) batch.items().size() * STAT_BYTES_MAX);
         }
         boolean isSmall = command instanceof Command.Delete
-                || (command instanceof Command.Create create && create.ifExists() == Command.IfExists.REFUSE);
-        return isSmall ? 0 : STAT_BYTES_MAX;
+                || (command instanceof Command.Create create
+                        && create.ifExists() == Command.IfExists.REFUSE
+                        && create.attributes().xattrs().isEmpty()
+                        && create.attributes().layout() == null);
+        return isSmall ? SMALL_CHANGE_BYTES : STAT_BYTES_MAX;
+    }
+
+    /** The head of a request, and the path that is made of it. */
+    static long ofHead(HttpServerRequest request) {
+        long bytes = (long) URI_TO_HEAP * request.uri().length();
+        for (Map.Entry<String, String> field : request.headers()) {
+            bytes += FIELD_BYTES + field.getKey().length() + field.getValue().length();
+        }
+        return bytes;
     }
 
     /** A reply, and as much of it as is encoded at a time: a batch result by result, an encoded page not at all. */

@@ -2,9 +2,11 @@ package io.metroon.gateway.http;
 
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.http.HttpServerRequest;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
@@ -14,7 +16,8 @@ import java.util.function.ToLongFunction;
  * <p>The size of an answer is known only when it is made. So it is charged at once, on the thread that made it, and what nobody has
  * charged is one answer for each such thread. If there is no room, the answer to a read is dropped, and the read is repeated when its size
  * is free. The answer to a change can't be made again, so it may overdraw the budget a little. Batches of reads are answered in turns, and
- * changes are applied many at a time, so these reserve the most that they can take before they begin.
+ * changes are applied many at a time, so these reserve the most that they can take before they begin. A limited number of small changes
+ * skips that, which keeps creates cheap and lets them pass when the node is full.
  *
  * <p>Bodies and answers have separate budgets, so that requests with a body don't wait for each other's memory. Every wait has a timeout,
  * and ends with 503. The answers of one request replace each other, unless it {@link #keep keeps} them.
@@ -23,11 +26,14 @@ public final class RequestMemory {
     /** Up to this much is not charged. The number of requests limits it, and a full node still answers small ones. */
     static final long FREE_BYTES = 4 << 10;
 
+    /** So many changes with an answer of at most {@link HeapSize#SMALL_CHANGE_BYTES} need no reservation at a time. */
+    static final int UNRESERVED_CHANGES_MAX = 256;
+
     private static final int BODY_TO_PARSING = 8;
     private static final int LARGE_PART = 16;
 
     private final Budgets budgets;
-    private final Supplier<String> client;
+    private volatile String client;
     private long body;
     private long answer;
     private long kept;
@@ -42,8 +48,13 @@ public final class RequestMemory {
      * @param bodies for heads and bodies, and the commands that are made of them
      * @param parsing for what a parser needs while it runs
      * @param answers for replies, and the responses that are made of them
+     * @param unreserved for small changes without a reservation
      */
-    public record Budgets(HeapBudget bodies, HeapBudget parsing, HeapBudget answers) {
+    public record Budgets(HeapBudget bodies, HeapBudget parsing, HeapBudget answers, Semaphore unreserved) {
+        Budgets(HeapBudget bodies, HeapBudget parsing, HeapBudget answers) {
+            this(bodies, parsing, answers, new Semaphore(UNRESERVED_CHANGES_MAX));
+        }
+
         /** An eighth of the heap for bodies, but room for the largest; an eighth for parsing; a quarter for answers. */
         public static Budgets of(long heapBytes, GatewayConfig.Bounds bounds) {
             int waitingMax = bounds.requestsInFlightMax();
@@ -55,10 +66,45 @@ public final class RequestMemory {
         }
     }
 
-    /** The memory of a client, whose name must not change once something is charged. */
-    RequestMemory(Budgets budgets, Supplier<String> client) {
+    RequestMemory(Budgets budgets, String client) {
         this.budgets = budgets;
         this.client = client;
+    }
+
+    /**
+     * Charges another client from now on. Call it while only the head is charged.
+     *
+     * @throws ProblemException if that client has too little
+     */
+    synchronized void passTo(String other) {
+        long head = body;
+        shrinkBody(0);
+        client = other;
+        holdBody(head);
+    }
+
+    /**
+     * Charges the head of the request, before anything else.
+     *
+     * @throws ProblemException if there is too little
+     */
+    void holdHead(HttpServerRequest request) {
+        holdMore(HeapSize.ofHead(request));
+    }
+
+    /**
+     * Makes sure that a finished response to a read is charged, also if it is not made of a reply of the service.
+     *
+     * @throws ProblemException if there is too little
+     */
+    void holdResponse(long bytes) {
+        if (bytes > FREE_BYTES && !tryHoldAnswer(bytes, overdraft())) {
+            throw full();
+        }
+    }
+
+    private long overdraft() {
+        return budgets.answers().capacity() / 4;
     }
 
     /**
@@ -69,7 +115,7 @@ public final class RequestMemory {
     synchronized void holdBody(long bytes) {
         long more = Math.min(bytes, budgets.bodies().capacity()) - body;
         if (bytes > FREE_BYTES && more > 0 && !ended) {
-            if (!budgets.bodies().tryTake(more, client.get(), 0)) {
+            if (!budgets.bodies().tryTake(more, client, 0)) {
                 throw full();
             }
             body += more;
@@ -92,7 +138,7 @@ public final class RequestMemory {
     /** Gives back what was reserved for a body beyond this. */
     synchronized void shrinkBody(long bytes) {
         if (body > bytes) {
-            budgets.bodies().release(body - bytes, client.get());
+            budgets.bodies().release(body - bytes, client);
             body = bytes;
         }
     }
@@ -101,7 +147,7 @@ public final class RequestMemory {
     <T> Future<T> parse(int bodyBytes, Context context, Duration wait, Supplier<Future<T>> parser) {
         long bytes =
                 Math.min((long) BODY_TO_PARSING * bodyBytes, budgets.parsing().capacity());
-        String name = client.get();
+        String name = client;
         return reserve(budgets.parsing(), bytes, context, wait)
                 .compose(granted ->
                         parser.get().onComplete(done -> budgets.parsing().release(bytes, name)));
@@ -136,14 +182,24 @@ public final class RequestMemory {
      */
     <T> Future<T> change(
             long first, Supplier<CompletionStage<T>> change, ToLongFunction<T> size, Context context, Duration wait) {
-        return first > FREE_BYTES
-                ? awaitAnswer(first, context, wait).compose(reserved -> change(change, size, context))
-                : change(change, size, context);
+        if (first <= FREE_BYTES) {
+            return change(change, size, context);
+        }
+        if (first <= HeapSize.SMALL_CHANGE_BYTES && budgets.unreserved().tryAcquire()) {
+            try {
+                return change(change, size, context)
+                        .onComplete(done -> budgets.unreserved().release());
+            } catch (RuntimeException refused) {
+                budgets.unreserved().release();
+                throw refused;
+            }
+        }
+        return awaitAnswer(first, context, wait).compose(reserved -> change(change, size, context));
     }
 
     private <T> Future<T> change(Supplier<CompletionStage<T>> change, ToLongFunction<T> size, Context context) {
-        long overdraft = budgets.answers().capacity() / 4;
-        if (budgets.answers().isOverdrawn(client.get(), overdraft / 2)) {
+        long overdraft = overdraft();
+        if (budgets.answers().isOverdrawn(client, overdraft / 2)) {
             return Future.failedFuture(full());
         }
         return Future.fromCompletionStage(charged(change.get(), size, overdraft), context)
@@ -177,13 +233,16 @@ public final class RequestMemory {
         pending--;
         if (ended) {
             end();
-            return true;
         }
+        return tryHoldAnswer(bytes, overdraft);
+    }
+
+    private synchronized boolean tryHoldAnswer(long bytes, long overdraft) {
         long more = Math.min(bytes, budgets.answers().capacity()) - answer;
-        if (bytes <= FREE_BYTES || more <= 0) {
+        if (ended || bytes <= FREE_BYTES || more <= 0) {
             return true;
         }
-        boolean taken = budgets.answers().tryTake(more, client.get(), overdraft);
+        boolean taken = budgets.answers().tryTake(more, client, overdraft);
         answer += taken ? more : 0;
         return taken;
     }
@@ -194,7 +253,7 @@ public final class RequestMemory {
         shrinkAnswer(0);
         // Small ones pass those that wait for much, which slow clients may hold for long.
         if (all <= budgets.answers().capacity() / LARGE_PART
-                && budgets.answers().tryTake(all, client.get(), 0)) {
+                && budgets.answers().tryTake(all, client, 0)) {
             settle(0, all);
             return Future.succeededFuture();
         }
@@ -202,7 +261,7 @@ public final class RequestMemory {
     }
 
     private Future<Void> reserve(HeapBudget budget, long bytes, Context context, Duration wait) {
-        return budget.reserve(bytes, client.get(), context, wait, this::full);
+        return budget.reserve(bytes, client, context, wait, this::full);
     }
 
     private synchronized void settle(long bodyBytes, long answerBytes) {
@@ -215,7 +274,7 @@ public final class RequestMemory {
 
     private synchronized void shrinkAnswer(long bytes) {
         if (answer > bytes) {
-            budgets.answers().release(answer - bytes, client.get());
+            budgets.answers().release(answer - bytes, client);
             answer = bytes;
         }
     }
@@ -230,13 +289,13 @@ public final class RequestMemory {
             return;
         }
         if (bytes > answer) {
-            if (!budgets.answers().tryTake(bytes - answer, client.get(), 0)) {
+            if (!budgets.answers().tryTake(bytes - answer, client, 0)) {
                 throw full();
             }
             answer = bytes;
         }
         if (bytes < 0) {
-            budgets.answers().release(-bytes, client.get());
+            budgets.answers().release(-bytes, client);
         } else {
             answer -= bytes;
         }
@@ -255,7 +314,7 @@ public final class RequestMemory {
     }
 
     private ProblemException full() {
-        return HttpErrors.unavailable("the requests in flight take too much memory, those of " + client.get()
+        return HttpErrors.unavailable("the requests in flight take too much memory, those of " + client
                 + " perhaps: send and ask for less at a time");
     }
 

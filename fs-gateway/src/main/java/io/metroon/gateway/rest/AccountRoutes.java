@@ -190,6 +190,10 @@ final class AccountRoutes {
         if (value == null) {
             return null;
         }
+        // Before they wait for the hash of a password: a few bytes of the body make a string.
+        if (value.size() > Caller.GROUPS_MAX) {
+            throw HttpErrors.invalid("a user has at most " + Caller.GROUPS_MAX + " groups");
+        }
         List<String> groups = new ArrayList<>();
         for (JsonNode group : value) {
             groups.add(group.isTextual() ? group.textValue() : "");

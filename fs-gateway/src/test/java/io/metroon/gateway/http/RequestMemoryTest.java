@@ -9,6 +9,8 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
@@ -98,9 +100,48 @@ final class RequestMemoryTest {
         assertThat(answers.tryReserve(8 * MIB)).isTrue();
     }
 
+    @Test
+    void smallChanges_reserveTheirAnswers_beyondALimitedNumber() {
+        RequestMemory.Budgets budgets = new RequestMemory.Budgets(answers, answers, answers);
+        CompletableFuture<Long> applied = new CompletableFuture<>();
+        List<Future<Long>> changes = new ArrayList<>();
+        for (int i = 0; i <= RequestMemory.UNRESERVED_CHANGES_MAX; i++) {
+            assertThat(answers.tryReserve(8 * MIB)).isTrue();
+            answers.release(8 * MIB);
+            changes.add(new RequestMemory(budgets, "client")
+                    .change(HeapSize.SMALL_CHANGE_BYTES, () -> applied, size -> size, context, LONG));
+        }
+        assertThat(answers.tryReserve(8 * MIB)).isFalse();
+
+        applied.complete(0L);
+        Future.all(changes).await();
+        await().until(() -> budgets.unreserved().availablePermits() == RequestMemory.UNRESERVED_CHANGES_MAX);
+        assertThat(answers.tryReserve(8 * MIB)).isTrue();
+    }
+
+    @Test
+    void aResponse_isChargedOnce_andRefusedBeyondTheOverdraft() {
+        RequestMemory first = request("first");
+        read(first, 8 * MIB, LONG).await();
+        first.holdResponse(4 * MIB);
+        request("second").holdResponse(2 * MIB);
+
+        assertThatThrownBy(() -> request("third").holdResponse(MIB)).hasMessageContaining("too much memory");
+    }
+
+    @Test
+    void aHead_movesFromTheAddressToTheUser() {
+        RequestMemory.Budgets budgets = new RequestMemory.Budgets(answers, answers, answers);
+        RequestMemory first = new RequestMemory(budgets, "address");
+        first.holdBody(4 * MIB);
+        first.passTo("user");
+
+        assertThat(answers.tryReserve(3 * MIB, "user")).isFalse();
+        assertThat(answers.tryReserve(3 * MIB, "address")).isTrue();
+    }
+
     private RequestMemory request(String client) {
-        return new RequestMemory(
-                new RequestMemory.Budgets(new HeapBudget(0), new HeapBudget(0), answers), () -> client);
+        return new RequestMemory(new RequestMemory.Budgets(new HeapBudget(0), new HeapBudget(0), answers), client);
     }
 
     private Future<Long> read(RequestMemory request, long bytes, Duration wait) {

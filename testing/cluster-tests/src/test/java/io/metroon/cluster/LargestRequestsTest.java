@@ -1,11 +1,13 @@
 package io.metroon.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -26,6 +28,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,13 +49,17 @@ class LargestRequestsTest {
     private static final String MANY = "{'xattrs':{" + joined(6_000, i -> "'user." + i + "':''") + "}}";
     private static final String DEEP = "/d".repeat(1_000);
 
-    /** Their requests and answers are small whatever the cluster holds, or they are for operators and have a fixed form. */
-    private static final Pattern SMALL = Pattern.compile(
-            "/v1|/v1/cluster.*|/health/.*|/metrics|/openapi.yaml|/metroon.proto|/v1/audit/.*|/v1/(users|tokens).*");
+    /** Fills a body up to its limit. */
+    private static final String PADDING = " ".repeat((8 << 20) - 70_000);
+
+    private static final String GROUPS = "'groups':[" + joined(256, i -> "'" + (100 + i) + "g".repeat(252) + "'") + "]";
+    private static final String TOKEN = "{'path':'" + DEEP + "','label':'" + "l".repeat(255) + "'}";
+    private static final String PASSWORD = "p".repeat(1_024);
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private String url = "";
+    private boolean hasUsers;
 
     /** A request, which may be refused with a status of its own. In its body ' stands for a quote. */
     private record Form(String method, String path, String type, String body, int refusal, String... headers) {
@@ -136,7 +143,46 @@ class LargestRequestsTest {
                 new Form("GET", "/dav/large/"),
                 new Form("GET", "/webhdfs/v1/large?op=LISTSTATUS"),
                 new Form("GET", "/webhdfs/v1/many?op=LISTSTATUS_BATCH"),
-                new Form("GET", "/webhdfs/v1/large?op=GETCONTENTSUMMARY"));
+                new Form("GET", "/webhdfs/v1/large?op=GETCONTENTSUMMARY"),
+                new Form("GET", "/v1", "", "", 0, "Cookie", "c".repeat(32_000)),
+                new Form("GET", "/health/live"),
+                new Form("GET", "/health/ready"),
+                new Form("GET", "/metrics"),
+                new Form("GET", "/openapi.yaml"),
+                new Form("GET", "/metroon.proto"),
+                new Form("GET", "/v1/cluster"),
+                padded(
+                        "POST",
+                        "/v1/cluster/members",
+                        "{'node':1,'store':'" + "1".repeat(32) + "','peer':'127.0.0.1:1','http':'127.0.0.1:2'}",
+                        409),
+                padded("PATCH", "/v1/cluster/members/1", "{'priority':1}", 0),
+                padded("POST", "/v1/cluster/quorums", "{'phase1':1,'phase2':1}", 0),
+                padded("POST", "/v1/cluster/leader", "{'node':1}", 0),
+                padded("POST", "/v1/cluster/engine", "{'engine':'paxos'}", 0),
+                padded("POST", "/v1/cluster/cut", "{'seconds':1}", 0));
+    }
+
+    /** Those that need a cluster with users. */
+    private static List<Form> formsWithUsers() {
+        return List.of(
+                new Form("GET", "/v1/users"),
+                padded("POST", "/v1/users", "{'name':'u0','password':null," + GROUPS + "}", 409),
+                padded("PATCH", "/v1/users/u1", "{'password':'" + PASSWORD + "'," + GROUPS + "}", 0),
+                new Form(
+                        "PATCH",
+                        "/v1/users/u1",
+                        JSON,
+                        "{'password':'" + PASSWORD + "','groups':[" + joined(250_000, i -> "'g'") + "]}",
+                        400),
+                new Form("GET", "/v1/tokens"),
+                padded("POST", "/v1/tokens", TOKEN, 0),
+                new Form("DELETE", "/v1/tokens/" + "9".repeat(18), "", "", 404),
+                new Form("GET", "/v1/audit" + DEEP));
+    }
+
+    private static Form padded(String method, String path, String json, int refusal) {
+        return new Form(method, path, JSON, json + PADDING, refusal);
     }
 
     @Test
@@ -144,11 +190,12 @@ class LargestRequestsTest {
         Set<String> missing = new TreeSet<>();
         Matcher routes = Pattern.compile("(?m)^  (/\\S*):$")
                 .matcher(Files.readString(DocumentsTest.CHECKOUT.resolve("docs/openapi.yaml")));
-        List<Form> forms = forms();
+        List<Form> forms = new ArrayList<>(forms());
+        forms.addAll(formsWithUsers());
         while (routes.find()) {
             String route = routes.group(1);
-            if (!SMALL.matcher(route).matches()
-                    && forms.stream().noneMatch(form -> form.path().startsWith(route.replace("{path}", "")))) {
+            String paths = route.replace("/{path}", "(/.*)?").replaceAll("\\{\\w+}", "[^/]+") + "(\\?.*)?";
+            if (forms.stream().noneMatch(form -> form.path().matches(paths))) {
                 missing.add(route);
             }
         }
@@ -162,27 +209,78 @@ class LargestRequestsTest {
             cluster.restartWith("256m", "");
             url = cluster.url(1);
             fill();
-            for (Form form : forms()) {
-                Map<Integer, Long> statuses = new TreeMap<>();
-                HttpRequest request = request(form, 4);
-                IntStream.range(0, CLIENTS)
-                        .mapToObj(client -> send(request))
-                        .toList()
-                        .forEach(sent -> statuses.merge(sent.join(), 1L, Long::sum));
-                assertThat(cluster.isRunning(1))
-                        .as("the node after %s: %s", form, statuses)
-                        .isTrue();
-                // A timeout and a stream that ends early are the node's right too.
-                assertThat(statuses.keySet())
-                        .as("%s", form)
-                        .allMatch(status ->
-                                isServed(form, status) || Set.of(0, 503, 504).contains(status));
-                if (statuses.keySet().stream().noneMatch(status -> isServed(form, status))) {
-                    requireServed(form);
-                }
-            }
+            forms().forEach(form -> sendFromAllClients(cluster, form));
             withClientsThatReadNothing(cluster);
+            withHeadsThatWait(cluster, "");
+            withHeadsThatWait(cluster, "GET /v1/watch/small HTTP/1.1\r\nHost: localhost\r\n\r\n");
             requireServed(forms().get(1));
+            addUsers();
+            formsWithUsers().forEach(form -> sendFromAllClients(cluster, form));
+        }
+    }
+
+    private void sendFromAllClients(TestCluster cluster, Form form) {
+        Map<Integer, Long> statuses = new TreeMap<>();
+        HttpRequest request = request(form, 4);
+        IntStream.range(0, CLIENTS)
+                .mapToObj(client -> send(request))
+                .toList()
+                .forEach(sent -> statuses.merge(sent.join(), 1L, Long::sum));
+        assertThat(cluster.isRunning(1))
+                .as("the node after %s: %s", form, statuses)
+                .isTrue();
+        // A timeout and a stream that ends early are the node's right too.
+        assertThat(statuses.keySet())
+                .as("%s", form)
+                .allMatch(
+                        status -> isServed(form, status) || Set.of(0, 503, 504).contains(status));
+        if (statuses.keySet().stream().noneMatch(status -> isServed(form, status))) {
+            requireServed(form);
+        }
+    }
+
+    /** Each head has as many fields as fit, and is incomplete, or complete and behind a request that doesn't end. */
+    private void withHeadsThatWait(TestCluster cluster, String before) throws IOException {
+        String head = before + "GET /v1 HTTP/1.1\r\n" + "a:\r\n".repeat(16_000) + (before.isEmpty() ? "" : "\r\n");
+        List<Socket> waiting = new ArrayList<>();
+        try {
+            for (int client = 0; client < 400; client++) {
+                Socket socket = new Socket(InetAddress.getLoopbackAddress(), cluster.port());
+                waiting.add(socket);
+                untilReset(() -> socket.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII)));
+            }
+            waiting.get(0).setSoTimeout(60_000);
+            // The oldest connection must end, sooner than an idle one does.
+            untilReset(() -> waiting.get(0).getInputStream().readAllBytes());
+            requireServed(new Form("GET", "/v1"));
+            assertThat(cluster.isRunning(1)).isTrue();
+        } finally {
+            for (Socket socket : waiting) {
+                socket.close();
+            }
+        }
+    }
+
+    private static void untilReset(ThrowingCallable transfer) {
+        assertThat(catchThrowable(transfer))
+                .satisfiesAnyOf(
+                        none -> assertThat(none).isNull(),
+                        reset -> assertThat(reset).isInstanceOf(SocketException.class));
+    }
+
+    /** Enough for full pages of users and tokens, and for the longest answer from the audit log. */
+    private void addUsers() {
+        requireServed(new Form("POST", "/v1/users", "{'name':'root','password':'" + PASSWORD + "'}"));
+        hasUsers = true;
+        for (int i = 0; i < 70; i++) {
+            requireServed(
+                    new Form("POST", "/v1/users", JSON, "{'name':'u" + i + "','password':null," + GROUPS + "}", 409));
+        }
+        for (int i = 0; i < 200; i++) {
+            requireServed(new Form("POST", "/v1/tokens", TOKEN));
+        }
+        for (int i = 0; i < 20; i++) {
+            requireServed(new Form("PATCH", "/v1/fs" + DEEP, MANY));
         }
     }
 
@@ -248,6 +346,10 @@ class LargestRequestsTest {
                 .method(
                         form.method(),
                         HttpRequest.BodyPublishers.ofString(form.body().replace('\'', '"')));
+        if (hasUsers) {
+            byte[] login = ("root:" + PASSWORD).getBytes(StandardCharsets.US_ASCII);
+            request.header("Authorization", "Basic " + Base64.getEncoder().encodeToString(login));
+        }
         if (!form.type().isEmpty()) {
             request.header("Content-Type", form.type());
         }
