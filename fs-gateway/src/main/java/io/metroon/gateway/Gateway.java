@@ -1,25 +1,26 @@
 package io.metroon.gateway;
 
+import io.metroon.gateway.admission.Admission;
+import io.metroon.gateway.admission.FairQueue;
+import io.metroon.gateway.admission.RequestMemory;
+import io.metroon.gateway.auth.Authenticator;
+import io.metroon.gateway.auth.Passwords;
 import io.metroon.gateway.content.ContentConfig;
+import io.metroon.gateway.content.ContentService;
 import io.metroon.gateway.content.InlineContent;
 import io.metroon.gateway.content.StoredContent;
-import io.metroon.gateway.http.Admission;
-import io.metroon.gateway.http.Authenticator;
-import io.metroon.gateway.http.BrowserRules;
-import io.metroon.gateway.http.ContentService;
-import io.metroon.gateway.http.Dispatcher;
-import io.metroon.gateway.http.Facade;
-import io.metroon.gateway.http.GatewayConfig;
-import io.metroon.gateway.http.HttpMetrics;
-import io.metroon.gateway.http.HttpServerVerticle;
-import io.metroon.gateway.http.NodeInfo;
-import io.metroon.gateway.http.Passwords;
-import io.metroon.gateway.http.ProxyRules;
-import io.metroon.gateway.http.RequestMemory;
-import io.metroon.gateway.http.ResponseWriter;
-import io.metroon.gateway.http.Turns;
+import io.metroon.gateway.facade.Facade;
+import io.metroon.gateway.facade.NodeInfo;
+import io.metroon.gateway.http.Bounds;
 import io.metroon.gateway.page.PageFacade;
 import io.metroon.gateway.rest.RestFacade;
+import io.metroon.gateway.server.BrowserRules;
+import io.metroon.gateway.server.Dispatcher;
+import io.metroon.gateway.server.GatewayConfig;
+import io.metroon.gateway.server.HttpMetrics;
+import io.metroon.gateway.server.HttpServerVerticle;
+import io.metroon.gateway.server.ProxyRules;
+import io.metroon.gateway.server.ResponseWriter;
 import io.metroon.gateway.webdav.DavFacade;
 import io.metroon.gateway.webhdfs.WebHdfsFacade;
 import io.metroon.namespace.NamespaceService;
@@ -97,22 +98,23 @@ public final class Gateway {
             List<Facade> more) {
         this.vertx = vertx;
         this.config = config;
-        GatewayConfig.Bounds bounds = config.bounds();
+        Bounds bounds = config.bounds();
         Admission admission = new Admission(
                 "requests in flight",
                 "http.requests",
                 bounds.requestsInFlightMax(),
                 bounds.shares().requestsMax(),
                 RequestMemory.Budgets.of(Runtime.getRuntime().maxMemory(), bounds));
-        Turns turns = new Turns(bounds.shares().servedMax());
+        FairQueue queue = new FairQueue(bounds.shares().servedMax());
         BrowserRules browserRules = new BrowserRules(config, node);
         ResponseWriter writer = new ResponseWriter(
-                vertx, bounds, service, node.nodeId(), browserRules, new HttpMetrics(registry, admission, turns));
+                vertx, bounds, service, node.nodeId(), browserRules, new HttpMetrics(registry, admission, queue));
         Passwords passwords = new Passwords();
         Authenticator authenticator = new Authenticator(
                 service,
                 passwords,
-                config.access(),
+                config.access().provider(),
+                config.access().certified(),
                 config.access().needsUsers() && !isLoopback(GatewayConfig.listening(config.host())),
                 bounds.timeout());
         this.dispatcher = new Dispatcher(
@@ -123,7 +125,7 @@ public final class Gateway {
                 new ProxyRules(config.origins()),
                 authenticator,
                 admission,
-                turns,
+                queue,
                 writer);
         rest = new RestFacade(config.version(), registry, passwords, draining::get, bounds);
         DavFacade dav = new DavFacade(node);

@@ -62,7 +62,11 @@ final class ArchitectureTest {
                 .resideInAnyPackage(
                         "io.metroon.gateway",
                         "io.metroon.gateway.http..",
+                        "io.metroon.gateway.admission..",
                         "io.metroon.gateway.content..",
+                        "io.metroon.gateway.auth..",
+                        "io.metroon.gateway.facade..",
+                        "io.metroon.gateway.server..",
                         "io.metroon.gateway.violations")
                 .and()
                 .doNotHaveFullyQualifiedName(Gateway.class.getName())

@@ -15,12 +15,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A content store in one directory, which counts writes. Without maintenance. */
-final class DirectoryContentStore implements ContentStore {
+public final class DirectoryContentStore implements ContentStore {
     private final ChunkDirectory directory;
     private final ExecutorService disk = Executors.newSingleThreadExecutor();
     private final AtomicInteger puts = new AtomicInteger();
 
-    DirectoryContentStore(Path root) {
+    public DirectoryContentStore(Path root) {
         try {
             directory = ChunkDirectory.open(root);
         } catch (IOException e) {
@@ -29,7 +29,7 @@ final class DirectoryContentStore implements ContentStore {
     }
 
     /** Number of chunks stored so far. */
-    int puts() {
+    public int puts() {
         return puts.get();
     }
 

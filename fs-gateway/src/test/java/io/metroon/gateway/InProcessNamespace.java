@@ -49,7 +49,7 @@ public final class InProcessNamespace implements NamespaceService, AutoCloseable
     }
 
     /** All further requests fail in this way; null ends it. */
-    void fail(ServiceException.@Nullable Kind kind) {
+    public void fail(ServiceException.@Nullable Kind kind) {
         outage.set(kind);
     }
 
@@ -59,7 +59,7 @@ public final class InProcessNamespace implements NamespaceService, AutoCloseable
     }
 
     /** Timeout of the latest request. */
-    @Nullable Duration timeoutSeen() {
+    public @Nullable Duration timeoutSeen() {
         return timeout.get();
     }
 

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
-import io.metroon.gateway.http.GatewayConfig;
+import io.metroon.gateway.http.Bounds;
+import io.metroon.gateway.server.GatewayConfig;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
@@ -23,13 +24,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(VertxExtension.class)
 final class LifecycleTest {
     private static GatewayConfig config(String host, int eventLoops, int inFlightMax, Duration drain) {
-        GatewayConfig.Bounds bounds = GatewayConfig.Bounds.DEFAULT;
+        Bounds bounds = Bounds.DEFAULT;
         return new GatewayConfig(
                 "0.1.0-test",
                 host,
                 0,
                 eventLoops,
-                new GatewayConfig.Bounds(
+                new Bounds(
                         bounds.metadataBytesMax(),
                         inFlightMax,
                         bounds.requestLineBytesMax(),

@@ -2,7 +2,8 @@ package io.metroon.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.metroon.gateway.http.GatewayConfig;
+import io.metroon.gateway.http.Bounds;
+import io.metroon.gateway.server.GatewayConfig;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import java.time.Duration;
@@ -40,8 +41,8 @@ final class MalformedRequestTest {
 
     @BeforeAll
     static void start(Vertx vertx) {
-        GatewayConfig.Bounds usual = GatewayConfig.Bounds.DEFAULT;
-        GatewayConfig.Bounds strict = new GatewayConfig.Bounds(
+        Bounds usual = Bounds.DEFAULT;
+        Bounds strict = new Bounds(
                 usual.metadataBytesMax(),
                 usual.requestsInFlightMax(),
                 usual.requestLineBytesMax(),

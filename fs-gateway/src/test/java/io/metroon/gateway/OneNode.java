@@ -1,6 +1,6 @@
 package io.metroon.gateway;
 
-import io.metroon.gateway.http.NodeInfo;
+import io.metroon.gateway.facade.NodeInfo;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

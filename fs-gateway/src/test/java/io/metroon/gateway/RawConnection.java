@@ -49,7 +49,7 @@ public final class RawConnection implements AutoCloseable {
     }
 
     /** Closes the sending side. */
-    RawConnection finish() {
+    public RawConnection finish() {
         try {
             socket.shutdownOutput();
             return this;

@@ -2,8 +2,8 @@ package io.metroon.gateway;
 
 import io.metroon.content.ContentStore;
 import io.metroon.gateway.content.ContentConfig;
-import io.metroon.gateway.http.Facade;
-import io.metroon.gateway.http.GatewayConfig;
+import io.metroon.gateway.facade.Facade;
+import io.metroon.gateway.server.GatewayConfig;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.vertx.core.Vertx;
@@ -26,11 +26,11 @@ import javax.net.ssl.SSLContext;
 /** A gateway on a free port over the real namespace, and a client for it. */
 public final class RunningGateway implements AutoCloseable {
     /** 2026-01-02T03:04:05.006Z; the clock stands still unless a test moves it. */
-    static final long START_MILLIS = 1_767_323_045_006L;
+    public static final long START_MILLIS = 1_767_323_045_006L;
 
     private static final long CONTENT_HEAP_BYTES = 12L << 20;
 
-    final AtomicLong clockMillis = new AtomicLong(START_MILLIS);
+    public final AtomicLong clockMillis = new AtomicLong(START_MILLIS);
     public final InProcessNamespace service = new InProcessNamespace(clockMillis::get);
     final Gateway gateway;
     public final int port;
@@ -53,7 +53,7 @@ public final class RunningGateway implements AutoCloseable {
     }
 
     /** A gateway with a store for large content. Its clock starts at the current time, as on a node. */
-    RunningGateway(Vertx vertx, ContentStore store, long chunkLifeMillis) {
+    public RunningGateway(Vertx vertx, ContentStore store, long chunkLifeMillis) {
         clockMillis.set(System.currentTimeMillis());
         ContentConfig contents = new ContentConfig(
                 store,
@@ -92,7 +92,7 @@ public final class RunningGateway implements AutoCloseable {
     }
 
     /** Sends bytes. */
-    Answer sendBytes(String method, String target, byte[] bytes, String... headers) {
+    public Answer sendBytes(String method, String target, byte[] bytes, String... headers) {
         return send(Version.HTTP_1_1, method, target, BodyPublishers.ofByteArray(bytes), headers);
     }
 

@@ -3,9 +3,9 @@ package io.metroon.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.metroon.gateway.http.GatewayConfig;
-import io.metroon.gateway.http.GatewayConfig.Bounds;
-import io.metroon.gateway.http.GatewayConfig.Shares;
+import io.metroon.gateway.http.Bounds;
+import io.metroon.gateway.http.Bounds.Shares;
+import io.metroon.gateway.server.GatewayConfig;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.ServiceException;

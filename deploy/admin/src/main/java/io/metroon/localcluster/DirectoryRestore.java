@@ -8,7 +8,7 @@ import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
 import io.metroon.client.Precondition;
 import io.metroon.client.RenameMode;
-import io.metroon.gateway.http.HiddenAttributes;
+import io.metroon.gateway.facade.HiddenAttributes;
 import io.metroon.namespace.Chunk;
 import io.metroon.namespace.EntryType;
 import io.metroon.namespace.FilePath;

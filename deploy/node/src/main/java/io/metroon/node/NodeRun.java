@@ -1,6 +1,6 @@
 package io.metroon.node;
 
-import io.metroon.gateway.http.GatewayConfig;
+import io.metroon.gateway.server.GatewayConfig;
 import io.metroon.node.config.ConfigException;
 import io.metroon.node.config.DirectoryMark;
 import io.metroon.node.config.NodeConfig;

@@ -1,6 +1,6 @@
 package io.metroon.gateway.content;
 
-import io.metroon.gateway.http.HeapBudget;
+import io.metroon.gateway.admission.HeapBudget;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.namespace.Chunk;
 import io.vertx.core.Context;

@@ -2,8 +2,7 @@ package io.metroon.gateway.content;
 
 import io.metroon.content.ContentStore;
 import io.metroon.content.Hashes;
-import io.metroon.gateway.http.ContentWrite;
-import io.metroon.gateway.http.HeapBudget;
+import io.metroon.gateway.admission.HeapBudget;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.ProblemException;
 import io.metroon.namespace.Chunk;

@@ -1,9 +1,8 @@
 package io.metroon.gateway.content;
 
 import io.metroon.content.ContentStore;
+import io.metroon.gateway.admission.HeapBudget;
 import io.metroon.gateway.http.BodyOutput;
-import io.metroon.gateway.http.ContentRead;
-import io.metroon.gateway.http.HeapBudget;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.namespace.Chunk;
 import io.metroon.namespace.NamespaceService;

@@ -1,7 +1,7 @@
 package io.metroon.gateway.content;
 
+import io.metroon.gateway.content.ContentWrite.Part;
 import io.metroon.gateway.http.AsyncLoop;
-import io.metroon.gateway.http.ContentWrite.Part;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.namespace.Chunk;
 import io.metroon.namespace.NamespaceService;

@@ -1,8 +1,5 @@
 package io.metroon.gateway.content;
 
-import io.metroon.gateway.http.ContentRead;
-import io.metroon.gateway.http.ContentService;
-import io.metroon.gateway.http.ContentWrite;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.ErrorCode;

@@ -1,7 +1,6 @@
 package io.metroon.gateway.content;
 
 import io.metroon.gateway.http.BodyOutput;
-import io.metroon.gateway.http.ContentRead;
 import io.metroon.namespace.Stat;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;

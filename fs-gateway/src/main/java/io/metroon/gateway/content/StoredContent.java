@@ -1,9 +1,6 @@
 package io.metroon.gateway.content;
 
-import io.metroon.gateway.http.ContentRead;
-import io.metroon.gateway.http.ContentService;
-import io.metroon.gateway.http.ContentWrite;
-import io.metroon.gateway.http.HeapBudget;
+import io.metroon.gateway.admission.HeapBudget;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.NamespaceService;

@@ -8,14 +8,14 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * Writes the body of a response. A write fails with {@link TimeoutException} when the client takes it more slowly than the
- * least rate of {@link GatewayConfig.Shares}; {@link Dispatcher} then closes the connection, or resets the stream of HTTP/2.
+ * least rate of {@link Bounds.Shares}; {@code Dispatcher} then closes the connection, or resets the stream of HTTP/2.
  * Confined to the request's event loop.
  */
 public final class BodyOutput {
     private final HttpServerResponse response;
-    private final GatewayConfig.Bounds bounds;
+    private final Bounds bounds;
 
-    BodyOutput(HttpServerResponse response, GatewayConfig.Bounds bounds) {
+    public BodyOutput(HttpServerResponse response, Bounds bounds) {
         this.response = response;
         this.bounds = bounds;
     }
@@ -36,7 +36,7 @@ public final class BodyOutput {
     }
 
     /** Writes the last bytes and ends the response. */
-    Future<Void> end(Buffer bytes) {
+    public Future<Void> end(Buffer bytes) {
         return timed(response.end(bytes), bytes.length());
     }
 

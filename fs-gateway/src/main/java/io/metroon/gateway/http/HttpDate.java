@@ -31,7 +31,7 @@ public final class HttpDate {
     private HttpDate() {}
 
     /** The value of {@code Date}. */
-    static CharSequence now() {
+    public static CharSequence now() {
         long second = System.currentTimeMillis() / MILLIS_PER_SECOND;
         Now now = newest;
         if (now.second() != second) {

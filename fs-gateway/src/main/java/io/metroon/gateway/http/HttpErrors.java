@@ -28,11 +28,11 @@ public final class HttpErrors {
     public static final String UNSUPPORTED = "ENOTSUP";
 
     /** Status that the router of Vert.x gives to a malformed request. */
-    static final int MALFORMED = 400;
+    public static final int MALFORMED = 400;
     /** Status that the router of Vert.x gives to a request without a route. */
-    static final int ABSENT = 404;
+    public static final int ABSENT = 404;
     /** Status that the router of Vert.x gives when a handler throws. */
-    static final int BROKEN = 500;
+    public static final int BROKEN = 500;
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpErrors.class);
     // Basic first: some WebDAV clients read only the first one.
@@ -144,7 +144,7 @@ public final class HttpErrors {
     }
 
     /** The revision at which a failure was found, or {@link Response#NEWEST}. */
-    static long revisionOf(Throwable failure) {
+    public static long revisionOf(Throwable failure) {
         return failure instanceof ProblemException exception ? exception.revision() : Response.NEWEST;
     }
 
@@ -206,7 +206,7 @@ public final class HttpErrors {
     }
 
     /** The problem of a request that the HTTP decoder refused. */
-    static Problem undecodable(@Nullable Throwable cause) {
+    public static Problem undecodable(@Nullable Throwable cause) {
         if (cause instanceof TooLongHttpLineException) {
             return problem(414, PROTOCOL, "the request line is too long", Retry.NO);
         }
@@ -217,7 +217,7 @@ public final class HttpErrors {
     }
 
     /** The problem of a request that failed in Vert.x' router, before it reached a resource. */
-    static Problem ofRouter(int status, @Nullable Throwable failure) {
+    public static Problem ofRouter(int status, @Nullable Throwable failure) {
         return switch (status) {
             case MALFORMED -> problem(400, ErrorCode.EINVAL.name(), "the path or the Host is malformed", Retry.NO);
             case ABSENT -> noSuchResource().problem();
@@ -236,7 +236,7 @@ public final class HttpErrors {
     }
 
     /** Too many wrong passwords or tokens. */
-    static ProblemException tooManyFailures() {
+    public static ProblemException tooManyFailures() {
         return new ProblemException(new Problem(
                 429,
                 "EAGAIN",
@@ -277,19 +277,19 @@ public final class HttpErrors {
     }
 
     /** The resource doesn't have this method. */
-    static ProblemException methodNotAllowed(String method, String allow) {
+    public static ProblemException methodNotAllowed(String method, String allow) {
         List<Header> headers = List.of(new Header(HttpHeaders.ALLOW, allow));
         return new ProblemException(new Problem(
                 405, PROTOCOL, method + " is not allowed here; allowed are " + allow, null, Retry.NO, headers));
     }
 
     /** {@code Accept} excludes every media type of the response. */
-    static ProblemException notAcceptable(String mediaTypes) {
+    public static ProblemException notAcceptable(String mediaTypes) {
         return refused(406, PROTOCOL, "Accept excludes " + mediaTypes + ", in which the response is available");
     }
 
     /** A request body that is too slow: this many bytes arrived in this time. */
-    static ProblemException bodyTooSlow(long bytes, long millis, int bytesPerSecondMin) {
+    public static ProblemException bodyTooSlow(long bytes, long millis, int bytesPerSecondMin) {
         return new ProblemException(problem(
                 408,
                 PROTOCOL,
@@ -305,7 +305,7 @@ public final class HttpErrors {
     }
 
     /** A body with broken framing, or whose connection was closed. */
-    static ProblemException bodyBroken() {
+    public static ProblemException bodyBroken() {
         return refused(400, PROTOCOL, "the body is incomplete");
     }
 
@@ -342,12 +342,12 @@ public final class HttpErrors {
     }
 
     /** An {@code Expect} other than {@code 100-continue}. */
-    static ProblemException expectationFailed() {
+    public static ProblemException expectationFailed() {
         return refused(417, PROTOCOL, "the only supported value of Expect is 100-continue");
     }
 
     /** A change sent by a web page of another origin. */
-    static ProblemException foreignPage(@Nullable String origin) {
+    public static ProblemException foreignPage(@Nullable String origin) {
         return refused(
                 403,
                 PROTOCOL,
@@ -356,7 +356,7 @@ public final class HttpErrors {
     }
 
     /** A {@code Host} that isn't a name of this gateway; DNS rebinding looks like this. */
-    static ProblemException misdirected(String host) {
+    public static ProblemException misdirected(String host) {
         return refused(
                 421,
                 PROTOCOL,
@@ -365,7 +365,7 @@ public final class HttpErrors {
     }
 
     /** An unsupported transfer coding. */
-    static ProblemException unknownTransferCoding(String codings) {
+    public static ProblemException unknownTransferCoding(String codings) {
         return refused(501, PROTOCOL, "the only supported Transfer-Encoding is chunked, not " + codings);
     }
 

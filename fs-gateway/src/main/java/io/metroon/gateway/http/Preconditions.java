@@ -47,7 +47,7 @@ public record Preconditions(
     public static final Tag UNMATCHABLE = new Tag(-2, -2, true);
 
     /** False for every entry. */
-    static final Condition NEVER = new Condition(List.of(UNMATCHABLE), null);
+    public static final Condition NEVER = new Condition(List.of(UNMATCHABLE), null);
 
     private static final Condition ABSENT = new Condition(null, List.of(Tag.ANY));
 
@@ -163,12 +163,12 @@ public record Preconditions(
     }
 
     /** The preconditions that apply to a change: {@code If-Modified-Since} applies only to reads (RFC 9110, 13.1.3). */
-    Preconditions ofChange() {
+    public Preconditions ofChange() {
         return new Preconditions(tags, unmodifiedSince, null, content);
     }
 
     /** Whether they are true for every state. */
-    boolean alwaysHold() {
+    public boolean alwaysHold() {
         return tags.ifMatch() == null
                 && (tags.ifNoneMatch() == null || tags.ifNoneMatch().isEmpty())
                 && unmodifiedSince == null
@@ -180,7 +180,7 @@ public record Preconditions(
      *
      * @param current absent if there is no entry: it has no date, so only {@code If-Match} can be false
      */
-    Condition settled(@Nullable Stat current) {
+    public Condition settled(@Nullable Stat current) {
         if (current == null) {
             return tags.ifMatch() == null ? ABSENT : NEVER;
         }
@@ -188,7 +188,7 @@ public record Preconditions(
     }
 
     /** Turns such a condition into a guard. A missing entry is left to the command. */
-    static Guard guard(FilePath path, Condition settled) {
+    public static Guard guard(FilePath path, Condition settled) {
         List<Tag> state = settled.ifMatch();
         return state == null
                 ? Guard.NONE

@@ -4,6 +4,7 @@ import io.metroon.namespace.IdempotencyKey;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.ReadMode;
 import io.vertx.core.MultiMap;
+import io.vertx.core.http.HttpMethod;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,10 @@ import org.jspecify.annotations.Nullable;
  * Parses the headers that control how the service executes a request: read level, timeout, idempotency key and locks.
  */
 public final class RequestHeaders {
+    /** The methods that only read (RFC 9110, 9.2.1). All others may change something. */
+    public static final Set<HttpMethod> SAFE_METHODS =
+            Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS, HttpMethod.PROPFIND);
+
     private static final ReadMode LINEARIZABLE = new ReadMode.Linearizable();
     private static final Map<String, ReadMode> PLAIN_MODES = Map.of(
             "linearizable", LINEARIZABLE,
@@ -54,7 +60,7 @@ public final class RequestHeaders {
     }
 
     /** The value of {@code Metroon-At}: a revision, or {@link Query.At#NOW}. */
-    static long revision(String value) {
+    public static long revision(String value) {
         if (value.equals("now")) {
             return Query.At.NOW;
         }
@@ -88,7 +94,7 @@ public final class RequestHeaders {
     }
 
     /** Whether a request has {@code Priority: u=7}, the urgency that RFC 9218 reserves for background work. Others are ignored. */
-    static boolean isBackground(MultiMap headers) {
+    public static boolean isBackground(MultiMap headers) {
         String priority = headers.get(HeaderNames.PRIORITY);
         return priority != null && BACKGROUND.matcher(priority).find();
     }
@@ -131,7 +137,7 @@ public final class RequestHeaders {
         return digest.digest();
     }
 
-    static MessageDigest sha256() {
+    public static MessageDigest sha256() {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
@@ -169,7 +175,7 @@ public final class RequestHeaders {
      * The weight that an {@code Accept} header gives to a media type (RFC 9110, 12.5.1), from 0, not acceptable, to 1.
      * The most specific range counts. Errors are sent in any case.
      */
-    static double weight(@Nullable String accept, String mediaType) {
+    public static double weight(@Nullable String accept, String mediaType) {
         if (accept == null || accept.isBlank() || accept.equals("*/*")) {
             return 1;
         }
@@ -208,7 +214,7 @@ public final class RequestHeaders {
     }
 
     /** The bytes of a part of the request line, which is decoded as Latin-1. */
-    static byte[] bytes(String text) {
+    public static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.ISO_8859_1);
     }
 }

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A response as a value, which {@link Dispatcher} sends. Immutable.
+ * A response as a value, which {@code Dispatcher} sends. Immutable.
  *
  * @param status the HTTP status
  * @param revision the revision it shows; {@link #NEWEST} for the newest applied when it is sent

@@ -13,17 +13,17 @@ import java.util.Locale;
  * @param hosts the {@code Host} of the request, and the one that a trusted proxy reports
  * @param publicUrls configured names of this gateway
  */
-record Sender(String client, String base, List<String> hosts, List<URI> publicUrls) {
+public record Sender(String client, String base, List<String> hosts, List<URI> publicUrls) {
 
     /** Whether a URL names this gateway, by a name from the request or a configured one. */
-    boolean isOurs(URI url) {
+    public boolean isOurs(URI url) {
         String scheme = url.getScheme() + "://";
         return hosts.stream().anyMatch(host -> isSame(url, scheme + host))
                 || publicUrls.stream().anyMatch(ours -> isSame(url, ours.toString()));
     }
 
     /** Whether two URLs have the same host and port. Schemes only determine default ports. */
-    static boolean isSame(URI url, String other) {
+    public static boolean isSame(URI url, String other) {
         try {
             URI parsed = new URI(other);
             return url.getHost() != null

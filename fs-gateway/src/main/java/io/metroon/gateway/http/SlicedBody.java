@@ -13,7 +13,7 @@ import java.util.function.ToLongFunction;
  */
 public final class SlicedBody<T> implements Response.Source {
     /** A slice ends with the element that reaches this size. */
-    static final long SLICE_BYTES = 128 << 10;
+    public static final long SLICE_BYTES = 128 << 10;
 
     private final List<T> elements;
     private final ToLongFunction<T> size;

@@ -1,9 +1,9 @@
 package io.metroon.gateway.rest;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.metroon.gateway.http.HiddenAttributes;
+import io.metroon.gateway.facade.HiddenAttributes;
+import io.metroon.gateway.facade.StrictJsonObject;
 import io.metroon.gateway.http.HttpErrors;
-import io.metroon.gateway.http.StrictJsonObject;
 import io.metroon.namespace.Attributes;
 import io.metroon.namespace.Attributes.Setting;
 import io.vertx.core.buffer.Buffer;

@@ -1,8 +1,8 @@
 package io.metroon.gateway.rest;
 
-import io.metroon.gateway.http.Admission;
-import io.metroon.gateway.http.GatewayConfig;
-import io.metroon.gateway.http.HeapBudget;
+import io.metroon.gateway.admission.Admission;
+import io.metroon.gateway.admission.HeapBudget;
+import io.metroon.gateway.http.Bounds;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -46,8 +46,8 @@ final class ChangeStreams {
     private long timer = -1;
     private boolean ended;
 
-    ChangeStreams(GatewayConfig.Bounds bounds, MeterRegistry registry) {
-        GatewayConfig.Shares shares = bounds.shares();
+    ChangeStreams(Bounds bounds, MeterRegistry registry) {
+        Bounds.Shares shares = bounds.shares();
         long interval =
                 Math.min(PROGRESS_INTERVAL.toMillis(), bounds.idleTimeout().toMillis() / 5);
         tickMillis = Math.max(1, interval / PARTS);
@@ -57,7 +57,7 @@ final class ChangeStreams {
                 shares.watchersMax(),
                 shares.watchersOfClientMax(),
                 new HeapBudget(bytesFree));
-        Gauge.builder("metroon.http.watchers", admission, Admission::taken)
+        Gauge.builder("metroon.http.watchers", admission, Admission::acquired)
                 .description("Open streams of changes")
                 .register(registry);
         slow = Counter.builder("metroon.http.watchers.slow")

@@ -1,14 +1,14 @@
 package io.metroon.gateway.rest;
 
-import io.metroon.gateway.content.RangeWrite;
-import io.metroon.gateway.http.Access;
-import io.metroon.gateway.http.ContentResponse;
-import io.metroon.gateway.http.Exchange;
+import io.metroon.gateway.auth.Access;
+import io.metroon.gateway.facade.ContentResponse;
+import io.metroon.gateway.facade.Exchange;
+import io.metroon.gateway.facade.RangeWrite;
+import io.metroon.gateway.facade.Resource;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.Json;
 import io.metroon.gateway.http.PathDecoder;
 import io.metroon.gateway.http.PathDecoder.Target;
-import io.metroon.gateway.http.Resource;
 import io.metroon.gateway.http.Response;
 import io.metroon.gateway.rest.RestResponses.Representation;
 import io.metroon.namespace.FilePath;

@@ -1,11 +1,11 @@
 package io.metroon.gateway.rest;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.metroon.gateway.facade.StrictJsonObject;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.Preconditions;
 import io.metroon.gateway.http.QueryParameters;
 import io.metroon.gateway.http.RequestHeaders;
-import io.metroon.gateway.http.StrictJsonObject;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
 import io.metroon.namespace.EntryType;

@@ -5,7 +5,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
-import io.metroon.gateway.http.HeapSize;
+import io.metroon.gateway.admission.HeapSize;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.PathDecoder;
 import io.metroon.gateway.http.Preconditions;

@@ -1,6 +1,6 @@
 package io.metroon.gateway.rest;
 
-import io.metroon.gateway.http.HiddenAttributes;
+import io.metroon.gateway.facade.HiddenAttributes;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.Problem;
 import io.metroon.gateway.http.Response;

@@ -1,9 +1,9 @@
 package io.metroon.gateway.rest;
 
-import io.metroon.gateway.http.Facade;
-import io.metroon.gateway.http.GatewayConfig;
-import io.metroon.gateway.http.Passwords;
-import io.metroon.gateway.http.Resource;
+import io.metroon.gateway.auth.Passwords;
+import io.metroon.gateway.facade.Facade;
+import io.metroon.gateway.facade.Resource;
+import io.metroon.gateway.http.Bounds;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +28,7 @@ public final class RestFacade implements Facade {
             PrometheusMeterRegistry registry,
             Passwords passwords,
             BooleanSupplier draining,
-            GatewayConfig.Bounds bounds) {
+            Bounds bounds) {
         streams = new ChangeStreams(bounds, registry);
         resources.add(new FileRoutes().resource());
         resources.add(new ContentRoutes().resource());

@@ -1,6 +1,6 @@
 package io.metroon.gateway.rest;
 
-import io.metroon.gateway.http.Exchange;
+import io.metroon.gateway.facade.Exchange;
 import io.metroon.gateway.http.HeaderNames;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.Json;

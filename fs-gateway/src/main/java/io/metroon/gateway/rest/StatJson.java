@@ -1,7 +1,7 @@
 package io.metroon.gateway.rest;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.metroon.gateway.http.HiddenAttributes;
+import io.metroon.gateway.facade.HiddenAttributes;
 import io.metroon.gateway.http.Json;
 import io.metroon.namespace.EntryType;
 import io.metroon.namespace.Reply;

@@ -1,15 +1,15 @@
 package io.metroon.gateway.rest;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.metroon.gateway.http.Access;
-import io.metroon.gateway.http.Exchange;
+import io.metroon.gateway.auth.Access;
+import io.metroon.gateway.facade.Exchange;
+import io.metroon.gateway.facade.JsonBodies;
+import io.metroon.gateway.facade.Resource;
+import io.metroon.gateway.facade.StrictJsonObject;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.Json;
-import io.metroon.gateway.http.JsonBodies;
 import io.metroon.gateway.http.Preconditions;
-import io.metroon.gateway.http.Resource;
 import io.metroon.gateway.http.Response;
-import io.metroon.gateway.http.StrictJsonObject;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Query;

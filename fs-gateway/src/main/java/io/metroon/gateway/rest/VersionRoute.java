@@ -1,9 +1,9 @@
 package io.metroon.gateway.rest;
 
-import io.metroon.gateway.http.Access;
-import io.metroon.gateway.http.Exchange;
+import io.metroon.gateway.auth.Access;
+import io.metroon.gateway.facade.Exchange;
+import io.metroon.gateway.facade.Resource;
 import io.metroon.gateway.http.Json;
-import io.metroon.gateway.http.Resource;
 import io.metroon.gateway.http.Response;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;

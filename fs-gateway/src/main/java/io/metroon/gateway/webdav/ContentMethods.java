@@ -1,8 +1,8 @@
 package io.metroon.gateway.webdav;
 
-import io.metroon.gateway.content.RangeWrite;
-import io.metroon.gateway.http.ContentResponse;
-import io.metroon.gateway.http.Exchange;
+import io.metroon.gateway.facade.ContentResponse;
+import io.metroon.gateway.facade.Exchange;
+import io.metroon.gateway.facade.RangeWrite;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.HttpErrors.Status;
 import io.metroon.gateway.http.PathDecoder;

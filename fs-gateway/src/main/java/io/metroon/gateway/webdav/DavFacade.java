@@ -1,13 +1,13 @@
 package io.metroon.gateway.webdav;
 
-import io.metroon.gateway.http.Access;
-import io.metroon.gateway.http.Action;
-import io.metroon.gateway.http.Exchange;
-import io.metroon.gateway.http.Facade;
-import io.metroon.gateway.http.NodeInfo;
+import io.metroon.gateway.auth.Access;
+import io.metroon.gateway.facade.Action;
+import io.metroon.gateway.facade.Exchange;
+import io.metroon.gateway.facade.Facade;
+import io.metroon.gateway.facade.NodeInfo;
+import io.metroon.gateway.facade.Resource;
 import io.metroon.gateway.http.PathDecoder;
 import io.metroon.gateway.http.Problem;
-import io.metroon.gateway.http.Resource;
 import io.metroon.gateway.http.Response;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;

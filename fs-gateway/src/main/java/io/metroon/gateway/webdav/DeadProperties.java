@@ -1,6 +1,6 @@
 package io.metroon.gateway.webdav;
 
-import io.metroon.gateway.http.HiddenAttributes;
+import io.metroon.gateway.facade.HiddenAttributes;
 import io.metroon.namespace.Attributes.Setting;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,15 +1,15 @@
 package io.metroon.gateway.webdav;
 
+import io.metroon.gateway.facade.Exchange;
+import io.metroon.gateway.facade.TreeWalk;
 import io.metroon.gateway.http.AsyncLoop;
 import io.metroon.gateway.http.BodyOutput;
-import io.metroon.gateway.http.Exchange;
 import io.metroon.gateway.http.HeaderNames;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.PathDecoder.Target;
 import io.metroon.gateway.http.PercentCoding;
 import io.metroon.gateway.http.Preconditions;
 import io.metroon.gateway.http.Response;
-import io.metroon.gateway.http.TreeWalk;
 import io.metroon.namespace.EntryType;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Stat;

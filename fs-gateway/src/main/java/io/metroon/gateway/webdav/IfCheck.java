@@ -1,7 +1,7 @@
 package io.metroon.gateway.webdav;
 
-import io.metroon.gateway.http.Action;
-import io.metroon.gateway.http.Exchange;
+import io.metroon.gateway.facade.Action;
+import io.metroon.gateway.facade.Exchange;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.PathDecoder;
 import io.metroon.gateway.http.Preconditions;

@@ -1,6 +1,6 @@
 package io.metroon.gateway.webdav;
 
-import io.metroon.gateway.http.ContentResponse;
+import io.metroon.gateway.facade.ContentResponse;
 import io.metroon.gateway.http.HttpDate;
 import io.metroon.gateway.http.Preconditions;
 import io.metroon.namespace.LockState;

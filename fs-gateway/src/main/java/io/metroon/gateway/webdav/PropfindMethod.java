@@ -1,14 +1,14 @@
 package io.metroon.gateway.webdav;
 
+import io.metroon.gateway.facade.Exchange;
+import io.metroon.gateway.facade.NodeInfo;
+import io.metroon.gateway.facade.TreeWalk;
 import io.metroon.gateway.http.AsyncLoop;
 import io.metroon.gateway.http.BodyOutput;
-import io.metroon.gateway.http.Exchange;
-import io.metroon.gateway.http.NodeInfo;
 import io.metroon.gateway.http.PathDecoder;
 import io.metroon.gateway.http.PathDecoder.Target;
 import io.metroon.gateway.http.Response;
 import io.metroon.gateway.http.Response.Header;
-import io.metroon.gateway.http.TreeWalk;
 import io.metroon.namespace.EntryType;
 import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.FilePath;

@@ -1,9 +1,9 @@
 package io.metroon.gateway.webdav;
 
+import io.metroon.gateway.facade.Exchange;
+import io.metroon.gateway.facade.TreeWalk;
 import io.metroon.gateway.http.AsyncLoop;
-import io.metroon.gateway.http.Exchange;
 import io.metroon.gateway.http.Response;
-import io.metroon.gateway.http.TreeWalk;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
 import io.metroon.namespace.EntryType;

@@ -7,8 +7,8 @@ import static io.vertx.core.http.HttpMethod.GET;
 import static io.vertx.core.http.HttpMethod.POST;
 import static io.vertx.core.http.HttpMethod.PUT;
 
+import io.metroon.gateway.facade.NodeInfo;
 import io.metroon.gateway.http.HttpErrors;
-import io.metroon.gateway.http.NodeInfo;
 import io.vertx.core.http.HttpMethod;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -20,7 +20,7 @@ record Capability(
     /** Executes an operation. */
     @FunctionalInterface
     interface Handler {
-        /** Answers a request. Fails in the ways that {@link io.metroon.gateway.http.Action} lists. */
+        /** Answers a request. Fails in the ways that {@link io.metroon.gateway.facade.Action} lists. */
         Future<Response> answer(HdfsRequest request);
     }
 

@@ -1,7 +1,7 @@
 package io.metroon.gateway.webhdfs;
 
-import io.metroon.gateway.http.ContentWrite;
-import io.metroon.gateway.http.Exchange;
+import io.metroon.gateway.content.ContentWrite;
+import io.metroon.gateway.facade.Exchange;
 import io.metroon.gateway.http.HeaderNames;
 import io.metroon.gateway.http.Response;
 import io.metroon.namespace.Attributes;

@@ -1,8 +1,8 @@
 package io.metroon.gateway.webhdfs;
 
-import io.metroon.gateway.http.ContentRead;
-import io.metroon.gateway.http.ContentWrite;
-import io.metroon.gateway.http.Exchange;
+import io.metroon.gateway.content.ContentRead;
+import io.metroon.gateway.content.ContentWrite;
+import io.metroon.gateway.facade.Exchange;
 import io.metroon.gateway.http.HeaderNames;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.Preconditions;

@@ -1,11 +1,11 @@
 package io.metroon.gateway.webhdfs;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.metroon.gateway.facade.TreeWalk;
 import io.metroon.gateway.http.AsyncLoop;
 import io.metroon.gateway.http.BodyOutput;
 import io.metroon.gateway.http.Json;
 import io.metroon.gateway.http.Response;
-import io.metroon.gateway.http.TreeWalk;
 import io.metroon.namespace.EntryType;
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Name;

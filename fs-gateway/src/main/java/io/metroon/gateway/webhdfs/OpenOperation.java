@@ -1,7 +1,7 @@
 package io.metroon.gateway.webhdfs;
 
-import io.metroon.gateway.http.ContentRead;
-import io.metroon.gateway.http.ContentResponse;
+import io.metroon.gateway.content.ContentRead;
+import io.metroon.gateway.facade.ContentResponse;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.ProblemException;
 import io.metroon.gateway.http.Response;

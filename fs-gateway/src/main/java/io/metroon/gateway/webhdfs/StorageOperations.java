@@ -1,8 +1,8 @@
 package io.metroon.gateway.webhdfs;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.metroon.gateway.facade.NodeInfo;
 import io.metroon.gateway.http.HttpErrors;
-import io.metroon.gateway.http.NodeInfo;
 import io.metroon.gateway.http.Response;
 import io.metroon.namespace.EntryType;
 import io.metroon.namespace.ErrorCode;

@@ -1,9 +1,9 @@
 package io.metroon.gateway.webhdfs;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.metroon.gateway.facade.TreeWalk;
 import io.metroon.gateway.http.AsyncLoop;
 import io.metroon.gateway.http.Response;
-import io.metroon.gateway.http.TreeWalk;
 import io.metroon.namespace.EntryType;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;

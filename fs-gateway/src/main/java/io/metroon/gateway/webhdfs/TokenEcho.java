@@ -1,11 +1,11 @@
 package io.metroon.gateway.webhdfs;
 
-import io.metroon.gateway.http.Access;
-import io.metroon.gateway.http.Exchange;
+import io.metroon.gateway.auth.Access;
+import io.metroon.gateway.facade.Exchange;
+import io.metroon.gateway.facade.Resource;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.Json;
 import io.metroon.gateway.http.QueryParameters;
-import io.metroon.gateway.http.Resource;
 import io.metroon.gateway.http.Response;
 import io.metroon.namespace.ErrorCode;
 import io.vertx.core.Future;

@@ -1,6 +1,6 @@
 package io.metroon.gateway.webhdfs;
 
-import io.metroon.gateway.http.Exchange;
+import io.metroon.gateway.facade.Exchange;
 import io.metroon.gateway.http.Response;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Command.IfExists;

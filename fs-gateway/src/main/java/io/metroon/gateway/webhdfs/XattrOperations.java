@@ -1,6 +1,6 @@
 package io.metroon.gateway.webhdfs;
 
-import io.metroon.gateway.http.HiddenAttributes;
+import io.metroon.gateway.facade.HiddenAttributes;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.Json;
 import io.metroon.gateway.http.Response;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import io.metroon.gateway.facade.ContentDigest;
 import io.metroon.namespace.RefusedException;
 import io.metroon.testing.DecoderContract;
 import io.vertx.core.MultiMap;
@@ -19,12 +20,11 @@ class HttpDecodersTest extends DecoderContract {
 
     @Override
     protected List<Decoder> decoders() {
-        String token = "metroon_7_" + "A".repeat(43);
+
         return List.of(
                 text("a path", path -> PathDecoder.decode('/' + path), "a/b%20c/", "caf%E9"),
                 text("a query", HttpDecodersTest::query, "limit=10&glob=%2A.txt&follow", "type=symlink&target=%FF"),
                 text("Range", range -> ByteRange.parse(range, 100), "bytes=0-1", "bytes=-5", "bytes = 7 -"),
-                text("Authorization", Login::parse, "Basic YWRhOnNlY3JldA==", "Bearer " + token),
                 text(
                         "Idempotency-Key",
                         key -> RequestHeaders.idempotencyKey("client", key, new byte[0]),

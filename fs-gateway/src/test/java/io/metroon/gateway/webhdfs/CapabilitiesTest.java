@@ -2,7 +2,7 @@ package io.metroon.gateway.webhdfs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.metroon.gateway.http.NodeInfo;
+import io.metroon.gateway.facade.NodeInfo;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

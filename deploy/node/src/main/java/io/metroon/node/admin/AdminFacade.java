@@ -1,7 +1,7 @@
 package io.metroon.node.admin;
 
-import io.metroon.gateway.http.Facade;
-import io.metroon.gateway.http.Resource;
+import io.metroon.gateway.facade.Facade;
+import io.metroon.gateway.facade.Resource;
 import io.metroon.node.status.ClusterView;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.metroon.node.admin;
 
-import io.metroon.gateway.http.Access;
+import io.metroon.gateway.auth.Access;
+import io.metroon.gateway.facade.Exchange;
+import io.metroon.gateway.facade.Resource;
 import io.metroon.gateway.http.BodyOutput;
-import io.metroon.gateway.http.Exchange;
-import io.metroon.gateway.http.Resource;
 import io.metroon.gateway.http.Response;
 import io.metroon.node.admin.BackupSource.Backup;
 import io.vertx.core.Future;

@@ -1,10 +1,10 @@
 package io.metroon.node.admin;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.metroon.gateway.http.Access;
-import io.metroon.gateway.http.Exchange;
+import io.metroon.gateway.auth.Access;
+import io.metroon.gateway.facade.Exchange;
+import io.metroon.gateway.facade.Resource;
 import io.metroon.gateway.http.Json;
-import io.metroon.gateway.http.Resource;
 import io.metroon.gateway.http.Response;
 import io.metroon.namespace.Retained;
 import io.metroon.node.status.ArchiveStatus;

@@ -3,7 +3,7 @@ package io.metroon.node.admin;
 import io.metroon.consensus.CoreView;
 import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.consensus.epoch.Member;
-import io.metroon.gateway.http.NodeInfo;
+import io.metroon.gateway.facade.NodeInfo;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.store.StateDigest;
 import io.metroon.namespace.tree.Namespace;

@@ -2,9 +2,9 @@ package io.metroon.node.config;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.metroon.gateway.http.GatewayConfig.Bounds;
-import io.metroon.gateway.http.GatewayConfig.Origins;
-import io.metroon.gateway.http.GatewayConfig.Shares;
+import io.metroon.gateway.http.Bounds;
+import io.metroon.gateway.http.Bounds.Shares;
+import io.metroon.gateway.server.GatewayConfig.Origins;
 import java.net.URI;
 import java.time.Duration;
 import java.util.LinkedHashSet;

@@ -6,7 +6,7 @@ import io.metroon.consensus.epoch.Member;
 import io.metroon.content.ContentStore;
 import io.metroon.content.ContentStoreProvider;
 import io.metroon.gateway.content.ContentConfig;
-import io.metroon.gateway.http.Facade;
+import io.metroon.gateway.facade.Facade;
 import io.metroon.namespace.Chunk;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.tree.Namespace;

@@ -1,6 +1,6 @@
 package io.metroon.node.identity;
 
-import io.metroon.gateway.http.IdentityProvider.Identity;
+import io.metroon.gateway.auth.IdentityProvider.Identity;
 import io.metroon.node.config.IdentitySettings;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

@@ -1,7 +1,7 @@
 package io.metroon.node.identity;
 
+import io.metroon.gateway.auth.IdentityProvider;
 import io.metroon.gateway.http.HttpErrors;
-import io.metroon.gateway.http.IdentityProvider;
 import io.metroon.node.config.IdentitySettings;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

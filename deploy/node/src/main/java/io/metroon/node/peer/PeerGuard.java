@@ -1,10 +1,10 @@
 package io.metroon.node.peer;
 
-import io.metroon.gateway.http.Access;
-import io.metroon.gateway.http.Exchange;
-import io.metroon.gateway.http.Facade;
+import io.metroon.gateway.auth.Access;
+import io.metroon.gateway.facade.Exchange;
+import io.metroon.gateway.facade.Facade;
+import io.metroon.gateway.facade.Resource;
 import io.metroon.gateway.http.HttpErrors;
-import io.metroon.gateway.http.Resource;
 import io.metroon.gateway.http.Response;
 import io.metroon.replica.transport.CertifiedNode;
 import io.vertx.core.Future;

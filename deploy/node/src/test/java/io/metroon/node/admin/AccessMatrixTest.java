@@ -8,7 +8,7 @@ import io.metroon.certificates.Subject;
 import io.metroon.gateway.Answer;
 import io.metroon.gateway.OneNode;
 import io.metroon.gateway.RunningGateway;
-import io.metroon.gateway.http.Resource;
+import io.metroon.gateway.facade.Resource;
 import io.metroon.gateway.webdav.DavFacade;
 import io.metroon.gateway.webhdfs.HdfsOperations;
 import io.metroon.node.config.IdentitySettings;

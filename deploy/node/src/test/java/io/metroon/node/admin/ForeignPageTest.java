@@ -6,12 +6,13 @@ import io.metroon.gateway.Answer;
 import io.metroon.gateway.OneNode;
 import io.metroon.gateway.RawConnection;
 import io.metroon.gateway.RunningGateway;
-import io.metroon.gateway.http.BrowserRules;
-import io.metroon.gateway.http.Facade;
-import io.metroon.gateway.http.GatewayConfig;
-import io.metroon.gateway.http.Passwords;
-import io.metroon.gateway.http.Resource;
+import io.metroon.gateway.auth.Passwords;
+import io.metroon.gateway.facade.Facade;
+import io.metroon.gateway.facade.Resource;
+import io.metroon.gateway.http.Bounds;
+import io.metroon.gateway.http.RequestHeaders;
 import io.metroon.gateway.rest.RestFacade;
+import io.metroon.gateway.server.GatewayConfig;
 import io.metroon.gateway.webdav.DavFacade;
 import io.metroon.gateway.webhdfs.WebHdfsFacade;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -50,7 +51,7 @@ final class ForeignPageTest {
                         "127.0.0.1",
                         0,
                         1,
-                        GatewayConfig.Bounds.DEFAULT,
+                        Bounds.DEFAULT,
                         new GatewayConfig.Origins(
                                 List.of(URI.create("https://files.example")), List.of(), Set.of(APP))),
                 ADMIN);
@@ -58,7 +59,7 @@ final class ForeignPageTest {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         resources = new ArrayList<>();
         for (Facade facade : List.of(
-                new RestFacade("0.1.0-test", registry, new Passwords(), () -> false, GatewayConfig.Bounds.DEFAULT),
+                new RestFacade("0.1.0-test", registry, new Passwords(), () -> false, Bounds.DEFAULT),
                 ADMIN,
                 new DavFacade(node),
                 new WebHdfsFacade(node))) {
@@ -84,7 +85,7 @@ final class ForeignPageTest {
         for (Resource resource : resources) {
             String target = resource.path() + (resource.isSubtree() ? "/page" : "") + "?op=CREATE";
             for (HttpMethod method : resource.methods()) {
-                if (BrowserRules.READS.contains(method)) {
+                if (RequestHeaders.SAFE_METHODS.contains(method)) {
                     continue;
                 }
                 changes++;

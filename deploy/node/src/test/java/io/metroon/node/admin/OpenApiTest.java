@@ -8,10 +8,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.metroon.gateway.Answer;
 import io.metroon.gateway.RunningGateway;
-import io.metroon.gateway.http.Facade;
-import io.metroon.gateway.http.GatewayConfig;
-import io.metroon.gateway.http.Passwords;
-import io.metroon.gateway.http.Resource;
+import io.metroon.gateway.auth.Passwords;
+import io.metroon.gateway.facade.Facade;
+import io.metroon.gateway.facade.Resource;
+import io.metroon.gateway.http.Bounds;
 import io.metroon.gateway.rest.RestFacade;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -82,7 +82,7 @@ final class OpenApiTest {
     private static Set<String> routesServed() {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         List<Resource> resources = new ArrayList<>(
-                new RestFacade("x", registry, new Passwords(), () -> false, GatewayConfig.Bounds.DEFAULT).resources());
+                new RestFacade("x", registry, new Passwords(), () -> false, Bounds.DEFAULT).resources());
         resources.addAll(administration().resources());
         resources.addAll(audit().resources());
         Set<String> routes = new TreeSet<>();

@@ -3,7 +3,7 @@ package io.metroon.node.identity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.metroon.gateway.http.IdentityProvider.Identity;
+import io.metroon.gateway.auth.IdentityProvider.Identity;
 import io.metroon.node.config.IdentitySettings;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;

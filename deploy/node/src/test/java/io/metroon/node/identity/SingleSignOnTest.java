@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.gateway.Answer;
 import io.metroon.gateway.RunningGateway;
-import io.metroon.gateway.http.GatewayConfig;
+import io.metroon.gateway.server.GatewayConfig;
 import io.metroon.node.config.IdentitySettings;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.metroon.gateway.RunningGateway;
-import io.metroon.gateway.http.Access;
-import io.metroon.gateway.http.Exchange;
-import io.metroon.gateway.http.Facade;
-import io.metroon.gateway.http.Resource;
+import io.metroon.gateway.auth.Access;
+import io.metroon.gateway.facade.Exchange;
+import io.metroon.gateway.facade.Facade;
+import io.metroon.gateway.facade.Resource;
 import io.metroon.gateway.http.Response;
 import io.metroon.node.config.Address;
 import io.metroon.replica.transport.PeerSecret;

@@ -1,0 +1,257 @@
+package io.metroon.gateway.admission;
+
+import io.metroon.gateway.http.HttpErrors;
+import io.metroon.gateway.http.ProblemException;
+import io.metroon.gateway.http.SlicedBody;
+import io.metroon.namespace.Attributes;
+import io.metroon.namespace.Command;
+import io.metroon.namespace.FilePath;
+import io.metroon.namespace.Limits;
+import io.metroon.namespace.LockState;
+import io.metroon.namespace.Operation;
+import io.metroon.namespace.PackedXattrs;
+import io.metroon.namespace.Query;
+import io.metroon.namespace.Refusal;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.RevisionedReply;
+import io.metroon.namespace.Stat;
+import io.metroon.namespace.batch.SplitBatch;
+import io.vertx.core.http.HttpServerRequest;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** How many bytes of the heap operations and replies take, with the headers of their objects. */
+public final class HeapSize {
+    /** A record with its numbers, and its place in a list. */
+    private static final int RECORD_BYTES = 128;
+    /** The same for a stat, with its strings and its name. */
+    private static final int STAT_BYTES = 256;
+    /** A map's entry, a string and two arrays. */
+    private static final int XATTR_BYTES = 112;
+    /** A name, its array, and its place in a path. */
+    private static final int NAME_BYTES = 48;
+    /** Extended attributes, a layout, a target and a path. */
+    private static final int STAT_BYTES_MAX = 144 << 10;
+    /** The answer to a create or delete: two inherited ACLs of 17 KiB, or a refusal with a path of 1,024 names. */
+    static final int SMALL_CHANGE_BYTES = 64 << 10;
+    /** Two bytes of a path can be a name, which is an object. */
+    private static final int URI_TO_HEAP = 16;
+    /** The objects of a header field. */
+    private static final int FIELD_BYTES = 96;
+    /** The namespace ends a page after this. */
+    private static final long PAGE_BYTES_MAX = 8 << 20;
+    /** And a batch of reads after this. */
+    private static final long READS_BYTES_MAX =
+            Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 8);
+
+    /** The most that the objects of one request may take besides the bytes of its body. */
+    private static final long PARSED_BYTES_MAX =
+            Math.max(8 << 20, Runtime.getRuntime().maxMemory() / 16);
+    /** As many parts of a document take about that while it is parsed. */
+    public static final long TOKENS_MAX = PARSED_BYTES_MAX / 64;
+
+    private HeapSize() {}
+
+    /** The most that the answer to a batch of reads can take while it is made. */
+    public static long most(List<Query> queries) {
+        return Math.min(sum(queries, HeapSize::mostOf), READS_BYTES_MAX + PAGE_BYTES_MAX);
+    }
+
+    private static long mostOf(Query query) {
+        if (query instanceof Query.GetPage page) {
+            return Math.min(PAGE_BYTES_MAX, (long) page.limit() * STAT_BYTES_MAX);
+        }
+        return STAT_BYTES_MAX + (query instanceof Query.GetContent ? Limits.DEFAULT.contentBytesMax() : 0L);
+    }
+
+    /** The same for a change. */
+    public static long most(Command command) {
+        if (command instanceof Command.Guarded guarded) {
+            return most(guarded.command());
+        } else if (command instanceof Command.Transaction all) {
+            return Math.min(SplitBatch.REPLY_BYTES_MAX, (long) all.commands().size() * STAT_BYTES_MAX);
+        } else if (command instanceof Command.Batch batch) {
+            boolean lists = batch.items().stream().anyMatch(item -> item.operation() instanceof Query.GetPage);
+            return lists
+                    ? SplitBatch.REPLY_BYTES_MAX + PAGE_BYTES_MAX
+                    : Math.min(SplitBatch.REPLY_BYTES_MAX, (long) batch.items().size() * STAT_BYTES_MAX);
+        }
+        boolean isSmall = command instanceof Command.Delete
+                || (command instanceof Command.Create create
+                        && create.ifExists() == Command.IfExists.REFUSE
+                        && create.attributes().xattrs().isEmpty()
+                        && create.attributes().layout() == null);
+        return isSmall ? SMALL_CHANGE_BYTES : STAT_BYTES_MAX;
+    }
+
+    /** The head of a request, and the path that is made of it. */
+    static long ofHead(HttpServerRequest request) {
+        long bytes = (long) URI_TO_HEAP * request.uri().length();
+        for (Map.Entry<String, String> field : request.headers()) {
+            bytes += FIELD_BYTES + field.getKey().length() + field.getValue().length();
+        }
+        return bytes;
+    }
+
+    /** A reply, and as much of it as is encoded at a time: a batch result by result, an encoded page not at all. */
+    public static long withResponse(RevisionedReply answer) {
+        if (answer.reply() instanceof Reply.Results results) {
+            long all = 0;
+            long largest = 0;
+            for (Reply.Result result : results.items()) {
+                long bytes = of(result.reply());
+                all += bytes;
+                largest = Math.max(largest, bytes);
+            }
+            return all + Math.max(largest, Math.min(all, SlicedBody.SLICE_BYTES));
+        }
+        return (answer.reply() instanceof Reply.EncodedPage ? 1 : 2) * of(answer.reply());
+    }
+
+    /** A stat with its content, if that is small enough to come with it. */
+    public static long withContent(Stat stat) {
+        return of(stat) + (stat.content() == Stat.ContentState.INLINE ? stat.size() : 0);
+    }
+
+    /** A reply. */
+    public static long of(Reply reply) {
+        if (reply instanceof Reply.Stated stated) {
+            return of(stated.stat()) + of(stated.stat().path());
+        } else if (reply instanceof Reply.EncodedPage page) {
+            return page.entries().length;
+        } else if (reply instanceof Reply.Listed page) {
+            return sum(page.entries(), HeapSize::of);
+        } else if (reply instanceof Reply.Content content) {
+            return of(content.stat()) + of(content.stat().path()) + content.bytes().length;
+        } else if (reply instanceof Reply.Chunked chunked) {
+            return of(chunked.stat()) + of(chunked.stat().path());
+        } else if (reply instanceof Refusal refusal) {
+            return RECORD_BYTES + of(refusal.detail()) + of(refusal.path());
+        } else if (reply instanceof Reply.Locked locked) {
+            return of(locked.stat()) + of(locked.lock());
+        } else if (reply instanceof Reply.Locks locks) {
+            return sum(locks.covering(), HeapSize::of) + sum(locks.below(), HeapSize::of);
+        } else if (reply instanceof Reply.Trash trash) {
+            return sum(trash.items(), item -> STAT_BYTES + of(item.user()) + of(item.path()));
+        } else if (reply instanceof Reply.Differences page) {
+            return sum(page.differences(), one -> RECORD_BYTES + of(one.from()) + of(one.to()));
+        } else if (reply instanceof Reply.Snapshots all) {
+            return sum(all.snapshots(), one -> RECORD_BYTES + one.name().length() + of(one.user()))
+                    + sum(
+                            all.schedules(),
+                            one -> (long) RECORD_BYTES + one.name().length());
+        } else if (reply instanceof Reply.Accounts accounts) {
+            return sum(accounts.users(), user -> RECORD_BYTES + of(user.name()) + sum(user.groups(), HeapSize::of))
+                    + sum(
+                            accounts.tokens(),
+                            token -> STAT_BYTES
+                                    + of(token.user())
+                                    + of(token.label())
+                                    + of(token.scope().path()));
+        }
+        return RECORD_BYTES;
+    }
+
+    /** The paths of a page share the names of its directory. */
+    public static long of(Reply.Entry entry) {
+        return of(entry.stat())
+                + entry.name().length()
+                + (long) Integer.BYTES * entry.stat().path().names().size();
+    }
+
+    private static long of(Stat stat) {
+        long bytes = STAT_BYTES
+                + stat.owner().length()
+                + stat.group().length()
+                + length(stat.target())
+                + length(stat.layout());
+        if (stat.xattrs() instanceof PackedXattrs packed) {
+            bytes += RECORD_BYTES + packed.heapBytes();
+        } else if (!stat.xattrs().isEmpty()) {
+            for (Map.Entry<String, byte[]> xattr : stat.xattrs().entrySet()) {
+                bytes += XATTR_BYTES + xattr.getKey().length() + xattr.getValue().length;
+            }
+        }
+        return bytes;
+    }
+
+    private static long of(LockState lock) {
+        return RECORD_BYTES + of(lock.token()) + lock.owner().length + of(lock.path());
+    }
+
+    private static long of(@Nullable FilePath path) {
+        return path == null ? 0 : (long) NAME_BYTES * path.names().size() + path.bytes();
+    }
+
+    private static long of(String text) {
+        return NAME_BYTES + 2L * text.length();
+    }
+
+    private static long length(byte @Nullable [] bytes) {
+        return bytes == null ? 0 : bytes.length;
+    }
+
+    private static <T> long sum(List<T> elements, ToLongFunction<T> size) {
+        long bytes = 0;
+        for (T element : elements) {
+            bytes += size.applyAsLong(element);
+        }
+        return bytes;
+    }
+
+    /** What the objects of parsed operations take besides the bytes that they have from the body. */
+    public static long ofParsed(List<? extends Operation> operations) {
+        return sum(operations, HeapSize::ofParsed);
+    }
+
+    public static long ofParsed(Operation operation) {
+        if (operation instanceof Command.Create create) {
+            return names(create.path()) + of(create.attributes());
+        } else if (operation instanceof Command.PutContent put) {
+            return names(put.path()) + of(put.attributes());
+        } else if (operation instanceof Command.SetAttributes set) {
+            return names(set.path()) + of(set.attributes());
+        } else if (operation instanceof Command.Delete delete) {
+            return names(delete.path());
+        } else if (operation instanceof Command.Rename rename) {
+            return names(rename.from()) + names(rename.to());
+        } else if (operation instanceof Query.GetStat stat) {
+            return names(stat.path());
+        } else if (operation instanceof Query.GetContent content) {
+            return names(content.path());
+        }
+        return operation instanceof Query.GetPage page ? names(page.path()) : RECORD_BYTES;
+    }
+
+    private static long names(FilePath path) {
+        return RECORD_BYTES + (long) NAME_BYTES * path.names().size();
+    }
+
+    private static long of(Attributes attributes) {
+        return (long) XATTR_BYTES * attributes.xattrs().size();
+    }
+
+    /** Adds up the objects that are parsed from one body: a few bytes can name a directory or an attribute, which takes many. */
+    public static final class Parsed {
+        private long bytes;
+
+        /**
+         * Counts an operation.
+         *
+         * @throws ProblemException if all together are too large for this node
+         */
+        public void add(Operation operation) {
+            bytes += ofParsed(operation);
+            if (bytes > PARSED_BYTES_MAX) {
+                throw tooManyParts();
+            }
+        }
+    }
+
+    public static ProblemException tooManyParts() {
+        return HttpErrors.tooMany(
+                "names and extended attributes for the heap of this node", (int) (PARSED_BYTES_MAX / XATTR_BYTES));
+    }
+}

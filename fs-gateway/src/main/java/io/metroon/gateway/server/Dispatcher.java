@@ -1,0 +1,261 @@
+package io.metroon.gateway.server;
+
+import io.metroon.gateway.admission.Admission;
+import io.metroon.gateway.admission.FairQueue;
+import io.metroon.gateway.admission.RevisionWaits;
+import io.metroon.gateway.auth.Access;
+import io.metroon.gateway.auth.AuditLog;
+import io.metroon.gateway.auth.Authenticator;
+import io.metroon.gateway.content.ContentService;
+import io.metroon.gateway.facade.Exchange;
+import io.metroon.gateway.facade.Facade;
+import io.metroon.gateway.facade.PastNamespace;
+import io.metroon.gateway.facade.RequestBody;
+import io.metroon.gateway.facade.Resource;
+import io.metroon.gateway.http.Bounds;
+import io.metroon.gateway.http.HeaderNames;
+import io.metroon.gateway.http.HttpErrors;
+import io.metroon.gateway.http.Problem;
+import io.metroon.gateway.http.ProblemException;
+import io.metroon.gateway.http.ProblemJson;
+import io.metroon.gateway.http.RequestHeaders;
+import io.metroon.gateway.http.Response;
+import io.metroon.gateway.http.Sender;
+import io.metroon.namespace.Caller;
+import io.metroon.namespace.NamespaceService;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.ext.web.Route;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Routes requests to resources; each request gets exactly one response. Admission, browser rules, authentication and
+ * metrics apply to all requests. Never blocks an event loop. Thread-safe: all event loops share one router.
+ */
+public final class Dispatcher {
+    private static final Resource NOWHERE = Resource.under(Access.PUBLIC, "");
+
+    private final NamespaceService service;
+    private final ContentService contents;
+    private final Bounds bounds;
+    private final BrowserRules browserRules;
+    private final ProxyRules proxyRules;
+    private final Authenticator authenticator;
+    private final Admission admission;
+    private final FairQueue queue;
+    private final RevisionWaits revisionWaits;
+    private final ResponseWriter writer;
+
+    public Dispatcher(
+            NamespaceService service,
+            ContentService contents,
+            Bounds bounds,
+            BrowserRules browserRules,
+            ProxyRules proxyRules,
+            Authenticator authenticator,
+            Admission admission,
+            FairQueue queue,
+            ResponseWriter writer) {
+        this.service = service;
+        this.contents = contents;
+        this.bounds = bounds;
+        this.browserRules = browserRules;
+        this.proxyRules = proxyRules;
+        this.authenticator = authenticator;
+        this.admission = admission;
+        this.queue = queue;
+        revisionWaits = new RevisionWaits(service, bounds.shares());
+        this.writer = writer;
+    }
+
+    /** One route for each resource, matched against the raw path, then error responses for everything else. */
+    public Router router(Vertx vertx, Iterable<Facade> facades) {
+        Router router = Router.router(vertx);
+        for (Facade facade : facades) {
+            for (Resource resource : facade.resources()) {
+                routes(router, facade, resource);
+            }
+        }
+        Facade plain = List::of;
+        router.route().handler(routing -> dispatch(routing, plain, NOWHERE));
+        for (int status : new int[] {HttpErrors.MALFORMED, HttpErrors.ABSENT, HttpErrors.BROKEN}) {
+            router.errorHandler(status, routing -> refuse(routing, HttpErrors.ofRouter(status, routing.failure())));
+        }
+        return router;
+    }
+
+    private void routes(Router router, Facade facade, Resource resource) {
+        Route exact = router.route(resource.path()).useNormalizedPath(false);
+        exact.handler(routing -> dispatch(routing, facade, resource));
+        if (resource.isSubtree()) {
+            Route below = router.route(resource.path() + "/*").useNormalizedPath(false);
+            below.handler(routing -> dispatch(routing, facade, resource));
+        }
+    }
+
+    /** Answers a request that the HTTP decoder refused; the connection is closed afterwards. */
+    void refuseUndecodable(HttpServerRequest request) {
+        Problem problem = HttpErrors.undecodable(request.decoderResult().cause());
+        writer.write(request, NOWHERE, ProblemJson.response(problem), System.nanoTime());
+    }
+
+    private void refuse(RoutingContext routing, Problem problem) {
+        writer.write(routing.request(), NOWHERE, ProblemJson.response(problem), System.nanoTime());
+    }
+
+    private void dispatch(RoutingContext routing, Facade facade, Resource resource) {
+        long beganNanos = System.nanoTime();
+        HttpServerRequest request = routing.request();
+        Sender sender = proxyRules.senderOf(request);
+        Admission.Permit permit = resource.admissionOr(admission).permitFor(sender.client());
+        try {
+            permit.memory().holdHead(request);
+        } catch (ProblemException full) {
+            // At once: while it waited in the queue, the head would stay in memory.
+            writer.write(request, resource, resource.error(request, full.problem(), facade), beganNanos);
+            return;
+        }
+        FairQueue.Ticket ticket = queue.ticket(RequestBody.isLargePost(request));
+        Runnable end = () -> {
+            permit.release();
+            ticket.end();
+        };
+        permit.onTransfer(ticket::end);
+        request.response().closeHandler(gone -> end.run());
+        answer(request, sender, permit, ticket, facade, resource)
+                .map(response -> charged(request, resource, response, permit))
+                .otherwise(failure ->
+                        resource.error(request, HttpErrors.of(failure), facade).at(HttpErrors.revisionOf(failure)))
+                // Refusals are queued too: they would keep the event loop busy for a client that ignores them.
+                .compose(response -> ticket.isEnqueued()
+                        ? Future.succeededFuture(response)
+                        : ticket.enqueueAnonymous("/ " + sender.client()).map(response))
+                .compose(response -> {
+                    if (response.payload() instanceof Response.Measured
+                            || response.payload() instanceof Response.Endless) {
+                        permit.beginTransfer();
+                    }
+                    return writer.write(request, resource, response, beganNanos);
+                })
+                // Abort an incomplete response, so that no client takes a part for the whole.
+                .onFailure(lost -> request.response().reset())
+                .onComplete(written -> end.run());
+    }
+
+    /** The response to a change is charged with its reply, and can't be refused. Chunks for other nodes have their own budget. */
+    private static Response charged(
+            HttpServerRequest request, Resource resource, Response response, Admission.Permit permit) {
+        if (response.payload() instanceof Response.Whole whole
+                && RequestHeaders.SAFE_METHODS.contains(request.method())
+                && resource.access() != Access.PEER) {
+            permit.memory().holdResponse(whole.bytes().length());
+        }
+        return response;
+    }
+
+    private Future<Response> answer(
+            HttpServerRequest request,
+            Sender sender,
+            Admission.Permit permit,
+            FairQueue.Ticket ticket,
+            Facade facade,
+            Resource resource) {
+        try {
+            if (!resource.isUrgent()) {
+                permit.acquire();
+            }
+            RequestBody.requireKnownTransferCoding(request);
+            browserRules.requireOurHost(request);
+            browserRules.requireNoForeignPage(request, sender);
+            if (resource == NOWHERE) {
+                throw HttpErrors.noSuchResource();
+            }
+            Context context = Vertx.currentContext();
+            Duration timeout = facade.timeout(bounds.timeout());
+            Future<Exchange> begun = authenticator
+                    .identify(request, sender, resource.access())
+                    .compose(caller -> {
+                        caller.ifPresent(known -> permit.passTo(known.user()));
+                        Exchange exchange = exchange(request, sender, permit, resource, caller, timeout);
+                        return reached(exchange, request, context)
+                                .compose(reached -> enqueue(ticket, resource, exchange))
+                                .map(exchange);
+                    });
+            return begun.isComplete()
+                    ? begun.compose(exchange -> perform(resource, exchange))
+                    : later(request, resource, begun);
+        } catch (RuntimeException refused) {
+            return Future.failedFuture(refused);
+        }
+    }
+
+    /** Pauses the body until the request can be performed. */
+    private Future<Response> later(HttpServerRequest request, Resource resource, Future<Exchange> begun) {
+        request.pause();
+        return begun.compose(exchange -> {
+            // Before the action, which pauses the body again if it reads it later. No byte
+            // arrives until this task has ended.
+            request.resume();
+            return perform(resource, exchange);
+        });
+    }
+
+    /** Health checks and other nodes must not wait for a client at their address, and a client not for other users there. */
+    private static Future<Void> enqueue(FairQueue.Ticket ticket, Resource resource, Exchange exchange) {
+        if (resource.isUrgent() || resource.access() == Access.PEER) {
+            return ticket.enqueueAnonymous(resource.path() + ' ' + exchange.client());
+        }
+        String name = exchange.user().isEmpty() ? exchange.client() : exchange.user();
+        return RequestHeaders.isBackground(exchange.headers()) ? ticket.enqueueBackground(name) : ticket.enqueue(name);
+    }
+
+    private Future<Response> perform(Resource resource, Exchange exchange) {
+        Future<Response> response = resource.answer(exchange);
+        return resource.access() == Access.OPERATOR && AuditLog.isOn() && service.hasUsers()
+                ? response.onComplete(
+                        result -> AuditLog.operated(exchange.sent(resource.path() + exchange.tail()), result))
+                : response;
+    }
+
+    private Exchange exchange(
+            HttpServerRequest request,
+            Sender sender,
+            Admission.Permit permit,
+            Resource resource,
+            Optional<Caller> caller,
+            Duration timeout) {
+        NamespaceService seen = caller.map(service::as).orElse(service);
+        String at = request.getHeader(HeaderNames.AT);
+        if (at != null) {
+            if (!resource.readsThePast(request.method())) {
+                throw PastNamespace.onlyReads();
+            }
+            seen = new PastNamespace(seen, RequestHeaders.revision(at));
+        }
+        return new Exchange(
+                request,
+                sender,
+                permit,
+                Vertx.currentContext(),
+                resource,
+                seen,
+                caller.isEmpty() && at == null ? contents : contents.through(seen),
+                bounds,
+                timeout,
+                caller.map(Caller::user).orElse(""));
+    }
+
+    /** Completes when this node has the revision that the request asks for. */
+    private Future<Void> reached(Exchange exchange, HttpServerRequest request, Context context) {
+        return exchange.isRead() && revisionWaits.isNeeded(exchange.readMode())
+                ? revisionWaits.await(
+                        exchange.readMode(), exchange.timeout(), exchange.client(), request.response()::closed, context)
+                : Future.succeededFuture();
+    }
+}

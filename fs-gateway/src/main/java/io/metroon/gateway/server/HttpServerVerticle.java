@@ -1,0 +1,84 @@
+package io.metroon.gateway.server;
+
+import io.metroon.gateway.http.Bounds;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+import io.vertx.core.http.Http2Settings;
+import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.net.ServerSSLOptions;
+import io.vertx.ext.web.Router;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** One HTTP server on one event loop; several share a port. Undeploying it lets requests in flight finish. */
+public final class HttpServerVerticle extends VerticleBase {
+    private final GatewayConfig config;
+    private final int port;
+    private final Router router;
+    private final Dispatcher dispatcher;
+    private @Nullable HttpServer server;
+
+    public HttpServerVerticle(GatewayConfig config, int port, Router router, Dispatcher dispatcher) {
+        this.config = config;
+        this.port = port;
+        this.router = router;
+        this.dispatcher = dispatcher;
+    }
+
+    @Override
+    public Future<?> start() {
+        return vertx.createHttpServer(options())
+                .invalidRequestHandler(dispatcher::refuseUndecodable)
+                .requestHandler(router)
+                .listen(port, GatewayConfig.listening(config.host()))
+                .onSuccess(listening -> server = listening);
+    }
+
+    private HttpServerOptions options() {
+        Bounds bounds = config.bounds();
+        HttpServerOptions options = new HttpServerOptions()
+                .setMaxInitialLineLength(bounds.requestLineBytesMax())
+                .setMaxHeaderSize(bounds.headerBytesMax())
+                .setInitialSettings(new Http2Settings()
+                        .setMaxHeaderListSize((long) bounds.requestLineBytesMax() + bounds.headerBytesMax())
+                        .setMaxConcurrentStreams(HttpServerOptions.DEFAULT_INITIAL_SETTINGS_MAX_CONCURRENT_STREAMS))
+                .setHttp2ClearTextEnabled(true)
+                // There are no WebSockets, and their extensions would look at each request.
+                .setPerFrameWebSocketCompressionSupported(false)
+                .setPerMessageWebSocketCompressionSupported(false)
+                .setTcpNoDelay(true)
+                .setIdleTimeout((int) bounds.idleTimeout().toMillis())
+                .setIdleTimeoutUnit(TimeUnit.MILLISECONDS);
+        ServerSSLOptions tls = config.access().tls();
+        if (tls != null) {
+            // ALPN lets clients choose HTTP/2.
+            options.setSsl(true)
+                    .setUseAlpn(true)
+                    .setKeyCertOptions(tls.getKeyCertOptions())
+                    .setTrustOptions(tls.getTrustOptions())
+                    .setClientAuth(tls.getClientAuth());
+            tls.getCrlValues().forEach(options::addCrlValue);
+        }
+        return options;
+    }
+
+    /** Uses other certificates for new connections. */
+    public Future<?> renew(ServerSSLOptions tls) {
+        return server == null ? Future.succeededFuture() : server.updateSSLOptions(tls);
+    }
+
+    /** The port, or 0 before it listens. */
+    public int actualPort() {
+        return server == null ? 0 : server.actualPort();
+    }
+
+    /** Refuses new connections, lets requests in flight finish within the configured time, then closes. */
+    @Override
+    public Future<?> stop() {
+        if (server == null) {
+            return Future.succeededFuture();
+        }
+        return server.shutdown(config.bounds().drainTimeout().toMillis(), TimeUnit.MILLISECONDS);
+    }
+}

@@ -1,0 +1,168 @@
+package io.metroon.gateway.admission;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.metroon.gateway.Answer;
+import io.metroon.gateway.RawConnection;
+import io.metroon.gateway.RunningGateway;
+import io.metroon.gateway.auth.Access;
+import io.metroon.gateway.facade.Facade;
+import io.metroon.gateway.facade.Resource;
+import io.metroon.gateway.http.AsyncLoop;
+import io.metroon.gateway.http.Bounds;
+import io.metroon.gateway.http.Bounds.Shares;
+import io.metroon.gateway.http.Response;
+import io.metroon.gateway.server.GatewayConfig;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.junit5.VertxExtension;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** A greedy, slow or idle client doesn't block the others. */
+@ExtendWith(VertxExtension.class)
+final class ClientSharesTest {
+    private static final String OTHER = "X-Forwarded-For: 192.0.2.7\n";
+    private static final String NEVER = "Metroon-Read: at-least=999999\nPrefer: wait=60\n";
+
+    private static RunningGateway gateway(
+            Vertx vertx, int requestsMax, Duration bodyWithin, Shares shares, Facade... more) {
+        Bounds usual = Bounds.DEFAULT;
+        Bounds bounds = new Bounds(
+                usual.metadataBytesMax(),
+                requestsMax,
+                usual.requestLineBytesMax(),
+                usual.headerBytesMax(),
+                bodyWithin,
+                usual.idleTimeout(),
+                Duration.ofMillis(100),
+                usual.timeout(),
+                shares);
+        return new RunningGateway(
+                vertx, new GatewayConfig("0.1.0-test", "127.0.0.1", 0, 1, bounds, GatewayConfig.Origins.DEFAULT), more);
+    }
+
+    private static RawConnection ask(RunningGateway metroon, String path, String lines) {
+        return metroon.connect().say("GET " + path + " HTTP/1.1\nHost: localhost\n" + lines + "\n");
+    }
+
+    private static List<RawConnection> ask(int times, RunningGateway metroon, String path, String lines) {
+        List<RawConnection> asking = new ArrayList<>();
+        for (int client = 0; client < times; client++) {
+            asking.add(ask(metroon, path, lines));
+        }
+        return asking;
+    }
+
+    @Test
+    void aClientAtItsLimit_leavesRequestsForOthers_andHealthChecksAlwaysWork(Vertx vertx) {
+        try (RunningGateway metroon = gateway(vertx, 4, Duration.ofSeconds(20), new Shares(2, 8, 1, 1, 1))) {
+            CountDownLatch release = new CountDownLatch(1);
+            metroon.service.stall(release);
+            List<RawConnection> greedy = ask(2, metroon, "/v1/fs", "");
+            await().until(() -> metroon.service.queriesSeen() == 2);
+
+            assertThat(ask(metroon, "/v1", "").hear().text())
+                    .contains("too many requests in flight for 127.0.0.1: the limit is 2");
+            assertThat(ask(metroon, "/v1", OTHER).hear().status()).isEqualTo(200);
+            greedy.addAll(ask(2, metroon, "/v1/fs", OTHER));
+            await().until(() -> metroon.service.queriesSeen() == 4);
+            assertThat(ask(metroon, "/v1", "X-Forwarded-For: 192.0.2.8\n")
+                            .hear()
+                            .text())
+                    .contains("too many requests in flight: the limit is 4 (http.requestsMax)");
+            assertThat(ask(metroon, "/health/live", "").hear().status()).isEqualTo(200);
+            assertThat(ask(metroon, "/metrics", "").hear().status()).isEqualTo(200);
+            release.countDown();
+            greedy.forEach(raw -> assertThat(raw.hear().status()).isEqualTo(200));
+        }
+    }
+
+    @Test
+    void aClosedConnection_freesItsPlace_beforeItsRequestIsAnswered(Vertx vertx) {
+        try (RunningGateway metroon = gateway(vertx, 2, Duration.ofSeconds(20), new Shares(2, 8, 1, 1, 1))) {
+            CountDownLatch release = new CountDownLatch(1);
+            metroon.service.stall(release);
+            List<RawConnection> leaving = ask(2, metroon, "/v1/fs", "");
+            await().until(() -> metroon.service.queriesSeen() == 2);
+            assertThat(metroon.send("GET", "/v1").status()).isEqualTo(503);
+
+            leaving.forEach(RawConnection::close);
+
+            await().until(() -> metroon.send("GET", "/v1").status() == 200);
+            release.countDown();
+        }
+    }
+
+    @Test
+    void readsThatWaitForARevision_dontBlockOthers_andHaveTheirOwnLimit(Vertx vertx) {
+        try (RunningGateway metroon = gateway(vertx, 100, Duration.ofSeconds(20), new Shares(50, 8, 3, 2, 1))) {
+            metroon.service.waitForFutureRevisions();
+            List<RawConnection> waiting = ask(2, metroon, "/v1/fs", NEVER);
+            await().until(() -> metroon.service.queriesSeen() == 2);
+
+            assertThat(ask(metroon, "/v1/fs", NEVER).hear().text())
+                    .contains("too many reads waiting for a revision for 127.0.0.1: the limit is 2");
+            waiting.add(ask(metroon, "/dav/", OTHER + NEVER));
+            await().until(() -> metroon.service.queriesSeen() >= 3);
+            assertThat(ask(metroon, "/webhdfs/v1/?op=LISTSTATUS", OTHER + NEVER)
+                            .hear()
+                            .text())
+                    .contains("too many reads waiting for a revision: the limit is 3");
+            assertThat(metroon.send("GET", "/v1/fs").status()).isEqualTo(200);
+
+            waiting.forEach(RawConnection::close);
+
+            await().until(() -> {
+                String soon = "Metroon-Read: at-least=999999\nPrefer: wait=0\n";
+                return !ask(metroon, "/v1/fs", soon).hear().text().contains("reads wait");
+            });
+        }
+    }
+
+    @Test
+    void aSlowUpload_isAborted_withItsRateInTheMessage(Vertx vertx) {
+        try (RunningGateway metroon = gateway(vertx, 10, Duration.ofMillis(400), new Shares(5, 8, 1, 1, 1_000));
+                RawConnection slow = metroon.connect()) {
+            slow.say("PUT /v1/content/slow HTTP/1.1\nHost: localhost\nContent-Length: 1000\n\n");
+            long dripping = vertx.setPeriodic(20, id -> slow.say("x"));
+
+            Answer answer = slow.hear();
+
+            vertx.cancelTimer(dripping);
+            assertThat(answer.problem()).isEqualTo("408 EPROTO");
+            assertThat(answer.text()).contains("within 400 ms", "at least 1000 bytes a second");
+            assertThat(metroon.send("GET", "/v1/fs/slow").status()).isEqualTo(404);
+        }
+    }
+
+    @Test
+    void aClientThatStopsReadingItsDownload_isDisconnected(Vertx vertx) {
+        Promise<Void> sent = Promise.promise();
+        Response.Source endless = out -> {
+            AsyncLoop.whileTrue(
+                            () -> out.write(Buffer.buffer(new byte[64 << 10])).map(true))
+                    .onComplete(sent);
+            return sent.future();
+        };
+        Resource download = Resource.at(Access.PUBLIC, "/endless")
+                .serves(HttpMethod.GET, call -> Future.succeededFuture(Response.streamed("text/plain", endless)));
+        try (RunningGateway metroon = gateway(
+                        vertx, 10, Duration.ofMillis(400), new Shares(5, 8, 1, 1, 1_000_000), () -> List.of(download));
+                RawConnection slow = ask(metroon, "/endless", "")) {
+            await().until(sent.future()::failed);
+
+            assertThat(sent.future().cause()).isInstanceOf(TimeoutException.class);
+            assertThat(slow.isClosedByPeer()).isTrue();
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package io.metroon.gateway.webhdfs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.metroon.gateway.Answer;
+import io.metroon.gateway.RawConnection;
+import io.metroon.gateway.RunningGateway;
+import io.metroon.namespace.Command;
+import io.metroon.namespace.FeatureLevel;
+import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxExtension;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Base64;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** WebHDFS on a cluster with users, each of whom says to be root. */
+@ExtendWith(VertxExtension.class)
+final class WebHdfsAccessTest {
+    private static final String PASSWORD = "long enough";
+
+    private RunningGateway metroon;
+    private String root = "";
+    private String ada = "";
+
+    @BeforeEach
+    void start(Vertx vertx) {
+        metroon = new RunningGateway(vertx);
+        metroon.service
+                .execute(new Command.RaiseLevel(FeatureLevel.NEWEST), null, Duration.ofSeconds(5))
+                .toCompletableFuture()
+                .join();
+        root = user("root", "");
+        ada = user("ada", root);
+    }
+
+    @AfterEach
+    void stop() {
+        metroon.close();
+    }
+
+    /** Creates a user, and returns the user's login. */
+    private String user(String name, String login) {
+        String body = "{\"name\":\"" + name + "\",\"password\":\"" + PASSWORD + "\"}";
+        String[] headers = login.isEmpty() ? new String[0] : new String[] {"Authorization", login};
+        assertThat(metroon.sendJson("POST", "/v1/users", body, headers).status())
+                .isEqualTo(201);
+        byte[] pair = (name + ":" + PASSWORD).getBytes(StandardCharsets.UTF_8);
+        return "Basic " + Base64.getEncoder().encodeToString(pair);
+    }
+
+    private Answer hdfs(String login, String method, String path, String query) {
+        String target = "/webhdfs/v1" + path + "?user.name=root&doas=root&op=" + query;
+        return metroon.send(method, target, "Authorization", login);
+    }
+
+    private String access(String login, String rights) {
+        Answer answer = hdfs(login, "GET", "/d", "CHECKACCESS&fsaction=" + rights);
+        return answer.status() == 200
+                ? "granted"
+                : answer.json().at("/RemoteException/exception").asText();
+    }
+
+    @Test
+    void checkAccess_answersByTheRightsOfTheUserWhoLoggedIn() {
+        hdfs(root, "PUT", "/d", "MKDIRS&permission=754");
+
+        assertThat(access(ada, "r--")).isEqualTo("granted");
+        assertThat(access(ada, "---")).isEqualTo("granted");
+        assertThat(access(ada, "-w-")).isEqualTo("AccessControlException");
+        assertThat(access(ada, "r-x")).isEqualTo("AccessControlException");
+        assertThat(access(root, "rwx")).isEqualTo("granted");
+    }
+
+    @Test
+    void newEntries_belongToTheUserWhoLoggedIn() {
+        hdfs(root, "PUT", "/d", "MKDIRS&permission=777");
+
+        assertThat(hdfs(ada, "PUT", "/d/e", "MKDIRS").status()).isEqualTo(200);
+
+        assertThat(hdfs(ada, "GET", "/d/e", "GETFILESTATUS")
+                        .json()
+                        .at("/FileStatus/owner")
+                        .asText())
+                .isEqualTo("ada");
+        assertThat(hdfs(ada, "GET", "/", "GETHOMEDIRECTORY").text()).isEqualTo("{\"Path\":\"/user/ada\"}");
+    }
+
+    @Tag("full")
+    @Test
+    void anAccessControlList_givesRightsWithinItsMask_andOnlyTheOwnerChangesIt() {
+        hdfs(root, "PUT", "/d", "MKDIRS&permission=700");
+        hdfs(root, "PUT", "/d", "MODIFYACLENTRIES&aclspec=user:ada:rwx,mask::r-x");
+
+        assertThat(access(ada, "r-x")).isEqualTo("granted");
+        assertThat(access(ada, "-w-")).isEqualTo("AccessControlException");
+        assertThat(hdfs(ada, "PUT", "/d", "MODIFYACLENTRIES&aclspec=mask::rwx").status())
+                .isEqualTo(403);
+        assertThat(hdfs(ada, "PUT", "/d", "REMOVEACL").status()).isEqualTo(403);
+        for (String spec : new String[] {"", "user:ada", "user:a%0Ab:rwx", "other:ada:r--", "user:a:r--,user:a:rwx"}) {
+            assertThat(hdfs(root, "PUT", "/d", "MODIFYACLENTRIES&aclspec=" + spec)
+                            .status())
+                    .as(spec)
+                    .isEqualTo(400);
+        }
+
+        hdfs(root, "PUT", "/d", "REMOVEACLENTRIES&aclspec=user:ada");
+        assertThat(access(ada, "r--")).isEqualTo("AccessControlException");
+    }
+
+    @Tag("full")
+    @Test
+    void aBodyThatArrivesDuringTheLogin_isWrittenWhole() {
+        try (RawConnection connection = metroon.connect()) {
+            for (int each = 0; each < 5; each++) {
+                String path = "/new-" + each + "/f";
+                connection.say(
+                        "PUT /webhdfs/v1" + path + "?op=CREATE&data=true HTTP/1.1\nHost: localhost\nAuthorization: "
+                                + root + "\nContent-Length: 5\n\nwhole");
+
+                assertThat(connection.hear().status()).isEqualTo(201);
+                assertThat(hdfs(root, "GET", path, "OPEN&data=true").text()).isEqualTo("whole");
+            }
+        }
+    }
+}
