@@ -22,7 +22,9 @@ public final class BodyOutput {
 
     /** Writes bytes. Completes when the socket has them: wait for it before making more, to keep few in memory. */
     public Future<Void> write(Buffer bytes) {
-        return timed(response.write(bytes), bytes.length());
+        return response.ended()
+                ? Future.failedFuture("the response has ended")
+                : timed(response.write(bytes), bytes.length());
     }
 
     /** Calls back when the client is gone, for bodies that pause. */
