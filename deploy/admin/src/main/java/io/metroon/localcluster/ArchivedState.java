@@ -2,12 +2,12 @@ package io.metroon.localcluster;
 
 import io.metroon.consensus.Hash128;
 import io.metroon.namespace.Chunk;
-import io.metroon.namespace.store.DamagedSnapshotException;
+import io.metroon.namespace.dump.DamagedSnapshotException;
+import io.metroon.namespace.machine.Namespace;
+import io.metroon.namespace.query.StateReader;
 import io.metroon.namespace.store.Digest;
 import io.metroon.namespace.store.NamespaceState;
 import io.metroon.namespace.store.StateHeader;
-import io.metroon.namespace.tree.Namespace;
-import io.metroon.namespace.tree.StateReader;
 import io.metroon.node.archive.Archive;
 import io.metroon.node.archive.History;
 import io.metroon.node.backup.ContentReader;

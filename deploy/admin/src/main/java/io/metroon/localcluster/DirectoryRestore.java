@@ -16,7 +16,7 @@ import io.metroon.namespace.Name;
 import io.metroon.namespace.RefusedException;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.Stat;
-import io.metroon.namespace.tree.StateReader;
+import io.metroon.namespace.query.StateReader;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

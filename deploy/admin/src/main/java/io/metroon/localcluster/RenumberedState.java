@@ -1,6 +1,6 @@
 package io.metroon.localcluster;
 
-import io.metroon.namespace.store.RevisionJump;
+import io.metroon.namespace.dump.RevisionJump;
 import io.metroon.replica.Replica;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

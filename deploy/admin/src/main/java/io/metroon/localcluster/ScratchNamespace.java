@@ -2,10 +2,10 @@ package io.metroon.localcluster;
 
 import io.metroon.cli.console.Unfinished;
 import io.metroon.namespace.Limits;
+import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.mapdb.MapDbRunFiles;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.store.RunFiles;
-import io.metroon.namespace.tree.Namespace;
 import java.io.IOException;
 import java.nio.file.Path;
 

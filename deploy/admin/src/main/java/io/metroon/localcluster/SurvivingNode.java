@@ -1,7 +1,7 @@
 package io.metroon.localcluster;
 
 import io.metroon.consensus.epoch.EpochConfig;
-import io.metroon.namespace.store.RevisionJump;
+import io.metroon.namespace.dump.RevisionJump;
 import io.metroon.node.config.DirectoryLock;
 import io.metroon.node.config.DirectoryMark;
 import io.metroon.node.config.NodeDirectory;

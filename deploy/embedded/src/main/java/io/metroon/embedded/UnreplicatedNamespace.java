@@ -2,6 +2,7 @@ package io.metroon.embedded;
 
 import io.metroon.namespace.ChangeWatch;
 import io.metroon.namespace.Command;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.IdempotencyKey;
@@ -13,8 +14,8 @@ import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.ServiceException;
 import io.metroon.namespace.batch.SplitBatch;
 import io.metroon.namespace.codec.CommandCodec;
+import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.store.NamespaceStore;
-import io.metroon.namespace.tree.Namespace;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +49,7 @@ final class UnreplicatedNamespace implements NamespaceService, AutoCloseable {
 
     /** The clock by which locks and uploads end. */
     long clockMillis() {
-        return namespace.featureLevel() == FeatureLevel.FIRST ? System.currentTimeMillis() : namespace.nowMillis();
+        return Feature.LOG_CLOCK.isIn(namespace.featureLevel()) ? namespace.nowMillis() : System.currentTimeMillis();
     }
 
     private void reclaim() {

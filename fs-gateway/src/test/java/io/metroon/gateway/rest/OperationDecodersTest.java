@@ -4,7 +4,7 @@ import io.metroon.gateway.Golden;
 import io.metroon.gateway.http.ProblemException;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.RefusedException;
-import io.metroon.namespace.tree.Tester;
+import io.metroon.namespace.machine.Tester;
 import io.metroon.testing.DecoderContract;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;

@@ -2,7 +2,6 @@ package io.metroon.namespace;
 
 import io.metroon.namespace.bytes.ByteReader;
 import io.metroon.namespace.bytes.ByteWriter;
-import io.metroon.namespace.store.Table;
 import java.util.Arrays;
 import java.util.HexFormat;
 
@@ -49,7 +48,7 @@ public record Chunk(byte[] hash, int length, long deadlineMillis) {
         return chunk;
     }
 
-    /** Its key in {@link Table#CHUNK}. */
+    /** Its key in the table of chunks. */
     public byte[] key() {
         return new ByteWriter(KEY_BYTES).raw(hash).int64(deadlineMillis).toBytes();
     }
@@ -58,7 +57,7 @@ public record Chunk(byte[] hash, int length, long deadlineMillis) {
         return new Chunk(Arrays.copyOf(key, HASH_BYTES), length, ByteWriter.int64At(key, HASH_BYTES));
     }
 
-    /** Writes it as an entry of an {@link Table#EXTENT} row. */
+    /** Writes it as an entry of an extent. */
     public void write(ByteWriter bytes) {
         bytes.raw(hash).int64(deadlineMillis).int32(length);
     }

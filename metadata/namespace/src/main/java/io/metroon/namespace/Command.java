@@ -9,6 +9,23 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface Command {
 
+    /** The first {@link FeatureLevel} at which every member knows this command. */
+    default int featureLevel() {
+        if (this instanceof As as) {
+            return Math.max(Feature.USERS.level(), as.command().featureLevel());
+        }
+        if (this instanceof Guarded guarded) {
+            return guarded.command().featureLevel();
+        }
+        if (this instanceof Snapshot) {
+            return Feature.SNAPSHOTS.level();
+        }
+        if (this instanceof Trash) {
+            return Feature.TRASH.level();
+        }
+        return this instanceof Account ? Feature.USERS.level() : FeatureLevel.FIRST;
+    }
+
     /** Calls the handler's method for this kind of command. */
     <R> R dispatch(Handler<R> handler);
 

@@ -1,5 +1,7 @@
 package io.metroon.namespace;
 
+import io.metroon.namespace.bytes.ByteReader;
+import io.metroon.namespace.bytes.ByteWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,5 +117,19 @@ public record FilePath(List<Name> names) {
         StringBuilder text = new StringBuilder();
         names.forEach(name -> text.append('/').append(new String(name.toBytes(), StandardCharsets.UTF_8)));
         return text.toString();
+    }
+
+    /** Writes it into a row. */
+    public void write(ByteWriter bytes) {
+        bytes.int16(names.size());
+        names.forEach(name -> bytes.int8(name.length()).raw(name.bytes()));
+    }
+
+    public static FilePath read(ByteReader in) {
+        List<Name> names = new ArrayList<>();
+        for (int count = in.int16(); count > 0; count--) {
+            names.add(Name.of(in.raw(in.int8())));
+        }
+        return new FilePath(names);
     }
 }

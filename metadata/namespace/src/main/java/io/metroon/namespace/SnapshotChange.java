@@ -73,9 +73,8 @@ public sealed interface SnapshotChange {
     }
 
     /**
-     * Sets the directory back to a snapshot, in one step. If much has changed, it is read-only until housekeeping has written it.
-     * What was there is in a new snapshot. Only superusers may do it, since it changes entries of others. Needs
-     * {@link FeatureLevel#SIXTH}.
+     * Sets the directory back to a snapshot, in one step. If much has changed, housekeeping writes the rows later.
+     * What was there is in a new snapshot. Only superusers may do it, since it changes entries of others.
      *
      * @param kept the name of the new snapshot
      */
@@ -88,7 +87,7 @@ public sealed interface SnapshotChange {
 
     /**
      * Gives one entry of a snapshot back, with everything below it and all attributes, in one step as a {@link Rollback} does. Those who
-     * aren't superusers must own all of it. The reply has the new snapshot, if one was taken. Needs {@link FeatureLevel#EIGHTH}.
+     * aren't superusers must own all of it. The reply has the new snapshot, if one was taken.
      *
      * @param entry its path from the directory on
      * @param to a path that doesn't exist; absent for the entry's own
@@ -140,8 +139,7 @@ public sealed interface SnapshotChange {
     }
 
     /**
-     * Has snapshots taken regularly from now on, or ends that; the snapshots stay. See {@link SnapshotSchedule}. Needs
-     * {@link FeatureLevel#SEVENTH}.
+     * Has snapshots taken regularly from now on, or ends that; the snapshots stay. See {@link SnapshotSchedule}.
      *
      * @param everyMillis time from one to the next, a minute to a year; 0 to end the schedule
      * @param keep how many are kept, 1 to 1,000

@@ -3,7 +3,7 @@ package io.metroon.namespace;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.metroon.namespace.tree.Tester;
+import io.metroon.namespace.machine.Tester;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,15 +1,15 @@
 package io.metroon.namespace;
 
-import static io.metroon.namespace.tree.Tester.bytes;
-import static io.metroon.namespace.tree.Tester.change;
-import static io.metroon.namespace.tree.Tester.content;
-import static io.metroon.namespace.tree.Tester.directory;
-import static io.metroon.namespace.tree.Tester.file;
-import static io.metroon.namespace.tree.Tester.path;
+import static io.metroon.namespace.machine.Tester.bytes;
+import static io.metroon.namespace.machine.Tester.change;
+import static io.metroon.namespace.machine.Tester.content;
+import static io.metroon.namespace.machine.Tester.directory;
+import static io.metroon.namespace.machine.Tester.file;
+import static io.metroon.namespace.machine.Tester.path;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.namespace.Condition.Tag;
-import io.metroon.namespace.tree.Tester;
+import io.metroon.namespace.machine.Tester;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

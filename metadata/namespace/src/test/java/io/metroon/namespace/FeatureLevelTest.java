@@ -1,23 +1,23 @@
 package io.metroon.namespace;
 
-import static io.metroon.namespace.tree.Tester.bytes;
-import static io.metroon.namespace.tree.Tester.content;
-import static io.metroon.namespace.tree.Tester.delete;
-import static io.metroon.namespace.tree.Tester.deleteAll;
-import static io.metroon.namespace.tree.Tester.directory;
-import static io.metroon.namespace.tree.Tester.file;
-import static io.metroon.namespace.tree.Tester.key;
-import static io.metroon.namespace.tree.Tester.link;
-import static io.metroon.namespace.tree.Tester.path;
+import static io.metroon.namespace.machine.Tester.bytes;
+import static io.metroon.namespace.machine.Tester.content;
+import static io.metroon.namespace.machine.Tester.delete;
+import static io.metroon.namespace.machine.Tester.deleteAll;
+import static io.metroon.namespace.machine.Tester.directory;
+import static io.metroon.namespace.machine.Tester.file;
+import static io.metroon.namespace.machine.Tester.key;
+import static io.metroon.namespace.machine.Tester.link;
+import static io.metroon.namespace.machine.Tester.path;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.metroon.namespace.bytes.UnknownFormatException;
 import io.metroon.namespace.codec.CommandCodec;
 import io.metroon.namespace.codec.ReplyCodec;
+import io.metroon.namespace.machine.Namespace;
+import io.metroon.namespace.machine.Tester;
 import io.metroon.namespace.store.NamespaceStore;
-import io.metroon.namespace.tree.Namespace;
-import io.metroon.namespace.tree.Tester;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.security.MessageDigest;
@@ -33,14 +33,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** State shared by nodes of two releases. */
 class FeatureLevelTest {
     /**
-     * The states after {@link #firstEntries} at the levels of earlier releases. If they change, nodes of two releases
+     * The states after {@link #firstEntries} at the first level. If they change, nodes of two releases
      * diverge.
      */
     private static final String FIRST_DIGEST = "b354bd276aef4e5fee0bc687342bb542";
 
     private static final String FIRST_SNAPSHOT = "29bb404960dde4b101512d88797d7eebbb1638ba7842c975996b313313a96aad";
-    private static final String SECOND_DIGEST = "8ed0e2959b9fc70ff64386596bfef91c";
-    private static final String SECOND_SNAPSHOT = "a2d24436ba0e196b40307708f5fb271d194d60cb0774a26dce9132a5ddb0ad99";
 
     /** The client is a field that the first release ignores. */
     private static List<CommandCodec.Request> firstEntries() {
@@ -78,12 +76,8 @@ class FeatureLevelTest {
     }
 
     @Test
-    void earlierLevels_giveTheBytesOfTheirReleases() throws IOException, NoSuchAlgorithmException {
+    void theFirstLevel_givesTheBytesOfItsRelease() throws IOException, NoSuchAlgorithmException {
         requireState(first(), FIRST_DIGEST, FIRST_SNAPSHOT);
-
-        Tester second = new Tester(new Namespace(NamespaceStore.inMemory(), Limits.DEFAULT));
-        second.must(new Command.RaiseLevel(FeatureLevel.SECOND));
-        requireState(applied(second), SECOND_DIGEST, SECOND_SNAPSHOT);
     }
 
     /**
@@ -118,19 +112,19 @@ class FeatureLevelTest {
     @Test
     void stateOfTheFirstRelease_canBeRaisedToTheNextLevel() throws IOException {
         Tester upgraded = first();
-        upgraded.must(new Command.RaiseLevel(FeatureLevel.SECOND), file("/new"));
+        upgraded.must(new Command.RaiseLevel(FeatureLevel.TENTH), file("/new"));
         Tester loaded = new Tester(new Namespace(NamespaceStore.inMemory(), Limits.DEFAULT));
         loaded.load(upgraded.snapshot());
 
-        assertThat(loaded.namespace.featureLevel()).isEqualTo(FeatureLevel.SECOND);
+        assertThat(loaded.namespace.featureLevel()).isEqualTo(FeatureLevel.TENTH);
         assertThat(loaded.namespace.digest()).isEqualTo(upgraded.namespace.digest());
         Refusal replayed = (Refusal) loaded.apply(directory("/d"), key("2")).reply();
         assertThat(replayed.detail()).isEqualTo("/d: exists already");
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {FeatureLevel.FIRST, FeatureLevel.SECOND})
-    void commands_haveNoFieldThatMembersWithAnOlderReleaseRefuse(int level) {
+    @Test
+    void commands_haveNoFieldThatMembersWithAnOlderReleaseRefuse() {
+        int level = FeatureLevel.FIRST;
         Command batch = new Command.Batch(List.of(new Command.Keyed(file("/f"), key("1", "client"))));
         Command old = new Command.Batch(List.of(new Command.Keyed(file("/f"), key("1", ""))));
 
@@ -154,14 +148,21 @@ class FeatureLevelTest {
                 .hasMessageContaining("up to " + FeatureLevel.NEWEST);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {2, 9})
+    void levelThatWasNeverReleased_isRefusedByName(int level) {
+        assertThatThrownBy(() -> first().run(new Command.RaiseLevel(level)))
+                .isInstanceOf(UnknownFormatException.class)
+                .hasMessageStartingWith("feature level " + level + " was never released");
+    }
+
     @Test
-    void messageOfARefusal_isNotPartOfTheState_fromTheSecondLevelOn() {
+    void messageOfARefusal_isNotPartOfTheState_afterTheFirstLevel() {
         Reply one = new Refusal(ErrorCode.EEXIST, "/f: exists already", path("/f"));
         Reply other = new Refusal(ErrorCode.EEXIST, "/f is there", path("/f"));
 
-        assertThat(ReplyCodec.encode(one, FeatureLevel.SECOND))
-                .isEqualTo(ReplyCodec.encode(other, FeatureLevel.SECOND));
-        Refusal read = (Refusal) ReplyCodec.decode(ReplyCodec.encode(other, FeatureLevel.SECOND));
+        assertThat(ReplyCodec.encode(one, FeatureLevel.TENTH)).isEqualTo(ReplyCodec.encode(other, FeatureLevel.TENTH));
+        Refusal read = (Refusal) ReplyCodec.decode(ReplyCodec.encode(other, FeatureLevel.TENTH));
         assertThat(read).isEqualTo(one);
     }
 }

@@ -1,6 +1,6 @@
 package io.metroon.consensus.outoflayer;
 
-import io.metroon.namespace.tree.Namespace;
+import io.metroon.namespace.machine.Namespace;
 
 /** Breaks a rule on purpose, to prove that it works. */
 record ConsensusSeesNamespace(Namespace seen) {}

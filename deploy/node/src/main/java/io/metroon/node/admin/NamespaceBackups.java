@@ -2,7 +2,7 @@ package io.metroon.node.admin;
 
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.ServiceException;
-import io.metroon.namespace.tree.Namespace;
+import io.metroon.namespace.machine.Namespace;
 import io.metroon.node.backup.ContentWriter;
 import io.metroon.node.content.NodeContent;
 import io.metroon.node.namespace.ReplicatedNamespace;

@@ -1,8 +1,8 @@
 package io.metroon.node.archive;
 
 import io.metroon.namespace.Chunk;
+import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.store.NamespaceState;
-import io.metroon.namespace.tree.Namespace;
 import io.metroon.node.archive.Lineage.Relation;
 import io.metroon.node.config.ArchiveSettings;
 import io.metroon.node.content.NodeContent;

@@ -3,7 +3,7 @@ package io.metroon.node.archive;
 import io.metroon.namespace.Chunk;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.codec.CommandCodec;
-import io.metroon.namespace.tree.Namespace;
+import io.metroon.namespace.machine.Namespace;
 import java.util.List;
 
 /**

@@ -4,7 +4,7 @@ import io.metroon.content.ContentStore;
 import io.metroon.content.ContentStoreException;
 import io.metroon.content.ObjectStore;
 import io.metroon.namespace.Chunk;
-import io.metroon.namespace.tree.Namespace;
+import io.metroon.namespace.machine.Namespace;
 import io.metroon.node.config.ArchiveSettings;
 import io.metroon.node.content.NodeContent;
 import io.metroon.node.namespace.ReplicatedNamespace;

@@ -1,7 +1,7 @@
 package io.metroon.node.archive;
 
-import io.metroon.namespace.store.DamagedSnapshotException;
-import io.metroon.namespace.tree.Namespace;
+import io.metroon.namespace.dump.DamagedSnapshotException;
+import io.metroon.namespace.machine.Namespace;
 import io.metroon.node.status.ArchiveStatus;
 import java.io.IOException;
 import java.time.Instant;

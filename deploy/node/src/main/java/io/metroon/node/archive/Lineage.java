@@ -1,7 +1,7 @@
 package io.metroon.node.archive;
 
+import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.store.StateHeader;
-import io.metroon.namespace.tree.Namespace;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.metroon.node.archive;
 
-import io.metroon.namespace.tree.Namespace;
+import io.metroon.namespace.machine.Namespace;
 import io.metroon.node.namespace.ReplicatedNamespace;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -9,7 +9,7 @@ import io.metroon.gateway.content.ContentConfig;
 import io.metroon.gateway.facade.Facade;
 import io.metroon.namespace.Chunk;
 import io.metroon.namespace.RevisionedReply;
-import io.metroon.namespace.tree.Namespace;
+import io.metroon.namespace.machine.Namespace;
 import io.metroon.node.config.Address;
 import io.metroon.node.config.ContentSettings;
 import io.metroon.node.config.NodeConfig;

@@ -2,7 +2,7 @@ package io.metroon.node.namespace;
 
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.ServiceException;
-import io.metroon.namespace.tree.CommandFailedException;
+import io.metroon.namespace.machine.CommandFailedException;
 import io.metroon.replica.Replica;
 import java.time.Duration;
 import java.util.Arrays;

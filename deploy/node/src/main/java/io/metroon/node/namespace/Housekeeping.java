@@ -6,7 +6,7 @@ import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.TrashChange;
-import io.metroon.namespace.tree.Namespace;
+import io.metroon.namespace.machine.Namespace;
 import io.metroon.node.content.NodeContent;
 import io.metroon.replica.Replica;
 import io.metroon.replica.health.DiskSpace;

@@ -1,10 +1,10 @@
 package io.metroon.node.namespace;
 
 import io.metroon.namespace.Limits;
+import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.mapdb.MapDbRunFiles;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.store.SavedState;
-import io.metroon.namespace.tree.Namespace;
 import io.metroon.node.config.NodeDirectory;
 import io.metroon.replica.KeptStates;
 import io.metroon.replica.LossOfQuorumRecovery;
@@ -45,22 +45,22 @@ public final class KeptNamespaces implements KeptStates {
 
     @Override
     public byte[] note() {
-        return namespace.note();
+        return namespace.metadata();
     }
 
     @Override
     public void noteWith(Supplier<byte[]> notes) {
-        namespace.noteWith(notes);
+        namespace.metadataFrom(notes);
     }
 
     @Override
     public CompletableFuture<Void> keep() {
-        return namespace.keep();
+        return namespace.checkpoint();
     }
 
     @Override
     public List<Kept> kept() {
-        return namespace.kept().stream().<Kept>map(KeptNamespace::new).toList();
+        return namespace.checkpoints().stream().<Kept>map(KeptNamespace::new).toList();
     }
 
     @Override

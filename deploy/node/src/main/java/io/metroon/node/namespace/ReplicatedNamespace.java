@@ -6,6 +6,7 @@ import io.metroon.namespace.AccountChange;
 import io.metroon.namespace.ChangeWatch;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.ErrorCode;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.IdempotencyKey;
@@ -21,10 +22,10 @@ import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.TrashChange;
 import io.metroon.namespace.batch.SplitBatch;
 import io.metroon.namespace.codec.CommandCodec;
+import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.store.DamagedStoreException;
 import io.metroon.namespace.store.Digest;
 import io.metroon.namespace.store.NamespaceState;
-import io.metroon.namespace.tree.Namespace;
 import io.metroon.replica.KeptStates;
 import io.metroon.replica.ReadLevel;
 import io.metroon.replica.Replica;
@@ -122,7 +123,7 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
         if (serving == null) {
             return recovering();
         }
-        if (FeatureLevel.of(command) > namespace.featureLevel()) {
+        if (command.featureLevel() > namespace.featureLevel()) {
             return CompletableFuture.failedFuture(new ServiceException(
                     ServiceException.Kind.UNAVAILABLE,
                     "there can be users, snapshots and a trash when every member of the cluster has this release"));
@@ -148,7 +149,7 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
     /** Encodes a command for the log, with what every member supports. */
     byte[] encode(Command command, @Nullable IdempotencyKey key) {
         int level = namespace.featureLevel();
-        long clockMillis = level == FeatureLevel.FIRST ? 0 : nowMillis();
+        long clockMillis = Feature.LOG_CLOCK.isIn(level) ? nowMillis() : 0;
         return CommandCodec.encode(command, key, clockMillis, level);
     }
 
@@ -320,7 +321,7 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
      * writes.
      */
     public long clockMillis() {
-        return namespace.featureLevel() == FeatureLevel.FIRST
+        return !Feature.LOG_CLOCK.isIn(namespace.featureLevel())
                 ? Math.max(namespace.logClockMillis(), System.currentTimeMillis())
                 : nowMillis();
     }
@@ -366,7 +367,7 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
                 .map(member -> serving.machines().getOrDefault(member.node(), MachineReport.NONE))
                 .mapToInt(MachineReport::featureLevel)
                 .reduce(FeatureLevel.NEWEST, Math::min);
-        return Math.max(common, namespace.featureLevel());
+        return Math.max(FeatureLevel.isKnown(common) ? common : FeatureLevel.FIRST, namespace.featureLevel());
     }
 
     // ---- for the log ----

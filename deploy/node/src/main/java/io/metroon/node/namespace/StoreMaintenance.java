@@ -1,10 +1,10 @@
 package io.metroon.node.namespace;
 
+import io.metroon.namespace.dump.SnapshotWriter;
 import io.metroon.namespace.mapdb.MapDbRunFiles;
 import io.metroon.namespace.store.DamagedStoreException;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.store.SavedState;
-import io.metroon.namespace.store.SnapshotWriter;
 import io.metroon.namespace.store.StateHeader;
 import io.metroon.replica.Replica;
 import io.metroon.replica.health.DiskSpace;

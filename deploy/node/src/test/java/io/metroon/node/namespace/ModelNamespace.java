@@ -2,6 +2,7 @@ package io.metroon.node.namespace;
 
 import io.metroon.namespace.Command;
 import io.metroon.namespace.ErrorCode;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.IdempotencyKey;
 import io.metroon.namespace.Limits;
@@ -9,7 +10,7 @@ import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.codec.CommandCodec.Request;
-import io.metroon.namespace.tree.ModelTree;
+import io.metroon.namespace.machine.ModelTree;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,7 +69,7 @@ final class ModelNamespace {
         if (keyed.command() instanceof Command.RaiseLevel raise) {
             level = Math.max(level, raise.level());
         }
-        if (FeatureLevel.of(keyed.command()) > level) {
+        if (keyed.command().featureLevel() > level) {
             return slot + " EINVAL";
         }
         String admitted = tree.admit(keyed.command());
@@ -82,7 +83,7 @@ final class ModelNamespace {
         if (first != null && first.expiryMillis() > clockMillis) {
             return again(keyed, first.outcome());
         }
-        if (level >= FeatureLevel.THIRD && key.key().startsWith("session:")) {
+        if (Feature.SESSIONS.isIn(level) && key.key().startsWith("session:")) {
             return runNumbered(keyed, key.key(), expired);
         }
         Outcome outcome = decide(keyed.command());

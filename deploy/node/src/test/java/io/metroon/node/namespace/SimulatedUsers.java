@@ -11,7 +11,7 @@ import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
-import io.metroon.namespace.tree.RandomCommands;
+import io.metroon.namespace.machine.RandomCommands;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

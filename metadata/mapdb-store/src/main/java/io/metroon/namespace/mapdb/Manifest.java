@@ -32,8 +32,7 @@ import java.util.zip.CRC32C;
  * crc      = CRC32C(4), of everything before it or of a slice
  * </pre>
  *
- * The first state is the current one, the others are kept, newest first. Format 1 had one state: its head, and for each
- * run name, length (8) and the CRC32C of the whole file. Format 2 is like 3, but none of its runs is a {@link BlockTree}.
+ * The first state is the current one, the others are kept, newest first.
  *
  * @param runs of all states
  * @param states the current one first
@@ -47,14 +46,12 @@ record Manifest(List<Run> runs, List<State> states) {
 
     static final int FORMAT = 3;
 
-    private static final int FIRST_FORMAT = 1;
-    private static final int SECOND_FORMAT = 2;
     private static final byte[] MAGIC = {'M', 'E', 'T', 'R', 'O', 'O', 'N', 'R'};
 
     /**
      * A run's file.
      *
-     * @param checksums of its slices; in format 1 that of the whole file alone
+     * @param checksums of its slices
      */
     record Run(String name, int[] checksums) {}
 
@@ -100,12 +97,10 @@ record Manifest(List<Run> runs, List<State> states) {
 
     private static Manifest decode(ByteReader in) {
         int format = in.int32();
-        if (format == FIRST_FORMAT) {
-            return readFirstFormat(in);
+        if (format < FORMAT) {
+            throw UnknownFormatException.unreleased("namespace store format " + format);
         }
-        if (format != SECOND_FORMAT) {
-            UnknownFormatException.requireFormat("namespace store", format, FORMAT);
-        }
+        UnknownFormatException.requireFormat("namespace store", format, FORMAT);
         List<Run> runs = new ArrayList<>();
         for (int left = in.int32(); left > 0; left--) {
             runs.add(new Run(in.string(), numbers(in)));
@@ -125,19 +120,6 @@ record Manifest(List<Run> runs, List<State> states) {
             numbers.add(in.int32());
         }
         return numbers.build().toArray();
-    }
-
-    private static Manifest readFirstFormat(ByteReader in) {
-        StateHeader head = StateHeader.decode(in.bytes());
-        List<Run> runs = new ArrayList<>();
-        List<Integer> places = new ArrayList<>();
-        for (int left = in.int32(); left > 0; left--) {
-            String name = in.string();
-            in.int64();
-            places.add(runs.size());
-            runs.add(new Run(name, new int[] {in.int32()}));
-        }
-        return new Manifest(runs, List.of(new State(head, new byte[0], places)));
     }
 
     /** Replaces these files of a directory, one after the other. Durable when it returns. */

@@ -6,7 +6,6 @@ import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.SortedRows;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -23,8 +22,6 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.zip.CRC32C;
-import java.util.zip.CheckedInputStream;
 import org.jspecify.annotations.Nullable;
 import org.mapdb.DB;
 import org.mapdb.DBMaker;
@@ -131,30 +128,17 @@ final class RunFile implements SortedRows {
     /**
      * A file that exists.
      *
-     * @param checksums of its slices; an earlier release had one of the whole file, which is compared at once
+     * @param checksums of its slices
      * @param onDamage receives a message when a read finds damage
      * @throws IOException if it is missing, or has another length
      */
     static RunFile existing(Path path, int[] checksums, Consumer<String> onDamage) throws IOException {
         long bytes = Files.size(path);
-        if (checksums.length == 1 && bytes > 1 << CheckedVolume.SLICE_SHIFT) {
-            requireWhole(path, checksums[0]);
-            return new RunFile(path, CheckedVolume.checksums(path), onDamage);
-        }
+
         if (bytes != (long) checksums.length << CheckedVolume.SLICE_SHIFT) {
             throw new IOException(path + " has " + bytes + " bytes, not " + checksums.length + " MiB");
         }
         return new RunFile(path, checksums, onDamage);
-    }
-
-    private static void requireWhole(Path path, int checksum) throws IOException {
-        CRC32C crc = new CRC32C();
-        try (InputStream in = new CheckedInputStream(Files.newInputStream(path), crc)) {
-            in.transferTo(OutputStream.nullOutputStream());
-        }
-        if ((int) crc.getValue() != checksum) {
-            throw new IOException(path + " is damaged");
-        }
     }
 
     private Content content() {

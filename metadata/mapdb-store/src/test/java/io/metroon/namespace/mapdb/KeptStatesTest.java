@@ -3,13 +3,13 @@ package io.metroon.namespace.mapdb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.namespace.Limits;
+import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RunFiles;
 import io.metroon.namespace.store.SavedState;
 import io.metroon.namespace.store.SortedRows;
 import io.metroon.namespace.store.StateDigest;
-import io.metroon.namespace.tree.Namespace;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -55,28 +55,28 @@ class KeptStatesTest {
     void aKeptState_survivesChanges_mergesAndARestart() throws IOException {
         NamespaceStore store = open(20_000);
         Namespace namespace = new Namespace(store, Limits.DEFAULT);
-        namespace.noteWith(() -> new byte[] {7, (byte) namespace.revision()});
+        namespace.metadataFrom(() -> new byte[] {7, (byte) namespace.revision()});
         List<StateDigest> kept = new ArrayList<>();
         ByteArrayOutputStream expected = new ByteArrayOutputStream();
         for (int i = 0; i < 2_000; i++) {
             ReopenTest.create(namespace, "/d/f" + i);
             if (i % 500 == 100) {
-                namespace.keep().join();
+                namespace.checkpoint().join();
                 kept.add(0, namespace.digest());
             }
         }
-        Namespace.writeSnapshot(namespace.kept().get(3).state(), expected);
+        Namespace.writeSnapshot(namespace.checkpoints().get(3).state(), expected);
         store.close();
 
         Namespace reopened = new Namespace(open(), Limits.DEFAULT);
-        assertThat(reopened.note()).hasSize(2);
-        assertThat(reopened.kept()).extracting(KeptStatesTest::digest).isEqualTo(kept);
+        assertThat(reopened.metadata()).hasSize(2);
+        assertThat(reopened.checkpoints()).extracting(KeptStatesTest::digest).isEqualTo(kept);
         ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
-        Namespace.writeSnapshot(reopened.kept().get(3).state(), snapshot);
+        Namespace.writeSnapshot(reopened.checkpoints().get(3).state(), snapshot);
         assertThat(snapshot.toByteArray()).isEqualTo(expected.toByteArray());
 
         ReopenTest.create(reopened, "/after");
-        reopened.restore(reopened.kept().get(1));
+        reopened.restore(reopened.checkpoints().get(1));
         assertThat(reopened.digest()).isEqualTo(kept.get(1));
         assertThat(ReopenTest.exists(reopened, "/after")).isFalse();
         reopened.retain(revision -> revision == kept.get(1).revision());
@@ -85,7 +85,7 @@ class KeptStatesTest {
 
         Namespace last = new Namespace(open(), Limits.DEFAULT);
         assertThat(last.digest()).isEqualTo(kept.get(1));
-        assertThat(last.kept()).extracting(KeptStatesTest::digest).containsExactly(kept.get(1));
+        assertThat(last.checkpoints()).extracting(KeptStatesTest::digest).containsExactly(kept.get(1));
         last.close();
     }
 
@@ -93,14 +93,14 @@ class KeptStatesTest {
     void anAbandonedStore_stillHasItsKeptStates() {
         Namespace namespace = new Namespace(open(), Limits.DEFAULT);
         ReopenTest.create(namespace, "/right");
-        namespace.keep().join();
+        namespace.checkpoint().join();
         StateDigest right = namespace.digest();
         ReopenTest.create(namespace, "/wrong");
         namespace.abandon();
 
         Namespace reopened = new Namespace(open(), Limits.DEFAULT);
         assertThat(reopened.revision()).isZero();
-        reopened.restore(reopened.kept().get(0));
+        reopened.restore(reopened.checkpoints().get(0));
         assertThat(reopened.digest()).isEqualTo(right);
         reopened.close();
     }
@@ -117,7 +117,7 @@ class KeptStatesTest {
             ReopenTest.create(namespace, "/d/f" + i);
             states.add(namespace.digest());
             if (i % 100 == 50) {
-                namespace.keep().join();
+                namespace.checkpoint().join();
                 namespace.retain(revision -> revision > namespace.revision() - 150);
             }
         }
@@ -135,7 +135,7 @@ class KeptStatesTest {
                 assertThat(left.digest()).isEqualTo(states.get((int) revision - 1));
                 Namespace.writeSnapshot(left.state(), OutputStream.nullOutputStream());
             }
-            for (SavedState kept : left.kept()) {
+            for (SavedState kept : left.checkpoints()) {
                 assertThat(digest(kept)).isEqualTo(states.get((int) kept.revision() - 1));
                 Namespace.writeSnapshot(kept.state(), OutputStream.nullOutputStream());
             }

@@ -1,7 +1,7 @@
 package io.metroon.namespace.mapdb;
 
+import io.metroon.namespace.machine.ModelComparisonTest;
 import io.metroon.namespace.store.NamespaceStore;
-import io.metroon.namespace.tree.ModelComparisonTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

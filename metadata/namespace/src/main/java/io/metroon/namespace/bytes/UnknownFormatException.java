@@ -26,6 +26,13 @@ public final class UnknownFormatException extends RuntimeException {
                         + ": start this node with the release that the others run");
     }
 
+    /** What only builds between two releases wrote. */
+    public static UnknownFormatException unreleased(String what) {
+        return new UnknownFormatException(
+                what + " was never released: start the cluster with commit 894748ab, let it finish its restores, "
+                        + "then back it up and restore it with this release");
+    }
+
     /** Requires one format. */
     public static void requireFormat(String what, long found, long supported) {
         if (found != supported) {

@@ -6,12 +6,13 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.ErrorCode;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.IdempotencyKey;
 import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.RefusedException;
-import io.metroon.namespace.tree.Namespace;
+import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.wire.BatchMessage;
 import io.metroon.namespace.wire.CommandEnvelope;
 import io.metroon.namespace.wire.GuardedMessage;
@@ -55,12 +56,12 @@ public final class CommandCodec {
      * @param clockMillis the log clock's time, from {@link Namespace#nowMillis}; 0 for none
      * @param level the {@link FeatureLevel} in force. Fields of higher levels are left out, because members with an older
      *     release would refuse the command
-     * @throws IllegalArgumentException for a command of a {@linkplain FeatureLevel#of higher level}
+     * @throws IllegalArgumentException for a command of a {@linkplain Command#featureLevel higher level}
      */
     public static byte[] encode(Command command, @Nullable IdempotencyKey key, long clockMillis, int level) {
-        if (FeatureLevel.of(command) > level) {
+        if (command.featureLevel() > level) {
             // Without the field of the caller, for example, the command would have the rights of the system.
-            throw new IllegalArgumentException("the command needs feature level " + FeatureLevel.of(command));
+            throw new IllegalArgumentException("the command needs feature level " + command.featureLevel());
         }
         CommandEnvelope.Builder envelope =
                 CommandEnvelope.newBuilder().setFormat(FORMAT).setClockMillis(clockMillis);
@@ -185,7 +186,7 @@ public final class CommandCodec {
                 .setUser(key.user())
                 .setKey(key.key())
                 .setFingerprint(ByteString.copyFrom(key.fingerprint()))
-                .setClient(level >= FeatureLevel.THIRD ? key.client() : "")
+                .setClient(Feature.SESSIONS.isIn(level) ? key.client() : "")
                 .build();
     }
 

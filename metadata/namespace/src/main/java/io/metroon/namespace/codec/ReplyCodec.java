@@ -4,6 +4,7 @@ import io.metroon.namespace.Chunk;
 import io.metroon.namespace.DirectorySnapshot;
 import io.metroon.namespace.EntryType;
 import io.metroon.namespace.ErrorCode;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.LockState;
@@ -52,7 +53,7 @@ public final class ReplyCodec {
     /**
      * Encodes a reply for {@link #decode}.
      *
-     * @param level the feature level in force. From the second on, a refusal is stored as code and path without its
+     * @param level the feature level in force. With {@link Feature#BRIEF_REFUSALS} a refusal is stored as code and path without its
      *     message, so that releases with other messages have the same state
      */
     public static byte[] encode(Reply reply, int level) {
@@ -80,7 +81,7 @@ public final class ReplyCodec {
         if (reply instanceof Reply.Content content) {
             return bytes(content.stat(), level) + content.bytes().length;
         }
-        if (reply instanceof Reply.Chunked chunked && level >= FeatureLevel.ELEVENTH) {
+        if (reply instanceof Reply.Chunked chunked && Feature.BUDGETS.isIn(level)) {
             return bytes(chunked.stat(), level);
         }
         if (reply instanceof Reply.Listed listed) {
@@ -104,9 +105,7 @@ public final class ReplyCodec {
         bytes += (layout == null ? 0 : layout.length) + (target == null ? 0 : target.length);
         for (Map.Entry<String, byte[]> xattr : stat.xattrs().entrySet()) {
             bytes += xattr.getValue().length;
-            bytes += level < FeatureLevel.ELEVENTH
-                    ? 0
-                    : XATTR_BYTES + xattr.getKey().length();
+            bytes += Feature.BUDGETS.isIn(level) ? XATTR_BYTES + xattr.getKey().length() : 0;
         }
         return bytes;
     }
@@ -127,7 +126,9 @@ public final class ReplyCodec {
         } else if (reply instanceof Reply.Chunked chunked) {
             writeStat(bytes.int8(CHUNKED).int64(chunked.number()), chunked.stat());
         } else if (reply instanceof Reply.Staged staged) {
-            bytes.int8(STAGED).raw(staged.upload().key());
+            bytes.int8(STAGED)
+                    .int64(staged.upload().deadlineMillis())
+                    .int64(staged.upload().number());
         } else if (reply instanceof Reply.Extent extent) {
             bytes.int8(EXTENT).int64(extent.start()).int32(extent.chunks().size());
             extent.chunks().forEach(chunk -> chunk.write(bytes));
@@ -189,7 +190,7 @@ public final class ReplyCodec {
     }
 
     private static void writeRefusal(ByteWriter bytes, Refusal refusal, int level) {
-        boolean worded = level == FeatureLevel.FIRST;
+        boolean worded = !Feature.BRIEF_REFUSALS.isIn(level);
         bytes.int8(worded ? REFUSAL : REFUSAL_BY_CODE).string(refusal.code().name());
         if (worded) {
             bytes.string(refusal.detail());

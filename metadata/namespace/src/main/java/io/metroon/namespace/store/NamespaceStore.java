@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ordered tables of a {@link io.metroon.namespace.tree.Namespace}. Changes go into a tree in memory. When that gets
+ * The ordered tables of a {@link io.metroon.namespace.machine.Namespace}. Changes go into a tree in memory. When that gets
  * too large, a background thread writes it into a run: a sorted file that never changes. A crash loses only what is not
  * in a run yet, and the log has that.
  *
@@ -343,7 +343,7 @@ public final class NamespaceStore implements View, AutoCloseable {
      * @param rows of all tables in the order of a snapshot, with their places as keys. An exception from it passes
      *     through and leaves the store undefined: call {@link #clear}
      */
-    void load(Iterator<Row> rows) {
+    public void load(Iterator<Row> rows) {
         if (!below.under(recent.version(), empty).isEmpty()) {
             throw new IllegalStateException("the store is not empty");
         }

@@ -9,7 +9,7 @@ import java.security.NoSuchAlgorithmException;
  * Computes a {@link Digest}. The hash of a row is the first 128 bits of SHA-256 over table code (1), key length (4),
  * key and value. Adding or removing a row costs one hash. Not thread-safe.
  */
-final class RowDigest {
+public final class RowDigest {
     private final MessageDigest sha256 = sha256();
     private final byte[] prefix = new byte[5];
     private final byte[] hash = new byte[32];
@@ -24,7 +24,7 @@ final class RowDigest {
         }
     }
 
-    void add(Table table, byte[] key, byte[] value) {
+    public void add(Table table, byte[] key, byte[] value) {
         total = total.plus(hash(table, key, value));
     }
 
@@ -32,7 +32,7 @@ final class RowDigest {
         total = total.minus(hash(table, key, value));
     }
 
-    Digest total() {
+    public Digest total() {
         return total;
     }
 

@@ -10,7 +10,7 @@ import io.metroon.namespace.bytes.UnknownFormatException;
 public final class RowFormat {
     static final int FORMAT = 1;
     /** Bytes before the payload. */
-    static final int HEADER_BYTES = 9;
+    public static final int HEADER_BYTES = 9;
 
     private RowFormat() {}
 

@@ -1,6 +1,7 @@
 package io.metroon.namespace.store;
 
-import io.metroon.namespace.FeatureLevel;
+import io.metroon.namespace.Feature;
+import io.metroon.namespace.bytes.ByteWriter;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.function.Supplier;
@@ -11,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>the digest is the sum over exactly the rows in the store;
- *   <li>every value begins with the revision at which it took effect, in {@link Table#PAST} with that of the row it was;
+ *   <li>every value begins with the revision at which it took effect, in {@link Table#PREIMAGE} with that of the row it was;
  *   <li>after {@link #rollback} rows, digest and counters are those of the last {@link #savepoint};
- *   <li>from the eleventh feature level on, work {@link #within} a budget reads and writes at most one row more than that.
+ *   <li>with {@link Feature#BUDGETS}, work {@link #within} a budget reads and writes at most one row more than that.
  * </ul>
  *
  * Apply thread only. Other threads read a {@link NamespaceState}.
@@ -75,7 +76,7 @@ public final class Rows implements View {
     /** Counts the rows of work that ends by itself once the entry {@link #isSpent}; or doesn't count those that depend on a cache. */
     public <T> T counted(boolean counts, Supplier<T> work) {
         boolean outer = counting;
-        counting = counts && counters.level() >= FeatureLevel.ELEVENTH;
+        counting = counts && has(Feature.BUDGETS);
         try {
             return work.get();
         } finally {
@@ -139,6 +140,10 @@ public final class Rows implements View {
         return counters;
     }
 
+    public boolean has(Feature feature) {
+        return feature.isIn(counters.level());
+    }
+
     public void count(Counters changed) {
         counters = changed;
     }
@@ -169,7 +174,7 @@ public final class Rows implements View {
     }
 
     /**
-     * Sets a row. The value must begin with {@link #revision()}, except in {@link Table#PAST}. Returns the previous one, or
+     * Sets a row. The value must begin with {@link #revision()}, except in {@link Table#PREIMAGE}. Returns the previous one, or
      * null.
      */
     public byte @Nullable [] put(Table table, byte[] key, byte[] value) {
@@ -180,6 +185,38 @@ public final class Rows implements View {
             digest.add(table, key, value);
         }
         return before;
+    }
+
+    public byte @Nullable [] put(RowKey key, byte[] value) {
+        RowKey.Encoded encoded = key.encode();
+        return put(encoded.table(), encoded.bytes(), value);
+    }
+
+    public void putPayload(RowKey key, byte[] payload) {
+        put(key, RowFormat.of(revision, payload));
+    }
+
+    /** Sets a row without a payload. */
+    public void mark(RowKey key) {
+        put(key, RowFormat.empty(revision));
+    }
+
+    /** Sets a row that is one number. 0 has no row. */
+    public void putNumber(RowKey key, long number) {
+        if (number == 0) {
+            remove(key);
+        } else {
+            putPayload(key, ByteWriter.key(number));
+        }
+    }
+
+    public void add(RowKey key, long difference) {
+        putNumber(key, number(key) + difference);
+    }
+
+    public byte @Nullable [] remove(RowKey key) {
+        RowKey.Encoded encoded = key.encode();
+        return remove(encoded.table(), encoded.bytes());
     }
 
     /** Removes a row. Returns its value, or null if there was none. */

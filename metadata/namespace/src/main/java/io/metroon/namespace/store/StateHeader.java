@@ -43,7 +43,7 @@ public record StateHeader(long revision, long logClockMillis, Counters counters,
      * The format of the encoded header and of the snapshot that begins with it. Releases that don't support the level
      * refuse both.
      */
-    int format() {
+    public int format() {
         return counters.level() == FeatureLevel.FIRST ? FORMAT : FORMAT_WITH_LEVEL;
     }
 
@@ -64,7 +64,7 @@ public record StateHeader(long revision, long logClockMillis, Counters counters,
      * @param what the object with this format, for the message
      * @throws UnknownFormatException for an unknown format
      */
-    static int bytes(String what, int format) {
+    public static int bytes(String what, int format) {
         if (format != FORMAT) {
             UnknownFormatException.requireFormat(what, format, FORMAT_WITH_LEVEL);
         }

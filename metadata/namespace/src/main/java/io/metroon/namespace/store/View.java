@@ -7,6 +7,26 @@ import org.jspecify.annotations.Nullable;
 public interface View {
     byte @Nullable [] get(Table table, byte[] key);
 
+    default byte @Nullable [] get(RowKey key) {
+        RowKey.Encoded encoded = key.encode();
+        return get(encoded.table(), encoded.bytes());
+    }
+
+    default boolean contains(RowKey key) {
+        return get(key) != null;
+    }
+
+    /** The number with which the payload of a row begins; 0 if there is no such row. */
+    default long number(RowKey key) {
+        byte[] value = get(key);
+        return value == null ? 0 : RowFormat.payload(value).int64();
+    }
+
+    default Lookahead<Row> scan(RowKey from, int prefixBytes) {
+        RowKey.Encoded encoded = from.encode();
+        return scan(encoded.table(), encoded.bytes(), prefixBytes);
+    }
+
     /** The rows from a key on, inclusive, in unsigned order of keys. */
     Iterator<Row> scan(Table table, byte[] from);
 

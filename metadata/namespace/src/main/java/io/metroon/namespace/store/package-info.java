@@ -1,4 +1,4 @@
-/** Storage of the tree: rows in memory and in sorted files, states that never change, and snapshots. */
+/** Storage of the tree: rows in memory and in sorted files, and states that never change. */
 @NullMarked
 package io.metroon.namespace.store;
 

@@ -27,11 +27,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param rights of each subject, 0 to 7
  */
-record Acl(SortedMap<Subject, Integer> rights) {
+public record Acl(SortedMap<Subject, Integer> rights) {
     /** The attribute that holds the list of an entry. */
-    static final String ACCESS = "system.acl";
+    public static final String ACCESS = "system.acl";
     /** The attribute of a directory that holds the list of its new entries. */
-    static final String DEFAULT = "system.acl.default";
+    public static final String DEFAULT = "system.acl.default";
 
     private static final int ENTRIES_MAX = 64;
     private static final int ENTRY_HEAP_BYTES = 110;
@@ -101,7 +101,7 @@ record Acl(SortedMap<Subject, Integer> rights) {
      *
      * @throws RefusedException EINVAL if it is none
      */
-    static Acl parse(byte[] text) {
+    public static Acl parse(byte[] text) {
         SortedMap<Subject, Integer> rights = new TreeMap<>();
         for (String line : new String(text, StandardCharsets.UTF_8).strip().split("\n", -1)) {
             String[] parts = line.split(":", -1);
@@ -152,7 +152,7 @@ record Acl(SortedMap<Subject, Integer> rights) {
     }
 
     /** The text that {@link #parse} reads. */
-    byte[] text() {
+    public byte[] text() {
         StringBuilder text = new StringBuilder();
         rights.forEach((subject, bits) -> {
             text.append(subject.kind().word).append(':').append(subject.name()).append(':');
@@ -170,20 +170,20 @@ record Acl(SortedMap<Subject, Integer> rights) {
     }
 
     /** Heap that it takes, approximately. */
-    int heapBytes() {
+    public int heapBytes() {
         return rights.keySet().stream()
                 .mapToInt(subject -> ENTRY_HEAP_BYTES + 2 * subject.name().length())
                 .sum();
     }
 
     /** A mode with the rights of this list. */
-    int mode(int before) {
+    public int mode(int before) {
         int group = rights.getOrDefault(MASK, rightsOf(GROUP));
         return (before & ~0777) | rightsOf(OWNER) << 6 | group << 3 | rightsOf(OTHER);
     }
 
     /** A mode after the removal of this list: the owning group keeps what it could do. */
-    int modeWithout(int before) {
+    public int modeWithout(int before) {
         return (before & ~0070) | (rightsOf(GROUP) & rights.getOrDefault(MASK, 7)) << 3;
     }
 
@@ -192,7 +192,7 @@ record Acl(SortedMap<Subject, Integer> rights) {
     }
 
     /** This list after a change of the mode. */
-    Acl after(int mode) {
+    public Acl after(int mode) {
         return combined(mode, (before, bits) -> bits);
     }
 
@@ -210,7 +210,7 @@ record Acl(SortedMap<Subject, Integer> rights) {
     }
 
     /** Whether a caller who isn't the owner has all of the wanted rights. */
-    boolean grants(Caller caller, String owningGroup, int wanted) {
+    public boolean grants(Caller caller, String owningGroup, int wanted) {
         int mask = rights.getOrDefault(MASK, 7);
         Integer own = rights.get(new Subject(Kind.USER, caller.user()));
         if (own != null) {

@@ -1,22 +1,13 @@
 package io.metroon.namespace.tree;
 
 import io.metroon.namespace.Attributes;
-import io.metroon.namespace.Command;
-import io.metroon.namespace.Condition;
 import io.metroon.namespace.EntryType;
 import io.metroon.namespace.ErrorCode;
-import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.FilePath;
-import io.metroon.namespace.IdempotencyKey;
 import io.metroon.namespace.Limits;
-import io.metroon.namespace.LockState;
-import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.RefusedException;
-import io.metroon.namespace.batch.SplitBatch;
-import io.metroon.namespace.store.Budget;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -24,25 +15,20 @@ import org.jspecify.annotations.Nullable;
  * The checks whose failure is a {@link Refusal}. Each returns what it checked or throws {@link RefusedException}. A
  * corrupt tree is an {@link IllegalStateException} instead.
  */
-final class Checks {
+public final class Checks {
     /** The largest file size. JSON numbers are exact up to it. */
-    static final long SIZE_MAX = (1L << 53) - 1;
+    public static final long SIZE_MAX = (1L << 53) - 1;
 
-    private static final long COPIED_BYTES_MAX = 1L << 36;
     private static final int MODE_MAX = 07777;
     private static final int TARGET_BYTES_MAX = 4095;
     private static final int PRINCIPAL_BYTES_MAX = 255;
     private static final int XATTR_NAME_BYTES_MAX = 255;
-    private static final int GLOB_CHARS_MAX = 1024;
-    private static final int KEY_CHARS_MAX = 255;
-    private static final int RECLAIM_ENTRIES_MAX = 10_000;
-    private static final int PAGE_ENTRIES_MAX = 10_000;
 
     private Checks() {}
 
     // Entries
 
-    static Dentry requireDentry(LookupResult place) {
+    public static Dentry requireDentry(LookupResult place) {
         Dentry dentry = place.dentry();
         if (dentry == null) {
             throw refused(ErrorCode.ENOENT, place.path(), "no such file or directory");
@@ -50,7 +36,7 @@ final class Checks {
         return dentry;
     }
 
-    static Dentry requireDirectory(LookupResult place) {
+    public static Dentry requireDirectory(LookupResult place) {
         Dentry dentry = requireDentry(place);
         if (!dentry.isDirectory()) {
             throw refused(ErrorCode.ENOTDIR, place.path(), "not a directory");
@@ -59,7 +45,7 @@ final class Checks {
     }
 
     /** The name of an entry. Only the root, or a symlink to {@code .} or {@code ..}, has none. */
-    static byte[] requireName(LookupResult place) {
+    public static byte[] requireName(LookupResult place) {
         byte[] name = place.name();
         if (name == null) {
             throw refused(ErrorCode.EBUSY, place.path(), "the root directory stays where it is");
@@ -67,19 +53,13 @@ final class Checks {
         return name;
     }
 
-    static void requireFile(LookupResult place) {
+    public static void requireFile(LookupResult place) {
         EntryType type = requireDentry(place).type();
         if (type == EntryType.DIRECTORY) {
             throw refused(ErrorCode.EISDIR, place.path(), "is a directory");
         }
         if (type != EntryType.FILE) {
             throw refused(ErrorCode.EINVAL, place.path(), "not a regular file");
-        }
-    }
-
-    static void requireEmpty(TreeView tree, FilePath path, long directory) {
-        if (!tree.isEmpty(directory)) {
-            throw refused(ErrorCode.ENOTEMPTY, path, "the directory is not empty");
         }
     }
 
@@ -103,58 +83,10 @@ final class Checks {
         return target;
     }
 
-    // Preconditions
-
-    static void requireCondition(Tree tree, Condition condition, FilePath path, @Nullable Inode inode) {
-        List<Condition.Tag> wanted = condition.ifMatch();
-        if (wanted != null && (inode == null || !matchesAny(tree, wanted, inode))) {
-            throw refused(ErrorCode.ECONDITION, path, "the entry is not in the state that If-Match names");
-        }
-        List<Condition.Tag> unwanted = condition.ifNoneMatch();
-        if (unwanted != null && inode != null) {
-            requireNoMatch(tree, unwanted, path, inode);
-        }
-    }
-
-    private static void requireNoMatch(Tree tree, List<Condition.Tag> unwanted, FilePath path, Inode inode) {
-        if (unwanted.contains(Condition.Tag.ANY)) {
-            throw new RefusedException(new Refusal(ErrorCode.EEXIST, path + ": exists already", path, true));
-        }
-        if (matchesAny(tree, unwanted, inode)) {
-            throw refused(ErrorCode.ECONDITION, path, "the entry is in a state that If-None-Match names");
-        }
-    }
-
-    private static boolean matchesAny(Tree tree, List<Condition.Tag> tags, Inode inode) {
-        return tags.stream().anyMatch(tag -> tag.equals(Condition.Tag.ANY) || matches(tree, tag, inode));
-    }
-
-    static boolean matches(Tree tree, Condition.Tag tag, Inode inode) {
-        long version = tag.content() ? inode.contentVersion() : inode.version();
-        return tag.version() == version
-                && (inode.alias() != 0
-                        ? tag.inode() == inode.alias()
-                        : tree.unwritten().numberNow(tag.inode()) == inode.number());
-    }
-
-    static void requireVersion(@Nullable Long version, FilePath path, @Nullable Inode inode) {
-        if (version != null && (inode == null || inode.version() != version)) {
-            String found = inode == null ? "nothing is there" : "it has version " + inode.version();
-            throw refused(ErrorCode.ECONDITION, path, "not at version " + version + ": " + found);
-        }
-    }
-
     // Arguments
 
-    /** Refuses what releases that support only a lower level refuse as unknown. */
-    static void requireKnown(Command command, int level) {
-        if (FeatureLevel.of(command) > level) {
-            throw invalid("this command needs feature level " + FeatureLevel.of(command));
-        }
-    }
-
     /** Checks what doesn't depend on the tree. */
-    static void requireLegal(Attributes attributes, EntryType type, Limits limits) {
+    public static void requireLegal(Attributes attributes, EntryType type, Limits limits) {
         requireMode(attributes.mode());
         requirePrincipal("owner", attributes.owner());
         requirePrincipal("group", attributes.group());
@@ -225,7 +157,7 @@ final class Checks {
     }
 
     /** A symlink must have a target, and other types must not. */
-    static void requireLegalTarget(EntryType type, byte @Nullable [] target) {
+    public static void requireLegalTarget(EntryType type, byte @Nullable [] target) {
         if ((type == EntryType.SYMLINK) != (target != null)) {
             throw invalid("a symlink has a target, and nothing else has");
         }
@@ -246,126 +178,18 @@ final class Checks {
         }
     }
 
-    static void requireContentFits(FilePath path, long bytes, Limits limits) {
+    public static void requireContentFits(FilePath path, long bytes, Limits limits) {
         if (bytes > limits.contentBytesMax()) {
             throw refused(
                     ErrorCode.EFBIG, path, "the namespace holds at most " + limits.contentBytesMax() + " bytes a file");
         }
     }
 
-    static void requireKey(IdempotencyKey key) {
-        boolean visible = key.key().chars().allMatch(c -> c > ' ' && c < 0x7F);
-        if (key.key().isEmpty() || key.key().length() > KEY_CHARS_MAX || !visible) {
-            throw invalid("an idempotency key has 1 to " + KEY_CHARS_MAX + " visible ASCII characters");
-        }
-        if (key.user().length() > KEY_CHARS_MAX || key.fingerprint().length > KEY_CHARS_MAX) {
-            throw invalid("the user and the fingerprint of an idempotency key have at most " + KEY_CHARS_MAX);
-        }
-    }
-
-    static void requireBatchBound(Command.Batch batch, Limits limits) {
-        if (batch.items().size() > limits.batchItemsMax()) {
-            throw new RefusedException(
-                    ErrorCode.E2BIG, "a batch has at most " + limits.batchItemsMax() + " operations");
-        }
-    }
-
-    static void requireTransaction(Command.Transaction transaction, Limits limits) {
-        List<Command> commands = transaction.commands();
-        if (commands.isEmpty()) {
-            throw invalid("a transaction has a command");
-        }
-        if (commands.size() > limits.batchItemsMax()) {
-            throw new RefusedException(
-                    ErrorCode.E2BIG, "a transaction has at most " + limits.batchItemsMax() + " commands");
-        }
-        if (!commands.stream().allMatch(Checks::standsAlone)) {
-            throw invalid("a transaction holds commands that change the tree and stand alone");
-        }
-    }
-
-    private static boolean standsAlone(Command command) {
-        return command instanceof Command.Create
-                || command instanceof Command.PutContent
-                || command instanceof Command.PutChunks
-                || command instanceof Command.SetAttributes
-                || command instanceof Command.Delete
-                || command instanceof Command.Rename
-                || command instanceof Command.Copy;
-    }
-
-    static void requireReplyFits(long replyBytes) {
-        if (replyBytes > SplitBatch.REPLY_BYTES_MAX) {
-            throw new RefusedException(
-                    ErrorCode.E2BIG, "the replies of one transaction pass " + SplitBatch.REPLY_BYTES_MAX + " bytes");
-        }
-    }
-
-    /** The refusal of a command that exceeds {@link Budget#COMMAND}. */
-    static Refusal overBudget() {
-        return new Refusal(
-                ErrorCode.E2BIG,
-                "one step reads at most " + Budget.COMMAND.rows() + " rows and writes " + (Budget.COMMAND.bytes() >> 20)
-                        + " MiB, copies for snapshots included: send this change in parts",
-                null);
-    }
-
-    static void requireLock(Command.Lock lock) {
-        boolean visible = lock.token().chars().allMatch(c -> c > ' ' && c < 0x7F);
-        if (lock.token().isEmpty() || lock.token().length() > KEY_CHARS_MAX || !visible) {
-            throw invalid("a lock token has 1 to " + KEY_CHARS_MAX + " visible ASCII characters");
-        }
-        if (lock.owner().length > LockState.OWNER_BYTES_MAX) {
-            throw new RefusedException(
-                    ErrorCode.E2BIG, "the owner of a lock has at most " + LockState.OWNER_BYTES_MAX + " bytes");
-        }
-        requireLockTimeout(lock.timeoutMillis());
-    }
-
-    static void requireLockTimeout(long millis) {
-        if (millis < LockState.TIMEOUT_MILLIS_MIN || millis > LockState.TIMEOUT_MILLIS_MAX) {
-            throw invalid("a lock lives from a second to a week");
-        }
-    }
-
-    static void requireReclaimBound(int entriesMax) {
-        if (entriesMax < 1 || entriesMax > RECLAIM_ENTRIES_MAX) {
-            throw invalid("housekeeping frees 1 to " + RECLAIM_ENTRIES_MAX + " entries at a time");
-        }
-    }
-
-    /** A copy adds a reference to every chunk, at about 3 microseconds each. */
-    static void requireCopyable(FilePath path, Inode source) {
-        if (source.size() > COPIED_BYTES_MAX) {
-            throw refused(ErrorCode.EFBIG, path, "at most " + COPIED_BYTES_MAX + " bytes are copied in one step");
-        }
-    }
-
-    static void requireRetention(long retentionMillis) {
-        if (retentionMillis < 0) {
-            throw invalid("the retention of replaced content must not be negative");
-        }
-    }
-
-    static void requirePageBound(int limit) {
-        if (limit < 1 || limit > PAGE_ENTRIES_MAX) {
-            throw invalid("a page has 1 to " + PAGE_ENTRIES_MAX + " entries");
-        }
-    }
-
-    static void requirePage(Query.GetPage page) {
-        requirePageBound(page.limit());
-        String glob = page.glob();
-        if (glob != null && glob.length() > GLOB_CHARS_MAX) {
-            throw invalid("a glob has at most " + GLOB_CHARS_MAX + " characters");
-        }
-    }
-
-    static RefusedException invalid(String detail) {
+    public static RefusedException invalid(String detail) {
         return new RefusedException(ErrorCode.EINVAL, detail);
     }
 
-    static RefusedException refused(ErrorCode code, FilePath path, String detail) {
+    public static RefusedException refused(ErrorCode code, FilePath path, String detail) {
         return RefusedException.at(code, path, path + ": " + detail);
     }
 }

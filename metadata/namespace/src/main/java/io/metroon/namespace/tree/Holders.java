@@ -11,32 +11,32 @@ import java.util.function.LongBinaryOperator;
  * Whose snapshots need the rows of a directory: the inodes of directories at or above it, now or earlier, each with the revision of
  * its newest snapshot that does. Immutable.
  */
-record Holders(SortedMap<Long, Long> revisions) {
+public record Holders(SortedMap<Long, Long> revisions) {
     /** No snapshot needs the rows. */
-    static final Holders NONE = new Holders(Collections.emptySortedMap());
+    public static final Holders NONE = new Holders(Collections.emptySortedMap());
 
     /** Collects holders. */
-    static final class Collector {
+    public static final class Collector {
         private final SortedMap<Long, Long> found = new TreeMap<>();
 
         /** Adds a snapshot of a directory; 0 for none. */
-        void add(long directory, long revision) {
+        public void add(long directory, long revision) {
             if (revision > 0) {
                 found.merge(directory, revision, Math::max);
             }
         }
 
-        Holders done() {
+        public Holders done() {
             return found.isEmpty() ? NONE : new Holders(Collections.unmodifiableSortedMap(found));
         }
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return revisions.isEmpty();
     }
 
     /** The revision of the newest snapshot; 0 if there is none. */
-    long newest() {
+    public long newest() {
         long newest = 0;
         for (long revision : revisions.values()) {
             newest = Math.max(newest, revision);
@@ -45,7 +45,7 @@ record Holders(SortedMap<Long, Long> revisions) {
     }
 
     /** These and others. */
-    Holders and(Holders others) {
+    public Holders and(Holders others) {
         Collector all = new Collector();
         revisions.forEach(all::add);
         others.revisions.forEach(all::add);
@@ -53,18 +53,18 @@ record Holders(SortedMap<Long, Long> revisions) {
     }
 
     /** These with other revisions, from directory and revision; without those where it is 0. */
-    Holders map(LongBinaryOperator revision) {
+    public Holders map(LongBinaryOperator revision) {
         Collector changed = new Collector();
         revisions.forEach((directory, before) -> changed.add(directory, revision.applyAsLong(directory, before)));
         return changed.done();
     }
 
-    void write(ByteWriter bytes) {
+    public void write(ByteWriter bytes) {
         bytes.varint(revisions.size());
         revisions.forEach((directory, revision) -> bytes.varint(directory).varint(revision));
     }
 
-    static Holders read(ByteReader in) {
+    public static Holders read(ByteReader in) {
         Collector read = new Collector();
         for (long count = in.varint(); count > 0; count--) {
             read.add(in.varint(), in.varint());

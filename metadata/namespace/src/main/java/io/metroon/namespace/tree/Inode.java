@@ -1,5 +1,6 @@
 package io.metroon.namespace.tree;
 
+import io.metroon.namespace.Caller;
 import io.metroon.namespace.EntryType;
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Stat;
@@ -7,8 +8,13 @@ import io.metroon.namespace.Stat.ContentState;
 import io.metroon.namespace.bytes.ByteReader;
 import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.store.RowFormat;
+import io.metroon.namespace.store.RowKey;
 import io.metroon.namespace.store.Table;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,12 +30,12 @@ import org.jspecify.annotations.Nullable;
  * @param hasLayout whether there is a row in {@link Table#LAYOUT}
  * @param target the text of a symlink, otherwise absent
  * @param contentNumber the key of a CHUNKED file's content in {@link Table#EXTENT}, otherwise 0
- * @param reach how long the paths below a directory are
+ * @param bounds how long the paths below a directory are
  * @param holders whose snapshots need what is below a directory, apart from those at and above it
- * @param name of a directory, since the fifth feature level; absent for the root
- * @param alias the number that users see, if a large restore made the inode ({@link RestoredNumbers}); otherwise 0
+ * @param name of a directory; absent for the root, and for one that got it without {@link Feature#PATH_BOUNDS}
+ * @param alias the number that users see, if a large restore made the inode ; otherwise 0
  */
-record Inode(
+public record Inode(
         long number,
         EntryType type,
         boolean hasRow,
@@ -49,7 +55,7 @@ record Inode(
         boolean hasLayout,
         byte @Nullable [] target,
         long contentNumber,
-        Reach reach,
+        PathBounds bounds,
         Holders holders,
         byte @Nullable [] name,
         long alias) {
@@ -57,7 +63,7 @@ record Inode(
     private static final int XATTRS = 2;
     private static final int LAYOUT = 4;
     private static final int CHUNKED = 8;
-    private static final int REACH = 16;
+    private static final int BOUNDS = 16;
     private static final int HOLDERS = 32;
     private static final int NAMED = 64;
     private static final int ALIAS = 128;
@@ -68,48 +74,48 @@ record Inode(
     private static final int HOLDER_HEAP_BYTES = 80;
 
     /** The inode number that users see. */
-    long shownNumber() {
+    public long shownNumber() {
         return alias == 0 ? number : alias;
     }
 
     /** Heap that it takes, approximately. */
-    int heapBytes() {
+    public int heapBytes() {
         int texts = 2 * (owner.length() + group.length())
                 + (target == null ? 0 : target.length)
                 + (name == null ? 0 : name.length);
         return HEAP_BYTES + texts + HOLDER_HEAP_BYTES * holders.revisions().size();
     }
 
-    boolean isDirectory() {
+    public boolean isDirectory() {
         return type == EntryType.DIRECTORY;
     }
 
-    boolean isFile() {
+    public boolean isFile() {
         return type == EntryType.FILE;
     }
 
     /** Whether there is a row in {@link Table#CONTENT}. */
-    boolean hasContentRow() {
+    public boolean hasContentRow() {
         return isFile() && content == ContentState.INLINE && size > 0;
     }
 
     /** The size of the content that this cluster stores. */
-    long storedBytes() {
+    public long storedBytes() {
         return content == ContentState.ABSENT ? 0 : size;
     }
 
     /** Whether the bytes are in chunks. */
-    boolean isChunked() {
+    public boolean isChunked() {
         return content == ContentState.CHUNKED;
     }
 
     /** An entry for this inode, without its attributes. */
-    Dentry dentry() {
+    public Dentry dentry() {
         return new Dentry(number, type);
     }
 
     /** The attributes for a reply. */
-    Stat stat(FilePath path, Map<String, byte[]> xattrs, byte @Nullable [] layout) {
+    public Stat stat(FilePath path, Map<String, byte[]> xattrs, byte @Nullable [] layout) {
         return new Stat(
                 path,
                 shownNumber(),
@@ -136,8 +142,8 @@ record Inode(
     }
 
     /** The value of the row in {@link Table#INODE}. */
-    byte[] encode(long revision) {
-        int flags = flags() | (reach.equals(Reach.NONE) ? 0 : REACH);
+    public byte[] encode(long revision) {
+        int flags = flags() | (bounds.equals(PathBounds.NONE) ? 0 : BOUNDS);
         flags |= (holders.isEmpty() ? 0 : HOLDERS) | (name == null ? 0 : NAMED);
         ByteWriter bytes = RowFormat.begin(revision, 96).int8(type.code()).int8(flags);
         bytes.int16(mode).int32(nlink).int64(size);
@@ -147,8 +153,8 @@ record Inode(
         if (isChunked()) {
             bytes.int64(contentNumber);
         }
-        if ((flags & REACH) != 0) {
-            bytes.int8(reach.nameBytes()).int16(reach.names()).int16(reach.bytes());
+        if ((flags & BOUNDS) != 0) {
+            bytes.int8(bounds.nameBytes()).int16(bounds.names()).int16(bounds.bytes());
         }
         if (!holders.isEmpty()) {
             holders.write(bytes);
@@ -162,7 +168,7 @@ record Inode(
         return bytes.toBytes();
     }
 
-    static Inode decode(long number, byte[] value) {
+    public static Inode decode(long number, byte[] value) {
         ByteReader in = RowFormat.payload(value);
         EntryType type = EntryType.ofCode(in.int8());
         int flags = in.int8();
@@ -186,7 +192,7 @@ record Inode(
                 (flags & LAYOUT) != 0,
                 in.optionalBytes(),
                 (flags & CHUNKED) != 0 ? in.int64() : 0,
-                (flags & REACH) != 0 ? new Reach(in.int8(), in.int16(), in.int16()) : Reach.NONE,
+                (flags & BOUNDS) != 0 ? new PathBounds(in.int8(), in.int16(), in.int16()) : PathBounds.NONE,
                 (flags & HOLDERS) != 0 ? Holders.read(in) : Holders.NONE,
                 (flags & NAMED) != 0 ? in.raw(in.int8()) : null,
                 (flags & ALIAS) != 0 ? in.varint() : 0);
@@ -246,7 +252,7 @@ record Inode(
                 (flags & LAYOUT) != 0,
                 type == EntryType.SYMLINK ? in.rest() : null,
                 contentNumber,
-                Reach.NONE,
+                PathBounds.NONE,
                 Holders.NONE,
                 null,
                 alias);
@@ -260,107 +266,84 @@ record Inode(
     }
 
     /** A draft of the next state, with a new version and change time. */
-    Draft change(long revision, long nowNanos) {
+    public Draft change(long revision, long nowNanos) {
         Draft draft = new Draft(this);
         draft.version = Math.max(revision, version + 1);
         draft.ctimeNanos = nowNanos;
         return draft;
     }
 
-    /** The same inode with another reach. Not a change of the entry: its version stays. */
-    Inode with(Reach known) {
-        Draft draft = new Draft(this);
-        draft.reach = known;
-        return draft.done();
+    /** A draft that keeps version and change time. */
+    public Draft draft() {
+        return new Draft(this);
     }
 
-    /** The same directory after it left another one. Not a change of the entry. */
-    Inode with(Holders known) {
-        Draft draft = new Draft(this);
-        draft.holders = known;
-        return draft.done();
-    }
-
-    /** The same directory as if it had another parent. */
-    Inode below(long directory) {
-        Draft draft = new Draft(this);
-        draft.parent = directory;
-        return draft.done();
-    }
-
-    /** The same inode as if it had no extended attributes. */
-    Inode withoutXattrs() {
-        Draft draft = new Draft(this);
-        draft.hasXattrs = false;
-        return draft.done();
-    }
-
-    /** The same directory with its name. Not a change of the entry. */
-    Inode named(byte[] known) {
-        Draft draft = new Draft(this);
-        draft.name = known;
-        return draft.done();
+    /** The rows of its content, extended attributes and layout. */
+    public List<RowKey> dependentRows() {
+        List<RowKey> keys = new ArrayList<>();
+        if (hasContentRow()) {
+            keys.add(new TreeKey.Content(number));
+        }
+        if (hasXattrs) {
+            keys.add(new TreeKey.Xattrs(number));
+        }
+        if (hasLayout) {
+            keys.add(new TreeKey.Layout(number));
+        }
+        return keys;
     }
 
     /** A new inode, with all times now and both versions equal to the revision. */
-    static Draft create(long number, EntryType type, long revision, long nowNanos) {
-        int mode = type == EntryType.FILE ? 0644 : type == EntryType.DIRECTORY ? 0755 : 0777;
-        return new Draft(new Inode(
-                number,
-                type,
-                false,
-                mode,
-                1,
-                0,
-                nowNanos,
-                nowNanos,
-                nowNanos,
-                revision,
-                revision,
-                0,
-                "root",
-                "root",
-                ContentState.INLINE,
-                false,
-                false,
-                null,
-                0,
-                Reach.NONE,
-                Holders.NONE,
-                null,
-                0));
+    public static Draft create(long number, EntryType type, long revision, long nowNanos) {
+        Draft draft = new Draft(number, type, false);
+        draft.mode = type == EntryType.FILE ? 0644 : type == EntryType.DIRECTORY ? 0755 : 0777;
+        draft.version = revision;
+        draft.atimeNanos = nowNanos;
+        draft.ctimeNanos = nowNanos;
+        draft.bytesChanged();
+        return draft;
     }
 
-    /** A mutable copy of an inode. */
-    static final class Draft {
+    /** The next state of an inode, with the rows that change with it. Nothing is stored until the tree writes it. */
+    public static final class Draft {
         private final long number;
-        final EntryType type;
+        public final EntryType type;
         private final boolean hasRow;
-        int mode;
-        int nlink;
-        long size;
-        long atimeNanos;
-        long mtimeNanos;
-        long ctimeNanos;
-        long version;
-        long contentVersion;
-        long parent;
-        String owner;
-        String group;
-        ContentState content;
-        boolean hasXattrs;
+        public int mode;
+        public int nlink = 1;
+        public long size;
+        public long atimeNanos;
+        public long mtimeNanos;
+        public long ctimeNanos;
+        public long version;
+        public long contentVersion;
+        public long parent;
+        public String owner = Caller.ROOT;
+        public String group = Caller.ROOT;
+        ContentState content = ContentState.INLINE;
+        public boolean hasXattrs;
         boolean hasLayout;
-        byte @Nullable [] target;
+        public byte @Nullable [] target;
         long contentNumber;
-        Reach reach;
-        Holders holders;
-        long alias;
-        private byte @Nullable [] name;
+        public PathBounds bounds = PathBounds.NONE;
+        public Holders holders = Holders.NONE;
+        public long alias;
+        byte @Nullable [] name;
+
+        /** Payloads of {@link #dependentRows} that change; null for a row that goes. */
+        final Map<RowKey, byte @Nullable []> payloads = new LinkedHashMap<>();
+
+        /** The content in chunks that it no longer has; 0 for none. */
+        long releasedContent;
+
+        private Draft(long number, EntryType type, boolean hasRow) {
+            this.number = number;
+            this.type = type;
+            this.hasRow = hasRow;
+        }
 
         private Draft(Inode inode) {
-            number = inode.number;
-            type = inode.type;
-            hasRow = inode.hasRow;
+            this(inode.number, inode.type, inode.hasRow);
             mode = inode.mode;
             nlink = inode.nlink;
             size = inode.size;
@@ -377,23 +360,40 @@ record Inode(
             hasLayout = inode.hasLayout;
             target = inode.target;
             contentNumber = inode.contentNumber;
-            reach = inode.reach;
+            bounds = inode.bounds;
             holders = inode.holders;
             name = inode.name;
             alias = inode.alias;
         }
 
-        long number() {
+        public long number() {
             return number;
         }
 
         /** Marks the content as changed too. */
-        void bytesChanged() {
+        public void bytesChanged() {
             contentVersion = version;
             mtimeNanos = ctimeNanos;
         }
 
-        Inode done() {
+        public void setXattrs(SortedMap<String, byte[]> xattrs) {
+            if (hasXattrs || !xattrs.isEmpty()) {
+                ByteWriter bytes = new ByteWriter(256);
+                xattrs.forEach((key, value) -> bytes.string(key).bytes(value));
+                hasXattrs = !xattrs.isEmpty();
+                payloads.put(new TreeKey.Xattrs(number), hasXattrs ? bytes.toBytes() : null);
+            }
+        }
+
+        /** Sets or removes the layout. */
+        public void setLayout(byte @Nullable [] layout) {
+            if (hasLayout || layout != null) {
+                hasLayout = layout != null;
+                payloads.put(new TreeKey.Layout(number), layout);
+            }
+        }
+
+        public Inode done() {
             return new Inode(
                     number,
                     type,
@@ -414,7 +414,7 @@ record Inode(
                     hasLayout,
                     target,
                     contentNumber,
-                    reach,
+                    bounds,
                     holders,
                     name,
                     alias);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param dentry the entry; absent if the name is free
  * @param above the entry that is the directory, for the real path; absent for the root, and where nobody asks for the real path
  */
-record LookupResult(
+public record LookupResult(
         FilePath path,
         long directory,
         byte @Nullable [] name,
@@ -22,12 +22,12 @@ record LookupResult(
         @Nullable LookupResult above) {
 
     /** A place whose real path nobody asks for. */
-    LookupResult(FilePath path, long directory, byte @Nullable [] name, @Nullable Dentry dentry) {
+    public LookupResult(FilePath path, long directory, byte @Nullable [] name, @Nullable Dentry dentry) {
         this(path, directory, name, dentry, null);
     }
 
     /** A directory reached without a name, for a check of its locks; or the root. */
-    static LookupResult itself(FilePath path, long directory) {
+    public static LookupResult itself(FilePath path, long directory) {
         return itself(path, directory, null);
     }
 
@@ -37,12 +37,12 @@ record LookupResult(
     }
 
     /** The same place with an entry that was made there. */
-    LookupResult with(Dentry made) {
+    public LookupResult with(Dentry made) {
         return new LookupResult(path, directory, name, made, above);
     }
 
     /** This place if it has a name, else the one by whose name the directory is known; absent for the root. */
-    @Nullable LookupResult named() {
+    public @Nullable LookupResult named() {
         return name == null ? above : this;
     }
 

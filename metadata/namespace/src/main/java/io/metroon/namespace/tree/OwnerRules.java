@@ -5,7 +5,7 @@ import io.metroon.namespace.Attributes.Setting;
 import io.metroon.namespace.Caller;
 import io.metroon.namespace.EntryType;
 import io.metroon.namespace.ErrorCode;
-import io.metroon.namespace.FeatureLevel;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.FilePath;
 import java.util.Map;
 import java.util.SortedMap;
@@ -16,30 +16,20 @@ import org.jspecify.annotations.Nullable;
  * Turns the attributes that a request wants to set into those that it sets, which {@link AttributeRules} then applies.
  * Refuses what the caller may not set; gives new entries owner, group and mode; clears set-id bits after a change of
  * content or owner; keeps the mode and the access control list in step. The rules are those of Linux, in chmod(2),
- * chown(2), mkdir(2), open(2) and acl(5). Before {@link FeatureLevel#FOURTH} every request sets what it wants.
+ * chown(2), mkdir(2), open(2) and acl(5). Without {@link Feature#USERS} every request sets what it wants.
  *
  * <p>Apply thread only.
  */
-final class OwnerRules {
+public record OwnerRules(Tree tree) {
     private static final int SET_USER = 04000;
     private static final int SET_GROUP = 02000;
     private static final int GROUP_EXECUTES = 010;
 
-    private final Tree tree;
-
-    OwnerRules(Tree tree) {
-        this.tree = tree;
-    }
-
-    private boolean apply() {
-        return tree.level() >= FeatureLevel.FOURTH;
-    }
-
     // New entries
 
     /** Requires that the caller may create an entry, and returns its attributes. */
-    Attributes ofNew(LookupResult place, EntryType type, Attributes wanted) {
-        if (!apply()) {
+    public Attributes ofNew(LookupResult place, EntryType type, Attributes wanted) {
+        if (!tree.has(Feature.USERS)) {
             return wanted;
         }
         Permissions permissions = tree.permissions();
@@ -104,7 +94,7 @@ final class OwnerRules {
     }
 
     /** Requires that the caller may create a copy, and returns its mode, owner and group. */
-    Attributes ofCopy(LookupResult place, Inode source) {
+    public Attributes ofCopy(LookupResult place, Inode source) {
         Permissions permissions = tree.permissions();
         permissions.requireAddable(place);
         Caller caller = permissions.caller();
@@ -124,8 +114,8 @@ final class OwnerRules {
      *
      * @param replaced the overwritten file, absent for a new entry
      */
-    SortedMap<String, byte[]> ofCopy(SortedMap<String, byte[]> xattrs, @Nullable Inode replaced) {
-        if (!apply()) {
+    public SortedMap<String, byte[]> ofCopy(SortedMap<String, byte[]> xattrs, @Nullable Inode replaced) {
+        if (!tree.has(Feature.USERS)) {
             return xattrs;
         }
         boolean privileged = tree.permissions().isSuperuser();
@@ -147,18 +137,18 @@ final class OwnerRules {
     // Changes
 
     /** Requires that the caller may write a file and set these attributes with it; returns what is set. */
-    Attributes ofWrite(FilePath path, Inode file, Attributes wanted) {
+    public Attributes ofWrite(FilePath path, Inode file, Attributes wanted) {
         tree.permissions().require(path, file, Permissions.WRITE);
         return changed(path, file, wanted, true);
     }
 
     /** Requires that the caller may set these attributes; returns what is set. */
-    Attributes ofChange(FilePath path, Inode inode, Attributes wanted) {
+    public Attributes ofChange(FilePath path, Inode inode, Attributes wanted) {
         return changed(path, inode, wanted, wanted.size() != null || wanted.layout() != null);
     }
 
     private Attributes changed(FilePath path, Inode inode, Attributes wanted, boolean written) {
-        if (!apply()) {
+        if (!tree.has(Feature.USERS)) {
             return wanted;
         }
         Permissions permissions = tree.permissions();

@@ -2,11 +2,11 @@ package io.metroon.namespace.tree;
 
 import io.metroon.namespace.EntryType;
 import io.metroon.namespace.ErrorCode;
-import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Limits;
 import io.metroon.namespace.Name;
 import io.metroon.namespace.RefusedException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -22,33 +22,43 @@ import org.jspecify.annotations.Nullable;
  * <p>The name {@code .snapshot} leads to the snapshots of a directory. There a relative symlink stays in its snapshot, while an absolute
  * one, and {@code ..} at the top, lead to the current tree.
  *
- * <p>Follows at most {@link Limits#linksFollowedMax()} symlinks. Before {@link FeatureLevel#SECOND} entries could get
+ * <p>Follows at most {@link Limits#linksFollowedMax()} symlinks. Without {@link Feature#PATH_BOUNDS} entries can get
  * deeper than {@link FilePath#DEPTH_MAX}; such entries are reachable only through a symlink, or after a move.
  */
-final class PathWalk {
+public final class PathWalk {
+    private static final byte[] SNAPSHOTS = ".snapshot".getBytes(StandardCharsets.US_ASCII);
+
     private static final byte[] DOT = {'.'};
     private static final byte[] DOT_DOT = {'.', '.'};
 
     private final FilePath path;
     private final int linksMax;
-    private final boolean entersSnapshots;
+    private final BeforeLookup beforeLookup;
     private final UnaryOperator<LookupResult> missing;
     private int linksFollowed;
     private int linkNesting;
     private int depth;
     private TreeView tree;
-    private TreeView writer;
+
     private Permissions permissions;
     private Found last;
 
-    private PathWalk(
-            TreeView tree, FilePath path, int linksMax, boolean entersSnapshots, UnaryOperator<LookupResult> missing) {
+    /** Lets a command prepare each name on the way. */
+    interface BeforeLookup {
+        void accept(long directory, byte[] name);
+    }
+
+    PathWalk(
+            TreeView tree,
+            FilePath path,
+            int linksMax,
+            BeforeLookup beforeLookup,
+            UnaryOperator<LookupResult> missing) {
         this.tree = tree;
-        writer = tree;
         this.permissions = tree.permissions();
         this.path = path;
         this.linksMax = linksMax;
-        this.entersSnapshots = entersSnapshots;
+        this.beforeLookup = beforeLookup;
         this.missing = missing;
         last = new Found(tree, LookupResult.itself(path, TreeView.ROOT));
     }
@@ -58,62 +68,35 @@ final class PathWalk {
      *
      * @param tree the current one, or that of a snapshot; for all further questions about the entry
      */
-    record Found(TreeView tree, LookupResult place) {
+    public record Found(TreeView tree, LookupResult place) {
         /** The inode of the entry, which must exist. */
-        Inode inode() {
+        public Inode inode() {
             return tree.inode(Checks.requireDentry(place));
         }
 
-        /** Whether it is in a snapshot. */
-        boolean isPast() {
+        /** The number of the entry, which must exist. */
+        public long number() {
+            return Checks.requireDentry(place).inode();
+        }
+
+        public boolean isInSnapshot() {
             return tree != tree.today();
         }
     }
 
     /**
-     * Resolves a path in the current tree, for changes: refuses one that leads to a snapshot with EPERM. Below a
-     * {@link PendingRestore} it writes the entries on its way.
+     * Resolves a path for reading.
      *
      * @param follow whether to follow a symlink in the last component
      * @throws RefusedException ENOENT, ENOTDIR, ELOOP or ENAMETOOLONG with the component that failed; the last
      *     component may be missing
      */
-    static LookupResult resolve(TreeView tree, FilePath path, boolean follow, int linksMax) {
-        return resolve(tree, path, follow, linksMax, UnaryOperator.identity());
-    }
-
-    /** Resolves a path; {@code missing} may create missing parents. */
-    static LookupResult resolve(
-            TreeView tree, FilePath path, boolean follow, int linksMax, UnaryOperator<LookupResult> missing) {
-        return new PathWalk(tree, path, linksMax, false, missing)
-                .walkInScope(follow)
-                .place();
-    }
-
-    /** Resolves a path for reading, also into a snapshot. Otherwise as {@link #resolve(TreeView, FilePath, boolean, int)}. */
-    static Found find(TreeView tree, FilePath path, boolean follow, int linksMax) {
-        return new PathWalk(tree.forReading(), path, linksMax, true, UnaryOperator.identity()).walkInScope(follow);
-    }
-
-    /** The same for the source of a change. It writes the entries on its way, so that they have their final inode numbers. */
-    static Found findWritten(Tree tree, FilePath path, boolean follow, int linksMax) {
-        PathWalk walk = new PathWalk(tree.forReading(), path, linksMax, true, UnaryOperator.identity());
-        if (tree.level() >= FeatureLevel.TENTH) {
-            walk.writer = tree;
-        }
-        return walk.walkInScope(follow);
-    }
-
-    /** A directory to list; symlinks are followed. */
-    static Found directory(TreeView tree, FilePath path, int linksMax) {
-        Found found = find(tree, path, true, linksMax);
-        Inode directory = found.tree().inode(Checks.requireDirectory(found.place()));
-        found.tree().permissions().requireListable(path, directory);
-        return found;
+    public static Found find(TreeView tree, FilePath path, boolean follow, int linksMax) {
+        return new PathWalk(tree, path, linksMax, (directory, name) -> {}, UnaryOperator.identity()).walk(follow);
     }
 
     /** Outside the caller's scope nothing tells whether a name exists. */
-    private Found walkInScope(boolean follow) {
+    Found walk(boolean follow) {
         try {
             LookupResult place = walkPath(follow);
             if (permissions.cover(place)) {
@@ -146,23 +129,21 @@ final class PathWalk {
     }
 
     private LookupResult step(long directory, byte[] name, boolean follow, @Nullable LookupResult above) {
-        writer.prepare(path, depth, directory, name);
+        beforeLookup.accept(directory, name);
         LookupResult place = new LookupResult(path, directory, name, tree.lookup(directory, name), above);
         if (place.dentry() == null) {
-            return Arrays.equals(name, SnapshotDirectory.NAME) ? enterSnapshots(place) : place;
+            return Arrays.equals(name, SNAPSHOTS) ? enterSnapshots(place) : place;
         }
-        if (tree instanceof SnapshotDirectory snapshots) {
-            enter(snapshots.open(name));
-        }
+        enter(tree.below(name));
         return follow && place.isSymlink() ? followLink(place) : place;
     }
 
     private LookupResult enterSnapshots(LookupResult place) {
-        if (!entersSnapshots && tree.reservesSnapshots()) {
+        if (tree.reservesSnapshots()) {
             throw refused(ErrorCode.EPERM, "snapshots are read-only, and \".snapshot\" is reserved for them");
         }
         long directory = place.directory();
-        SnapshotDirectory snapshots = entersSnapshots ? SnapshotDirectory.of(tree, directory) : null;
+        TreeView snapshots = tree.snapshotsOf(directory);
         if (snapshots == null) {
             return place;
         }

@@ -2,7 +2,7 @@ package io.metroon.namespace.tree;
 
 import io.metroon.namespace.Caller;
 import io.metroon.namespace.ErrorCode;
-import io.metroon.namespace.FeatureLevel;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.RefusedException;
 import java.nio.charset.StandardCharsets;
@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
  * @param caller absent for the system
  * @param scope the inode below which everything must be that the caller reaches: that of the token
  */
-record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
-    static final int READ = 4;
-    static final int WRITE = 2;
-    static final int SEARCH = 1;
+public record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
+    public static final int READ = 4;
+    public static final int WRITE = 2;
+    public static final int SEARCH = 1;
 
     /** The attribute of the root directory that names the group of superusers. */
-    static final String SUPERUSERS = "trusted.superusers";
+    public static final String SUPERUSERS = "trusted.superusers";
 
     private static final String TRUSTED = "trusted.";
     private static final String SECURITY = "security.";
@@ -35,12 +35,12 @@ record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
     private static final int STICKY = 01000;
     private static final int GROUP_CLASS = 070;
 
-    static boolean has(int bits, int wanted) {
+    public static boolean has(int bits, int wanted) {
         return (bits & wanted) == wanted;
     }
 
     /** Whether an entry's permissions allow all of the wanted: {@link #READ}, {@link #WRITE}, {@link #SEARCH}. */
-    boolean allows(Inode inode, int wanted) {
+    public boolean allows(Inode inode, int wanted) {
         return caller == null
                 || (grants(caller, tree, inode, wanted) && grantsToday(caller, inode, wanted))
                 || isSuperuser();
@@ -52,12 +52,12 @@ record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
         if (today == tree || !inode.isDirectory()) {
             return true;
         }
-        if (tree.level() >= FeatureLevel.ELEVENTH) {
+        if (tree.has(Feature.STRICT_RIGHTS)) {
             Inode successor = tree.successors().of(inode);
             return successor == null || grants(who, today, successor, wanted);
         }
         Inode now = today.find(inode.number());
-        return now == null || grants(who, today, now, wanted) || today.isDeleted(now.number());
+        return now == null || grants(who, today, now, wanted) || !today.hasPath(now.number());
     }
 
     private static boolean grants(Caller who, TreeView tree, Inode inode, int wanted) {
@@ -67,12 +67,12 @@ record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
     }
 
     /** The list that counts for an entry. As in Linux, one whose mask is empty has no effect, not even for those whom it names. */
-    static @Nullable Acl effectiveAcl(TreeView tree, Inode inode) {
+    public static @Nullable Acl effectiveAcl(TreeView tree, Inode inode) {
         return (inode.mode() & GROUP_CLASS) == 0 ? null : Acl.of(tree, inode, Acl.ACCESS);
     }
 
     /** Whether an entry with this list allows somebody who is no superuser all of the wanted. */
-    static boolean grants(Caller who, Inode inode, @Nullable Acl acl, int wanted) {
+    public static boolean grants(Caller who, Inode inode, @Nullable Acl acl, int wanted) {
         int mode = inode.mode();
         if (who.user().equals(inode.owner())) {
             return has(mode >> 6, wanted);
@@ -84,7 +84,7 @@ record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
     }
 
     /** Whether the caller is a superuser, or the system. */
-    boolean isSuperuser() {
+    public boolean isSuperuser() {
         if (caller == null || caller.user().equals(Caller.ROOT)) {
             return true;
         }
@@ -93,7 +93,7 @@ record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
     }
 
     /** The group of superusers; null if there is none. */
-    @Nullable String superusers() {
+    public @Nullable String superusers() {
         TreeView today = tree.newest();
         Inode root = today.directory(TreeView.ROOT);
         byte[] group = root.hasXattrs() ? today.xattrs(root).get(SUPERUSERS) : null;
@@ -101,12 +101,12 @@ record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
     }
 
     /** Whether the caller may operate the cluster: a superuser, without a token or with one that covers the whole tree. */
-    boolean isOperator() {
+    public boolean isOperator() {
         return scope == TreeView.ROOT && isSuperuser();
     }
 
     /** Requires the right to operate the cluster: EPERM. */
-    void requireOperator() {
+    public void requireOperator() {
         if (!isOperator()) {
             throw new RefusedException(
                     ErrorCode.EPERM, "only superusers may do this, with a password or a token without --path");
@@ -114,14 +114,14 @@ record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
     }
 
     /** Requires that no token limits the caller to a directory: EPERM. */
-    void requireWholeTree() {
+    public void requireWholeTree() {
         if (scope != TreeView.ROOT) {
             throw new RefusedException(ErrorCode.EPERM, "this needs a password or a token without --path");
         }
     }
 
     /** Requires that the caller could have made an entry with these attributes, and may list it if it is a directory. */
-    void requireRestorable(FilePath path, Inode inode) {
+    public void requireRestorable(FilePath path, Inode inode) {
         if (isSuperuser()) {
             return;
         }
@@ -153,7 +153,7 @@ record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
     }
 
     /** Whether the caller has the rights of an entry's owner. */
-    boolean isOwner(Inode inode) {
+    public boolean isOwner(Inode inode) {
         return caller == null || caller.user().equals(inode.owner()) || isSuperuser();
     }
 
@@ -163,12 +163,12 @@ record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
     }
 
     /** Whether the caller may use and release a lock that a user took; an empty name stands for the system. */
-    boolean mayUseLockOf(String user) {
+    public boolean mayUseLockOf(String user) {
         return caller == null || user.isEmpty() || user.equals(caller.user()) || isSuperuser();
     }
 
     /** The name of the caller, empty for the system. */
-    String user() {
+    public String user() {
         return caller == null ? "" : caller.user();
     }
 
@@ -178,7 +178,7 @@ record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
     }
 
     /** Whether the caller may search a directory and all above it. */
-    boolean reaches(long directory) {
+    public boolean reaches(long directory) {
         long at = directory;
         while (caller != null && maySearch(at) && at != TreeView.ROOT) {
             at = tree.directory(at).parent();
@@ -187,7 +187,7 @@ record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
     }
 
     /** Whether the caller may know the path of an entry of a directory, having named one at or above that. */
-    boolean mayList(long directory, long named) {
+    public boolean mayList(long directory, long named) {
         for (long at = directory; caller != null; at = tree.parent(at)) {
             if (!allows(tree.directory(at), READ)) {
                 return false;
@@ -200,7 +200,7 @@ record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
     }
 
     /** Requires permission bits: EACCES. */
-    void require(FilePath path, Inode inode, int wanted) {
+    public void require(FilePath path, Inode inode, int wanted) {
         if (!allows(inode, wanted)) {
             throw denied(path);
         }
@@ -211,19 +211,19 @@ record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
     }
 
     /** Requires the rights of an entry's owner: EPERM. */
-    void requireOwner(FilePath path, Inode inode) {
+    public void requireOwner(FilePath path, Inode inode) {
         require(path, isOwner(inode));
     }
 
     /** Requires what only owners or superusers have: EPERM. */
-    void require(FilePath path, boolean entitled) {
+    public void require(FilePath path, boolean entitled) {
         if (!entitled) {
             throw Checks.refused(ErrorCode.EPERM, path, "not permitted for " + user());
         }
     }
 
     /** Requires a new name in a directory. */
-    void requireAddable(LookupResult place) {
+    public void requireAddable(LookupResult place) {
         if (caller != null) {
             requireCovered(place);
             require(place.path().parent(), tree.directory(place.directory()), WRITE | SEARCH);
@@ -231,7 +231,7 @@ record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
     }
 
     /** Requires the removal of a name. */
-    void requireRemovable(LookupResult place, Inode inode) {
+    public void requireRemovable(LookupResult place, Inode inode) {
         if (caller != null) {
             requireCovered(place);
             requireRemovable(place.path().parent(), tree.directory(place.directory()), inode);
@@ -246,7 +246,8 @@ record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
     }
 
     /** Requires a move, or an exchange. A directory that gets another parent must be writable, since its {@code ..} changes. */
-    void requireMovable(LookupResult from, Inode moved, LookupResult to, @Nullable Inode other, boolean exchange) {
+    public void requireMovable(
+            LookupResult from, Inode moved, LookupResult to, @Nullable Inode other, boolean exchange) {
         if (caller == null) {
             return;
         }
@@ -271,20 +272,20 @@ record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
     }
 
     /** Requires a lock. One on a sticky directory would keep others from entries that they share, so it is its owner's. */
-    void requireLockable(FilePath path, Inode inode) {
+    public void requireLockable(FilePath path, Inode inode) {
         require(path, inode, WRITE);
         require(path, !inode.isDirectory() || (inode.mode() & STICKY) == 0 || isOwner(inode));
     }
 
     /** Requires a listing. It shows the attributes of the entries, so it needs both rights. */
-    void requireListable(FilePath path, long directory) {
+    public void requireListable(FilePath path, long directory) {
         if (caller != null) {
             requireListable(path, tree.directory(directory));
         }
     }
 
     /** As Linux, which asks for one right after the other: different entries of an access control list may give them. */
-    void requireListable(FilePath path, Inode directory) {
+    public void requireListable(FilePath path, Inode directory) {
         require(path, directory, READ);
         require(path, directory, SEARCH);
     }

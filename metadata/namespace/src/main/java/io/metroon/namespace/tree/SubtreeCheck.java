@@ -11,7 +11,7 @@ import java.util.Iterator;
  * takes constant time, but this check reads every name below. It runs between log entries, where all others wait, so it
  * is limited. Superusers need no check.
  */
-final class SubtreeCheck {
+public final class SubtreeCheck {
     /** About 30 ms. */
     static final int ENTRIES_MAX = 10_000;
 
@@ -27,8 +27,8 @@ final class SubtreeCheck {
     }
 
     /** Refuses with the path that may not be deleted, or with E2BIG if there are too many entries to check. */
-    static void requireDeletable(Tree tree, FilePath path, Inode directory) {
-        SubtreeCheck check = new SubtreeCheck(tree.forChecking(), path);
+    public static void requireDeletable(TreeView tree, FilePath path, Inode directory) {
+        SubtreeCheck check = new SubtreeCheck(tree.withOverlay(), path);
         if (!check.permissions.isSuperuser()) {
             check.requireClearable(path, directory);
         }

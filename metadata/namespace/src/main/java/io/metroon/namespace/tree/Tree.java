@@ -1,453 +1,385 @@
 package io.metroon.namespace.tree;
 
 import io.metroon.namespace.EntryType;
-import io.metroon.namespace.ErrorCode;
-import io.metroon.namespace.FeatureLevel;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Limits;
-import io.metroon.namespace.RefusedException;
-import io.metroon.namespace.Usage;
-import io.metroon.namespace.bytes.ByteWriter;
-import io.metroon.namespace.store.Counters;
-import io.metroon.namespace.store.RevisionJump;
-import io.metroon.namespace.store.RowFormat;
+import io.metroon.namespace.dump.RevisionJump;
+import io.metroon.namespace.extent.Extents;
 import io.metroon.namespace.store.Rows;
-import io.metroon.namespace.store.Table;
 import java.util.List;
-import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The current tree, and the steps by which commands change it. Invariants between commands:
- *
- * <ul>
- *   <li>every dentry has an embedded inode or leads to one in {@link Table#INODE};
- *   <li>every inode but the root has {@code nlink} dentries or is a detached directory with a row in
- *       {@link Table#DETACHED} or {@link Table#TRASH};
- *   <li>a directory has one dentry, in its {@code parent};
- *   <li>no directory is its own ancestor;
- *   <li>a directory's {@link Reach} covers everything linked below it since the second feature level;
- *   <li>{@link Usage} counts the inodes in the table.
- * </ul>
- *
- * Apply thread only.
+ * The current tree, and the only way to change it: {@link #link}, {@link #unlink}, {@link #move} and {@link #update}. Each tells the
+ * {@link TreeObserver}s, writes the rows, and sets the times of the directories whose names change. So a handler decides whether a change
+ * is allowed, and nothing else. Apply thread only.
  */
-final class Tree extends TreeView {
+public final class Tree extends TreeView {
     private final Rows rows;
     private final Limits limits;
     private final Extents extents;
-    private final Past past;
-    private final NewNames newNames;
-    private final Restores none;
-    private final ChangeRecorder changes;
+    private final Supplier<Overlay> overlay;
+    private List<TreeObserver> observers = List.of();
+    private Cause cause = Cause.REQUEST;
     private long nowNanos;
     private long clockMillis;
-    private boolean restoring;
 
-    Tree(Rows rows, Limits limits) {
+    /** Why the tree changes. */
+    public enum Cause {
+        REQUEST,
+        /** A request needs a missing parent. The entry that follows below it extends the path bounds, once for all. */
+        PARENT,
+        /** A part of a {@link Tree#restore}, which users see as one change. */
+        RESTORE,
+        /** Users have seen the effect before, or never will: the rows of a pending restore, deleted entries, bookkeeping. */
+        BACKGROUND;
+
+        /** Whether watchers are told, and the times of directories are set. */
+        public boolean isVisible() {
+            return this == REQUEST || this == PARENT;
+        }
+    }
+
+    /** What becomes of an inode that loses its name. */
+    public enum Fate {
+        FREED,
+        /** It has other names. */
+        LINKED,
+        /** Housekeeping frees the directory and its entries. */
+        DETACHED,
+        TRASHED,
+        /** The same command links the directory again, or gives it another fate. */
+        UNDECIDED
+    }
+
+    /** One half of an exchange. */
+    public record Move(LookupResult from, Inode before, LookupResult to, Inode.Draft after) {}
+
+    public Tree(Rows rows, Limits limits, Supplier<Overlay> overlay) {
         super(rows);
-        this.limits = limits;
         this.rows = rows;
-        changes = new ChangeRecorder(new TreeView(rows.uncounted()));
+        this.limits = limits;
+        this.overlay = overlay;
         extents = new Extents(rows);
-        past = new Past(rows, extents);
-        newNames = new NewNames(rows, past);
-        none = new Restores(rows, List.of());
     }
 
-    /** To be called when the rows were replaced. */
-    void reset() {
-        past.reset();
-        newNames.reset();
-    }
-
-    /** Starts a unit that {@link #rollback} undoes. */
-    void savepoint() {
-        rows.savepoint();
-        changes.savepoint();
-        past.savepoint();
-    }
-
-    /** Undoes every change since the last {@link #savepoint}. */
-    void rollback() {
-        rows.rollback();
-        changes.rollback();
-        past.rollback();
-    }
-
-    /** The restores of which some entries have no rows. Each needs a snapshot, so most clusters pay no lookup. */
-    Restores unwritten() {
-        return past.count() == 0 ? none : Restores.unwritten(rows);
-    }
-
-    @Override
-    void prepare(FilePath path, int depth, long directory, byte[] name) {
-        Restores restores = unwritten();
-        if (level() < FeatureLevel.NINTH && restores.hasOpen(directory)) {
-            throw Restores.busy(path.prefix(depth));
-        }
-        writeAhead(restores, directory, name);
-    }
-
-    private void writeAhead(Restores restores, long directory, byte[] name) {
-        for (PendingRestore restore : restores.all()) {
-            RestoreMarks marks = restore.marks(rows);
-            long source = marks.sourceOf(directory);
-            if (source != 0 && !marks.has(directory, name)) {
-                writeAhead(restores.upTo(restore.revision()), source, name);
-                new RestoreWriter(rows, this, new AttributeRules(this, limits), restore)
-                        .writeAhead(directory, source, name);
-            }
-        }
-    }
-
-    /** Writes rows as the log entry with an earlier revision and time would have. */
-    void backdated(long revision, long nanos, Runnable writing) {
-        long entryNanos = nowNanos;
-        nowNanos = nanos;
-        restoring = true;
-        try {
-            rows.backdated(revision, writing);
-        } finally {
-            restoring = false;
-            nowNanos = entryNanos;
-            newNames.forgetShown();
-        }
-    }
-
-    /** Refuses to move or remove a directory whose entries an exclusive restore may still have to write: EBUSY. */
-    void requireWritten(LookupResult place) {
-        Dentry dentry = place.dentry();
-        Restores restores = dentry != null && dentry.isDirectory() ? unwritten() : none;
-        if (dentry != null
-                && restores.isExclusive()
-                && restores.hasOpen(dentry.inode())
-                && dentry.inode() != restores.first().target()) {
-            throw Restores.busy(place.path());
-        }
-    }
-
-    @Override
-    boolean isEmpty(long directory) {
-        TreeView shown = unwritten().hasOpen(directory) ? forChecking() : this;
-        return shown == this ? super.isEmpty(directory) : shown.isEmpty(directory);
-    }
-
-    /** The tree in which to check what is below a directory that a command removes. An exclusive restore refuses that anyway. */
-    TreeView forChecking() {
-        return unwritten().isExclusive() ? this : forReading();
-    }
-
-    /** The chunked contents. */
-    Extents extents() {
-        return extents;
-    }
-
-    /** What snapshots need. */
-    Past past() {
-        return past;
-    }
-
-    /** What the commands change, for watchers. Each command notes its own changes. */
-    ChangeRecorder changes() {
-        return changes;
-    }
-
-    @Override
-    boolean reservesSnapshots() {
-        return level() >= FeatureLevel.FIFTH;
+    /** Sets the observers, which are told in this order. */
+    public void observe(TreeObserver... all) {
+        observers = List.of(all);
     }
 
     /** Creates the root of a new tree, at revision 0 and with the times of 1970. */
-    void format() {
+    public void format() {
         Inode.Draft root = Inode.create(ROOT, EntryType.DIRECTORY, 0, 0);
         root.parent = ROOT;
-        saveRow(root.done());
+        write(LookupResult.itself(FilePath.ROOT, ROOT), root, false);
+    }
+
+    /** To be called when the rows were replaced. */
+    public void reset() {
+        tell(TreeObserver.Step.RESET);
     }
 
     /** Starts a log entry: sets the time of the changes that follow, and that of the log clock. */
-    void begin(long stampMillis, long logClockMillis) {
+    public void begin(long stampMillis, long logClockMillis) {
         nowNanos = TimeUnit.MILLISECONDS.toNanos(stampMillis);
         clockMillis = logClockMillis;
         extents.begin(logClockMillis, stampMillis);
-        changes.begin();
-        past.forgetHolders();
+        tell(TreeObserver.Step.BEGIN);
+    }
+
+    /** Starts a unit that {@link #rollback} undoes. */
+    public void savepoint() {
+        rows.savepoint();
+        tell(TreeObserver.Step.SAVEPOINT);
+    }
+
+    public void rollback() {
+        rows.rollback();
+        tell(TreeObserver.Step.ROLLBACK);
+    }
+
+    private void tell(TreeObserver.Step step) {
+        observers.forEach(observer -> observer.on(step));
+    }
+
+    public Rows rows() {
+        return rows;
+    }
+
+    public Limits limits() {
+        return limits;
+    }
+
+    public Extents extents() {
+        return extents;
+    }
+
+    public Cause cause() {
+        return cause;
     }
 
     /** The log clock. */
-    long clockMillis() {
+    public long clockMillis() {
         return clockMillis;
     }
 
     /** The time of the current log entry. */
-    long nowNanos() {
+    public long nowNanos() {
         return nowNanos;
     }
 
     @Override
-    int level() {
-        return rows.counters().level();
+    public Overlay overlay() {
+        return overlay.get();
     }
 
-    /** A draft of a new inode. Link it. */
-    Inode.Draft create(EntryType type) {
-        Counters counters = rows.counters();
-        long number = RevisionJump.nextNumber(counters, rows.revision());
-        rows.count(counters.withNextInode(number + 1).withUsage(counters.usage().plus(type, 1)));
+    @Override
+    public boolean isEmpty(long directory) {
+        return overlay().isOpen(directory) ? withOverlay().isEmpty(directory) : super.isEmpty(directory);
+    }
+
+    @Override
+    boolean reservesSnapshots() {
+        return has(Feature.SNAPSHOTS);
+    }
+
+    /**
+     * Resolves a path that a command is going to change. Copies up the names on its way, so that the command sees what readers see.
+     *
+     * @throws RefusedException as {@link PathWalk#find}, and EPERM if it leads to a snapshot
+     */
+    public LookupResult open(FilePath path, boolean follow) {
+        return open(this, path, follow, UnaryOperator.identity()).place();
+    }
+
+    /** The same in another view of this tree; {@code missing} may create missing parents. */
+    public PathWalk.Found open(TreeView shown, FilePath path, boolean follow, UnaryOperator<LookupResult> missing) {
+        PathWalk.BeforeLookup copyUp = (directory, name) -> overlay().copyUp(this, directory, name);
+        return new PathWalk(shown, path, limits.linksFollowedMax(), copyUp, missing).walk(follow);
+    }
+
+    /** A draft of a new inode, for {@link #link}. */
+    public Inode.Draft create(EntryType type) {
+        long number = RevisionJump.nextNumber(rows.counters(), rows.revision());
+        rows.count(rows.counters().withNextInode(number + 1));
         return Inode.create(number, type, rows.revision(), nowNanos);
     }
 
-    /**
-     * A draft of an entry's next state. Change and save it, but don't change the rows that belong to it before: this keeps them for
-     * snapshots.
-     */
-    Inode.Draft change(LookupResult place, Inode inode) {
-        keep(place, inode);
-        return change(inode);
+    /** Gives a new inode a free name. */
+    public Inode link(LookupResult to, Inode.Draft draft) {
+        draft.parent = draft.type == EntryType.DIRECTORY ? to.directory() : 0;
+        return link(to, null, draft);
     }
 
-    private Inode.Draft change(Inode inode) {
-        return inode.change(rows.revision(), nowNanos);
+    /** Gives a directory that has lost its name a free one. */
+    public Inode link(LookupResult to, Inode directory) {
+        Inode linked = link(to, directory, moved(directory, to));
+        rows.remove(new TreeKey.Trashed(directory.number()));
+        return linked;
     }
 
-    private void keep(LookupResult place, Inode inode) {
-        if (inode.isDirectory()) {
-            past.keepDirectory(inode.number());
+    private Inode link(LookupResult to, @Nullable Inode before, Inode.Draft after) {
+        observers.forEach(observer -> observer.link(to, before, after));
+        Inode linked = write(to, after, true);
+        namesChanged(to, to);
+        return linked;
+    }
+
+    /** The fate of an inode that is deleted for good. */
+    public Fate fateOf(Inode inode) {
+        if (!inode.isDirectory()) {
+            return inode.nlink() > 1 ? Fate.LINKED : Fate.FREED;
+        }
+        return overlay().isOpen(inode.number()) || !super.isEmpty(inode.number()) ? Fate.DETACHED : Fate.FREED;
+    }
+
+    /** Takes the name from an inode. Without a place it is a directory that has lost its name before. */
+    public void unlink(@Nullable LookupResult from, Inode inode, Fate fate) {
+        release(from, inode, fate);
+        if (from != null) {
+            removeEntry(from);
+            namesChanged(from, from);
         } else {
-            past.keepEntry(place.directory(), Checks.requireName(place));
+            rows.remove(new TreeKey.Trashed(inode.number()));
+        }
+        if (from == null && fate == Fate.FREED) {
+            rows.remove(new TreeKey.Detached(inode.number()));
         }
     }
 
-    /** Gives an entry another name, whose entry it replaces. The caller removes the old name, or gives it to the other entry. */
-    Inode move(LookupResult from, Inode inode, LookupResult to) {
-        past.keepEntry(from.directory(), Checks.requireName(from));
-        return attach(inode, to);
-    }
-
-    /** Gives an inode that exists a name, whose entry it replaces. */
-    Inode attach(Inode inode, LookupResult to) {
-        past.keepEntry(to.directory(), Checks.requireName(to));
-        Inode.Draft draft = change(inode);
-        if (inode.isDirectory()) {
-            unwritten().moved(rows, inode.number());
-            draft.holders = past.afterMove(inode, to.directory());
-            draft.parent = to.directory();
-        } else {
-            draft.parent = 0;
-        }
-        Inode moved = draft.done();
-        link(to, moved);
-        if (inode.isDirectory()) {
-            past.moved(inode, to.directory());
-        }
-        return moved;
-    }
-
-    /** Saves the changed attributes of an entry. */
-    void save(LookupResult place, Inode inode) {
-        if (isEmbedded(inode)) {
-            link(place, inode);
-        } else {
-            saveRow(inode);
-        }
-    }
-
-    /** Gives a new inode a name and saves its attributes. */
-    void link(LookupResult place, Inode inode) {
-        boolean embeds = isEmbedded(inode);
-        if (embeds) {
-            // An earlier level wrote one.
-            removeRow(inode);
-        } else {
-            saveRow(inode);
-        }
-        Dentry dentry = embeds ? new Dentry(inode.number(), inode.type(), inode) : inode.dentry();
-        byte[] name = Checks.requireName(place);
-        byte[] before = rows.put(Table.DENTRY, Dentry.key(place.directory(), name), dentry.encode(rows.revision()));
-        newNames.written(place.directory(), name, before);
-    }
-
-    /** Whether a saved inode is in its dentry: a file or symlink with one name, since the third feature level. */
-    private boolean isEmbedded(Inode inode) {
-        return rows.counters().level() >= FeatureLevel.THIRD && !inode.isDirectory() && inode.nlink() == 1;
-    }
-
-    private void saveRow(Inode inode) {
-        if (inode.isDirectory()) {
-            past.keepDirectory(inode.number());
-        }
-        rows.put(Table.INODE, ByteWriter.key(inode.number()), inode.encode(rows.revision()));
-    }
-
-    private void removeRow(Inode inode) {
-        if (inode.isDirectory()) {
-            past.keepDirectory(inode.number());
-        }
-        if (inode.hasRow()) {
-            rows.remove(Table.INODE, ByteWriter.key(inode.number()));
-        }
-    }
-
-    /** Stores the name in a new or moved directory, and its length for {@link #extendPaths} of later entries below it. */
-    void nameDirectory(LookupResult place, Inode directory) {
-        byte[] name = Checks.requireName(place);
-        if (level() != FeatureLevel.FIRST) {
-            Inode measured = directory.with(directory.reach().named(name));
-            saveRow(level() < FeatureLevel.FIFTH ? measured : measured.named(name));
-        }
-    }
-
-    /**
-     * Updates the {@link Reach} of the directories above a newly linked entry. Refuses the command if a path would get
-     * too long.
-     */
-    void extendPaths(LookupResult place, Inode entry) {
-        if (rows.counters().level() == FeatureLevel.FIRST) {
-            return;
-        }
-        byte[] name = Checks.requireName(place);
-        if (entry.isDirectory()) {
-            nameDirectory(place, entry);
-        }
-        int names = entry.reach().names() + 1;
-        int bytes = entry.reach().bytes() + name.length + 1;
-        Inode above = directory(place.directory());
-        while (!above.reach().covers(names, bytes)) {
-            if (above.number() == ROOT) {
-                Checks.requireNameable(place.path(), names, bytes);
+    private void release(@Nullable LookupResult from, Inode inode, Fate fate) {
+        observers.forEach(observer -> observer.unlink(from, inode, fate));
+        switch (fate) {
+            case FREED -> free(inode);
+            case LINKED -> {
+                Inode.Draft draft = inode.change(rows.revision(), nowNanos);
+                draft.nlink--;
+                rows.put(new TreeKey.Attributes(inode.number()), draft.done().encode(rows.revision()));
             }
-            saveRow(above.with(above.reach().covering(names, bytes)));
-            if (above.number() == ROOT) {
-                return;
-            }
-            names++;
-            bytes += above.reach().nameBytes() + 1;
-            above = directory(above.parent());
-        }
-    }
-
-    /** Removes a name. */
-    void unlink(long directory, byte[] name) {
-        past.keepEntry(directory, name);
-        newNames.removed(directory, name, rows.remove(Table.DENTRY, Dentry.key(directory, name)));
-    }
-
-    /** Sets version and times of a directory after a change of its names. */
-    void namesChanged(long directory) {
-        Inode.Draft draft = change(directory(directory));
-        draft.mtimeNanos = draft.ctimeNanos;
-        saveRow(draft.done());
-    }
-
-    /** Removes one link to an inode without entries, and frees the inode after the last. */
-    void release(Inode inode) {
-        if (inode.isDirectory() && unwritten().hasOpen(inode.number())) {
-            // A restore still needs its row.
-            detach(inode.number());
-        } else if (inode.nlink() > 1) {
-            Inode.Draft draft = change(inode);
-            draft.nlink--;
-            saveRow(draft.done());
-        } else {
-            free(inode);
+            case DETACHED -> rows.mark(new TreeKey.Detached(inode.number()));
+            case TRASHED -> rows.mark(new TreeKey.Trashed(inode.number()));
+            case UNDECIDED -> {}
         }
     }
 
     private void free(Inode inode) {
-        byte[] key = ByteWriter.key(inode.number());
-        removeRow(inode);
-        if (inode.hasContentRow()) {
-            rows.remove(Table.CONTENT, key);
+        if (inode.hasRow()) {
+            rows.remove(new TreeKey.Attributes(inode.number()));
         }
+        inode.dependentRows().forEach(rows::remove);
         if (inode.isChunked()) {
-            extents.doom(inode.contentNumber());
-        }
-        if (inode.hasXattrs()) {
-            rows.remove(Table.XATTR, key);
-        }
-        if (inode.hasLayout()) {
-            rows.remove(Table.LAYOUT, key);
-        }
-        Usage usage = rows.counters().usage().plus(inode.type(), -1).plusBytes(-inode.size());
-        rows.count(rows.counters().withUsage(usage));
-    }
-
-    /** Releases an inode whose name was removed. A directory with entries is detached instead. */
-    void dispose(Inode inode) {
-        if (inode.isDirectory() && !isEmpty(inode.number())) {
-            detach(inode.number());
-        } else {
-            release(inode);
+            extents.release(inode.contentNumber());
         }
     }
 
-    /** Marks a directory without a name for {@link ReclaimHandler}. */
-    void detach(long directory) {
-        noteHolders(directory);
-        rows.put(Table.DETACHED, ByteWriter.key(directory), RowFormat.empty(rows.revision()));
-        past.forgetHolders();
+    /** Gives an inode a free name instead of its own. */
+    public Inode move(LookupResult from, Inode inode, LookupResult to) {
+        Inode.Draft after = moved(inode, to);
+        observers.forEach(observer -> observer.move(from, inode, to, after));
+        Inode moved = write(to, after, true);
+        removeEntry(from);
+        namesChanged(from, to);
+        return moved;
     }
 
-    /** Stores in a directory that loses its parent whose snapshots still need it. */
-    void noteHolders(long directory) {
-        Holders holders = past.holders(directory);
-        if (!holders.isEmpty()) {
-            saveRow(directory(directory).with(holders));
+    /** Gives an inode the name of another one, which meets a fate. */
+    public Inode move(LookupResult from, Inode inode, LookupResult to, Inode replaced, Fate fate) {
+        release(to, replaced, fate);
+        return move(from, inode, to);
+    }
+
+    /** Moves two inodes, each to the name of the other. Returns the first. */
+    public Inode exchange(LookupResult from, Inode inode, LookupResult to, Inode other) {
+        Move there = new Move(from, inode, to, moved(inode, to));
+        Move back = new Move(to, other, from, moved(other, from));
+        observers.forEach(observer -> observer.exchange(there, back));
+        write(from, back.after(), true);
+        Inode moved = write(to, there.after(), true);
+        namesChanged(from, to);
+        return moved;
+    }
+
+    private Inode.Draft moved(Inode inode, LookupResult to) {
+        Inode.Draft draft = inode.change(rows.revision(), nowNanos);
+        if (inode.isDirectory()) {
+            overlay().moved(rows, inode.number());
+            draft.parent = to.directory();
         }
-        past.forgetHolders();
+        return draft;
     }
 
-    /** At earlier levels a deleted directory counts until it is freed. */
-    @Override
-    boolean isDeleted(long directory) {
-        return level() >= FeatureLevel.EIGHTH && super.isDeleted(directory);
+    /** Changes the attributes or content of an entry, which gets a new version and change time. */
+    public Inode update(LookupResult place, Inode inode, Consumer<Inode.Draft> edit) {
+        return update(place, inode, inode.change(rows.revision(), nowNanos), edit);
     }
 
-    /** Frees a detached directory without entries. */
-    void freeDetached(long directory) {
-        free(directory(directory));
-        rows.remove(Table.DETACHED, ByteWriter.key(directory));
+    private Inode update(LookupResult place, Inode before, Inode.Draft after, Consumer<Inode.Draft> edit) {
+        edit.accept(after);
+        observers.forEach(observer -> observer.update(place, before, after));
+        return write(place, after, false);
     }
 
-    /** Sets a file's inline content, or removes the row if it is empty. */
-    void putContent(long number, byte[] bytes) {
-        putOrRemove(Table.CONTENT, number, bytes);
+    /** Changes what users don't see of a directory. Its version stays. */
+    public void annotate(Inode directory, Consumer<Inode.Draft> edit) {
+        during(
+                Cause.BACKGROUND,
+                () -> update(
+                        LookupResult.itself(FilePath.ROOT, directory.number()), directory, directory.draft(), edit));
     }
 
-    /** Sets an inode's extended attributes, or removes the row if there are none. */
-    void putXattrs(long number, SortedMap<String, byte[]> xattrs) {
-        ByteWriter bytes = new ByteWriter(256);
-        xattrs.forEach((name, value) -> bytes.string(name).bytes(value));
-        putOrRemove(Table.XATTR, number, bytes.toBytes());
+    /** Sets version and times of a directory whose names have changed. */
+    public void touch(long directory) {
+        LookupResult itself = LookupResult.itself(FilePath.ROOT, directory);
+        during(
+                Cause.BACKGROUND,
+                () -> update(itself, directory(directory), draft -> draft.mtimeNanos = draft.ctimeNanos));
     }
 
-    /** Sets a file's layout. */
-    void putLayout(long number, byte[] layout) {
-        rows.put(Table.LAYOUT, ByteWriter.key(number), RowFormat.of(rows.revision(), layout));
-    }
-
-    /** Removes a file's layout. */
-    void removeLayout(long number) {
-        rows.remove(Table.LAYOUT, ByteWriter.key(number));
-    }
-
-    private void putOrRemove(Table table, long number, byte[] payload) {
-        byte[] key = ByteWriter.key(number);
-        if (payload.length == 0) {
-            rows.remove(table, key);
-        } else {
-            rows.put(table, key, RowFormat.of(rows.revision(), payload));
+    private void namesChanged(LookupResult from, LookupResult to) {
+        if (cause.isVisible()) {
+            touch(from.directory());
+            if (to.directory() != from.directory()) {
+                touch(to.directory());
+            }
         }
     }
 
-    /** Updates the usage after a change of a file's size: ENOSPC above 63 bits, except for a restore, which has taken effect already. */
-    void sizeChanged(long before, long after) {
-        Counters counters = rows.counters();
-        Usage usage = counters.usage().plusBytes(after - before);
-        boolean overflows = after > before && usage.bytes() < counters.usage().bytes();
-        if (overflows && !(restoring && level() >= FeatureLevel.ELEVENTH)) {
-            throw new RefusedException(ErrorCode.ENOSPC, "the sizes of all files together would pass 2^63 bytes");
+    /**
+     * Replaces an entry and everything below it, as one change.
+     *
+     * @param before absent if the name is free
+     * @param changes return the entry as it is afterwards
+     */
+    public void restore(LookupResult place, @Nullable Inode before, Supplier<Inode> changes) {
+        Inode after = during(Cause.RESTORE, changes);
+        if (before == null || before.number() != after.number()) {
+            touch(place.directory());
         }
-        rows.count(counters.withUsage(usage));
+        observers.forEach(observer -> observer.restored(place, before, after));
+    }
+
+    /** Makes changes for another cause than a request. */
+    public <T> T during(Cause inner, Supplier<T> changes) {
+        Cause outer = cause;
+        cause = inner;
+        try {
+            return changes.get();
+        } finally {
+            cause = outer;
+        }
+    }
+
+    /** Makes changes in the background, as the log entry with an earlier revision and time would have. */
+    public void backdated(long revision, long nanos, Runnable changes) {
+        long entryNanos = nowNanos;
+        Cause outer = cause;
+        nowNanos = nanos;
+        cause = Cause.BACKGROUND;
+        try {
+            rows.backdated(revision, changes);
+        } finally {
+            cause = outer;
+            nowNanos = entryNanos;
+            tell(TreeObserver.Step.BACKDATED);
+        }
+    }
+
+    private Inode write(LookupResult place, Inode.Draft draft, boolean newName) {
+        draft.payloads.forEach((key, payload) -> {
+            if (payload == null) {
+                rows.remove(key);
+            } else {
+                rows.putPayload(key, payload);
+            }
+        });
+        if (draft.releasedContent != 0) {
+            extents.release(draft.releasedContent);
+        }
+        Inode inode = draft.done();
+        boolean embedded = has(Feature.EMBEDDED_INODES) && !inode.isDirectory() && inode.nlink() == 1;
+        if (!embedded) {
+            rows.put(new TreeKey.Attributes(inode.number()), inode.encode(rows.revision()));
+        } else if (inode.hasRow()) {
+            rows.remove(new TreeKey.Attributes(inode.number()));
+        }
+        if (embedded || newName) {
+            Dentry dentry = new Dentry(inode.number(), inode.type(), embedded ? inode : null);
+            TreeKey.Entry key = new TreeKey.Entry(place.directory(), Checks.requireName(place));
+            byte[] before = rows.put(key, dentry.encode(rows.revision()));
+            observers.forEach(observer -> observer.entryWritten(key, before, true));
+        }
+        return inode;
+    }
+
+    private void removeEntry(LookupResult place) {
+        TreeKey.Entry key = new TreeKey.Entry(place.directory(), Checks.requireName(place));
+        byte[] before = rows.remove(key);
+        observers.forEach(observer -> observer.entryWritten(key, before, false));
     }
 }

@@ -1,19 +1,20 @@
 package io.metroon.namespace.tree;
 
 import io.metroon.namespace.ErrorCode;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.RefusedException;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.Stat;
 import io.metroon.namespace.bytes.ByteReader;
-import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.extent.Extents;
 import io.metroon.namespace.store.Counters;
 import io.metroon.namespace.store.Lookahead;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RowFormat;
+import io.metroon.namespace.store.RowKey;
 import io.metroon.namespace.store.Rows;
-import io.metroon.namespace.store.Table;
 import io.metroon.namespace.store.View;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -21,91 +22,96 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The file tree at one revision. As thread-safe as its view. */
-class TreeView {
+/** The file tree at one revision, for one caller. It has no way to change anything. As thread-safe as its view. */
+public class TreeView {
     /** The root's inode. */
-    static final long ROOT = Counters.ROOT_INODE;
+    public static final long ROOT = Counters.ROOT_INODE;
 
     private final View view;
 
     /** The rows of entries; not those of the view while a restore is pending. */
     private final View entries;
 
-    private Admission admission = Admission.SYSTEM;
+    private Principal principal = Principal.SYSTEM;
     private @Nullable Successors successors;
 
-    TreeView(View view) {
+    public TreeView(View view) {
         this(view, view);
     }
 
-    TreeView(View view, View entries) {
+    public TreeView(View view, View entries) {
         this.view = view;
         this.entries = entries;
     }
 
-    /** The current tree as readers see it: with the results of {@link Restores}. For one query. */
-    final TreeView forReading() {
-        View shown = view instanceof PastReads.TreeOnly past
-                ? past.entries()
-                : Restores.unwritten(view).entries(Restores.NOW);
-        if (shown == view) {
-            return this;
-        }
-        TreeView restored = new TreeView(view, shown);
-        restored.serve(admission);
-        return restored;
+    /** The restores that are pending. */
+    public Overlay overlay() {
+        return Overlay.NONE;
+    }
+
+    /** This tree with their results. For one query. */
+    public final TreeView withOverlay() {
+        TreeView shown = new TreeView(view, entries == view ? overlay().entries(view, Overlay.NOW) : entries);
+        shown.serve(principal);
+        return shown;
     }
 
     /** Whether this is the newest tree, read from its own rows. */
-    final boolean isPlain() {
+    public final boolean isPlain() {
         return this == newest() && entries == view;
     }
 
-    /** Called before a path leads through a name. */
-    void prepare(FilePath path, int depth, long directory, byte[] name) {
-        // Only commands need something.
+    /** The directory {@code .snapshot} of a directory; null if this tree shows none there. */
+    public @Nullable TreeView snapshotsOf(long directory) {
+        return null;
+    }
+
+    /** The tree in which the entry with a name is, if this one is a directory {@code .snapshot}; otherwise this one. */
+    public TreeView below(byte[] name) {
+        return this;
     }
 
     /** Sets who sends the commands and queries from here on. */
-    final void serve(Admission next) {
-        admission = next;
+    public final void serve(Principal next) {
+        principal = next;
         successors = null;
     }
 
     /** Who sends the current command or query. */
-    final Admission admission() {
-        return admission;
+    public final Principal principal() {
+        return principal;
     }
 
     /** The rows. */
-    final View view() {
+    public final View view() {
         return view;
     }
 
     /** The rows of entries, with the results of restores. */
-    final View entries() {
+    public final View entries() {
         return entries;
     }
 
     /** The current tree; another one if this is that of a snapshot. */
-    TreeView today() {
+    public TreeView today() {
         return this;
     }
 
     /** The parent of a directory. */
-    long parent(long directory) {
+    public long parent(long directory) {
         return directory(directory).parent();
     }
 
     /** The tree in which the parent of a directory is. */
-    TreeView above(long directory) {
+    public TreeView above(long directory) {
         return this;
     }
 
     /** Whether a directory is another one, or below it. */
-    boolean isWithin(long directory, long other) {
+    public boolean isWithin(long directory, long other) {
         long at = directory;
         while (at != other && at != ROOT) {
             at = directory(at).parent();
@@ -113,13 +119,13 @@ class TreeView {
         return at == other;
     }
 
-    /** Whether a directory was deleted itself, and is in the trash or waits for {@link ReclaimHandler}. */
-    final boolean isDetached(long directory) {
-        return view.get(Table.DETACHED, ByteWriter.key(directory)) != null || new TrashView(view).has(directory);
+    /** Whether a directory was deleted itself, and is in the trash or waits to be freed. */
+    public final boolean isDetached(long directory) {
+        return view.contains(new TreeKey.Detached(directory)) || view.contains(new TreeKey.Trashed(directory));
     }
 
     /** Whether a directory is at or below another one, and nothing between them is detached. */
-    final boolean isAttached(long directory, long top) {
+    public final boolean isAttached(long directory, long top) {
         long at = directory;
         while (at != top) {
             Inode inode = at == ROOT || isDetached(at) ? null : find(at);
@@ -132,8 +138,8 @@ class TreeView {
     }
 
     /** Whether a path leads to a directory. One that an unwritten restore removes is still attached, but has no name. */
-    final boolean hasPath(long directory) {
-        if (!Restores.of(view).areBackdated()) {
+    public final boolean hasPath(long directory) {
+        if (!overlay().isPending()) {
             return isAttached(directory, ROOT);
         }
         long at = directory;
@@ -148,21 +154,16 @@ class TreeView {
     }
 
     /** Whether a directory other than the root has a name in its parent. */
-    final boolean isLinked(Inode directory) {
-        // One from before the fifth feature level doesn't know its name, which takes a search.
+    public final boolean isLinked(Inode directory) {
+        // One of the first feature level doesn't know its name, which takes a search.
         return (directory.name() == null && entries == view)
                 ? !isDetached(directory.number())
                 : nameOf(directory) != null;
     }
 
-    /** Whether a directory, or one above it, was deleted. */
-    boolean isDeleted(long directory) {
-        return !hasPath(directory);
-    }
-
     /** The tree with the rights that are in force. */
-    final TreeView newest() {
-        TreeView newest = admission.newest();
+    public final TreeView newest() {
+        TreeView newest = principal.newest();
         return newest == null ? today() : newest;
     }
 
@@ -175,8 +176,12 @@ class TreeView {
     }
 
     /** The {@link FeatureLevel} whose rules apply: that in force for a command, the newest for a reader. */
-    int level() {
+    public final int level() {
         return today().view instanceof Rows rows ? rows.counters().level() : FeatureLevel.NEWEST;
+    }
+
+    public final boolean has(Feature feature) {
+        return feature.isIn(level());
     }
 
     /** Whether {@code .snapshot} stands for the snapshots of a directory, so that no entry can have this name. */
@@ -185,18 +190,18 @@ class TreeView {
     }
 
     /** What the current caller may do. */
-    final Permissions permissions() {
-        return new Permissions(this, admission.caller(), admission.scope());
+    public final Permissions permissions() {
+        return new Permissions(this, principal.caller(), principal.scope());
     }
 
     /** The entry of a name, or null. */
-    @Nullable Dentry lookup(long directory, byte[] name) {
-        byte[] value = entries.get(Table.DENTRY, Dentry.key(directory, name));
+    public @Nullable Dentry lookup(long directory, byte[] name) {
+        byte[] value = entries.get(new TreeKey.Entry(directory, name));
         return value == null ? null : Dentry.decode(value);
     }
 
     /** The inode of an entry. Errors as for {@link #directory}. */
-    Inode inode(Dentry dentry) {
+    public Inode inode(Dentry dentry) {
         Inode embedded = dentry.embedded();
         return embedded != null ? embedded : directory(dentry.inode());
     }
@@ -206,45 +211,36 @@ class TreeView {
      *
      * @throws IllegalStateException if it is missing: the tree is corrupt
      */
-    Inode directory(long number) {
-        return row(number);
-    }
-
-    private Inode row(long number) {
-        byte[] value = entries.get(Table.INODE, ByteWriter.key(number));
-        if (value == null) {
+    public Inode directory(long number) {
+        Inode inode = find(number);
+        if (inode == null) {
             throw new IllegalStateException("inode " + number + " is missing");
         }
-        return Inode.decode(number, value);
+        return inode;
     }
 
     /** Whether a directory has no entries. */
-    boolean isEmpty(long directory) {
+    public boolean isEmpty(long directory) {
         return !children(directory, new byte[0]).hasNext();
     }
 
     /** The dentry rows of a directory, from a name on, in byte order. */
-    Lookahead<Row> children(long directory, byte[] from) {
-        return entries.scan(Table.DENTRY, Dentry.key(directory, from), Long.BYTES);
+    public Lookahead<Row> children(long directory, byte[] from) {
+        return entries.scan(new TreeKey.Entry(directory, from), Long.BYTES);
     }
 
     /** The first of these rows as a new list. */
-    final List<Row> children(long directory, byte[] from, int entriesMax) {
-        Iterator<Row> rows = children(directory, from);
-        List<Row> children = new ArrayList<>();
-        while (children.size() < entriesMax && rows.hasNext()) {
-            children.add(rows.next());
-        }
-        return children;
+    public final List<Row> children(long directory, byte[] from, int entriesMax) {
+        return children(directory, from).stream().limit(entriesMax).collect(Collectors.toCollection(ArrayList::new));
     }
 
     /** The content of an inline file. */
-    byte[] content(Inode file) {
-        return file.hasContentRow() ? required(Table.CONTENT, file) : new byte[0];
+    public byte[] content(Inode file) {
+        return file.hasContentRow() ? required(new TreeKey.Content(file.number())) : new byte[0];
     }
 
     /** The extent of a content that covers an offset. */
-    Reply.Extent extent(long number, long offset) {
+    public Reply.Extent extent(long number, long offset) {
         Row extent = Extents.extentAt(view, number, offset);
         if (extent == null) {
             throw new RefusedException(
@@ -254,10 +250,10 @@ class TreeView {
     }
 
     /** The extended attributes, sorted by name. */
-    SortedMap<String, byte[]> xattrs(Inode inode) {
+    public SortedMap<String, byte[]> xattrs(Inode inode) {
         SortedMap<String, byte[]> xattrs = new TreeMap<>();
         if (inode.hasXattrs()) {
-            ByteReader in = new ByteReader(required(Table.XATTR, inode), 0);
+            ByteReader in = new ByteReader(required(new TreeKey.Xattrs(inode.number())), 0);
             while (!in.atEnd()) {
                 xattrs.put(in.string(), in.bytes());
             }
@@ -265,32 +261,32 @@ class TreeView {
         return xattrs;
     }
 
-    byte @Nullable [] layout(Inode inode) {
-        return inode.hasLayout() ? required(Table.LAYOUT, inode) : null;
+    public byte @Nullable [] layout(Inode inode) {
+        return inode.hasLayout() ? required(new TreeKey.Layout(inode.number())) : null;
     }
 
-    private byte[] required(Table table, Inode inode) {
-        byte[] value = entries.get(table, ByteWriter.key(inode.number()));
+    private byte[] required(RowKey key) {
+        byte[] value = entries.get(key);
         if (value == null) {
-            throw new IllegalStateException(table + " of inode " + inode.number() + " is missing");
+            throw new IllegalStateException(key + " is missing");
         }
         return RowFormat.payload(value).rest();
     }
 
     /** A directory, or null if there is none with this number. */
-    @Nullable Inode find(long number) {
-        byte[] value = entries.get(Table.INODE, ByteWriter.key(number));
+    public @Nullable Inode find(long number) {
+        byte[] value = entries.get(new TreeKey.Attributes(number));
         return value == null ? null : Inode.decode(number, value);
     }
 
     /** The name of a directory; null if it has been deleted. */
-    final byte @Nullable [] nameOf(Inode directory) {
+    public final byte @Nullable [] nameOf(Inode directory) {
         byte[] name = directory.name();
         if (name != null) {
             Dentry dentry = lookup(directory.parent(), name);
             return dentry != null && dentry.inode() == directory.number() ? name : null;
         }
-        // From before the fifth feature level.
+        // It is of the first feature level.
         Iterator<Row> siblings = children(directory.parent(), new byte[0]);
         while (siblings.hasNext()) {
             Row sibling = siblings.next();
@@ -302,12 +298,12 @@ class TreeView {
     }
 
     /** The inode of an entry of a listed directory. */
-    Inode child(byte[] name, Dentry dentry) {
+    public Inode child(byte[] name, Dentry dentry) {
         return inode(dentry);
     }
 
     /** The attributes of an inode for a reply. */
-    Stat stat(FilePath path, Inode inode) {
+    public Stat stat(FilePath path, Inode inode) {
         return inode.stat(
                 path,
                 inode.hasXattrs() ? permissions().readable(inode, xattrs(inode)) : Map.of(),

@@ -1,8 +1,8 @@
 package io.metroon.namespace.codec;
 
-import static io.metroon.namespace.tree.Tester.bytes;
-import static io.metroon.namespace.tree.Tester.key;
-import static io.metroon.namespace.tree.Tester.path;
+import static io.metroon.namespace.machine.Tester.bytes;
+import static io.metroon.namespace.machine.Tester.key;
+import static io.metroon.namespace.machine.Tester.path;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -25,8 +25,8 @@ import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.TrashChange;
 import io.metroon.namespace.TrashLimits;
 import io.metroon.namespace.UploadId;
+import io.metroon.namespace.machine.Tester;
 import io.metroon.namespace.store.Digest;
-import io.metroon.namespace.tree.Tester;
 import io.metroon.namespace.wire.CommandEnvelope;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

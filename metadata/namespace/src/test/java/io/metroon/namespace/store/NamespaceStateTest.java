@@ -1,16 +1,16 @@
 package io.metroon.namespace.store;
 
-import static io.metroon.namespace.tree.Tester.content;
-import static io.metroon.namespace.tree.Tester.delete;
-import static io.metroon.namespace.tree.Tester.directory;
-import static io.metroon.namespace.tree.Tester.file;
-import static io.metroon.namespace.tree.Tester.path;
+import static io.metroon.namespace.machine.Tester.content;
+import static io.metroon.namespace.machine.Tester.delete;
+import static io.metroon.namespace.machine.Tester.directory;
+import static io.metroon.namespace.machine.Tester.file;
+import static io.metroon.namespace.machine.Tester.path;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
-import io.metroon.namespace.tree.Tester;
+import io.metroon.namespace.machine.Tester;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;

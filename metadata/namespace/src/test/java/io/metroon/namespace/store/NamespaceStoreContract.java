@@ -3,6 +3,7 @@ package io.metroon.namespace.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.metroon.namespace.dump.DamagedSnapshotException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;

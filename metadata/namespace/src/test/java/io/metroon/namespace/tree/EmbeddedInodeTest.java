@@ -1,15 +1,15 @@
 package io.metroon.namespace.tree;
 
-import static io.metroon.namespace.tree.Tester.bytes;
-import static io.metroon.namespace.tree.Tester.change;
-import static io.metroon.namespace.tree.Tester.content;
-import static io.metroon.namespace.tree.Tester.delete;
-import static io.metroon.namespace.tree.Tester.deleteAll;
-import static io.metroon.namespace.tree.Tester.directory;
-import static io.metroon.namespace.tree.Tester.file;
-import static io.metroon.namespace.tree.Tester.link;
-import static io.metroon.namespace.tree.Tester.path;
-import static io.metroon.namespace.tree.Tester.rename;
+import static io.metroon.namespace.machine.Tester.bytes;
+import static io.metroon.namespace.machine.Tester.change;
+import static io.metroon.namespace.machine.Tester.content;
+import static io.metroon.namespace.machine.Tester.delete;
+import static io.metroon.namespace.machine.Tester.deleteAll;
+import static io.metroon.namespace.machine.Tester.directory;
+import static io.metroon.namespace.machine.Tester.file;
+import static io.metroon.namespace.machine.Tester.link;
+import static io.metroon.namespace.machine.Tester.path;
+import static io.metroon.namespace.machine.Tester.rename;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.namespace.Attributes;
@@ -22,6 +22,7 @@ import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.Limits;
 import io.metroon.namespace.Stat;
 import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.machine.Tester;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.Rows;
@@ -51,7 +52,7 @@ class EmbeddedInodeTest {
     private static final Attributes MODE = new Attributes(0640, null, null, null, null, null, Map.of(), null);
 
     private final NamespaceStore store = NamespaceStore.inMemory();
-    private final Tester tester = new Tester(store, Limits.DEFAULT, FeatureLevel.SECOND);
+    private final Tester tester = new Tester(store, Limits.DEFAULT, FeatureLevel.FIRST);
 
     private void raiseLevel() {
         tester.must(new Command.RaiseLevel(FeatureLevel.NEWEST));
@@ -80,7 +81,7 @@ class EmbeddedInodeTest {
         Rows rows = new Rows(store);
         rows.reset(head);
         TreeView tree = new TreeView(rows);
-        byte[] key = Dentry.key(TreeView.ROOT, bytes(from));
+        byte[] key = new TreeKey.Entry(TreeView.ROOT, bytes(from)).bytes();
         Dentry dentry = Objects.requireNonNull(tree.lookup(TreeView.ROOT, bytes(from)));
         Inode.Draft draft = tree.inode(dentry).change(head.revision(), 0);
         draft.nlink++;
@@ -89,7 +90,7 @@ class EmbeddedInodeTest {
         rows.put(Table.DENTRY, key, inode.dentry().encode(head.revision()));
         rows.put(
                 Table.DENTRY,
-                Dentry.key(TreeView.ROOT, bytes(to)),
+                new TreeKey.Entry(TreeView.ROOT, bytes(to)).bytes(),
                 inode.dentry().encode(head.revision()));
         StateHeader linked = new StateHeader(head.revision(), head.logClockMillis(), rows.counters(), rows.digest());
         tester.load(Tester.snapshot(store.publish(linked)));

@@ -9,6 +9,7 @@ import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.Stat;
+import io.metroon.namespace.machine.Tester;
 import io.metroon.namespace.tree.UserOperations.Step;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,14 +1,14 @@
 package io.metroon.namespace.tree;
 
-import static io.metroon.namespace.tree.Tester.bytes;
-import static io.metroon.namespace.tree.Tester.change;
-import static io.metroon.namespace.tree.Tester.content;
-import static io.metroon.namespace.tree.Tester.deleteAll;
-import static io.metroon.namespace.tree.Tester.directory;
-import static io.metroon.namespace.tree.Tester.file;
-import static io.metroon.namespace.tree.Tester.key;
-import static io.metroon.namespace.tree.Tester.path;
-import static io.metroon.namespace.tree.Tester.rename;
+import static io.metroon.namespace.machine.Tester.bytes;
+import static io.metroon.namespace.machine.Tester.change;
+import static io.metroon.namespace.machine.Tester.content;
+import static io.metroon.namespace.machine.Tester.deleteAll;
+import static io.metroon.namespace.machine.Tester.directory;
+import static io.metroon.namespace.machine.Tester.file;
+import static io.metroon.namespace.machine.Tester.key;
+import static io.metroon.namespace.machine.Tester.path;
+import static io.metroon.namespace.machine.Tester.rename;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -29,6 +29,7 @@ import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.Stat;
 import io.metroon.namespace.codec.CommandCodec;
+import io.metroon.namespace.machine.Tester;
 import io.metroon.namespace.store.NamespaceStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -316,12 +317,12 @@ class PermissionsTest {
     }
 
     @Test
-    void callers_needTheFourthLevel_soThatNoMemberIgnoresThem() {
-        Tester earlier = new Tester(NamespaceStore.inMemory(), Limits.DEFAULT, FeatureLevel.THIRD);
+    void callers_needTheirLevel_soThatNoMemberIgnoresThem() {
+        Tester earlier = new Tester(NamespaceStore.inMemory(), Limits.DEFAULT, FeatureLevel.FIRST);
         Refusal refusal = earlier.refused(new Command.As(ROOT, file("/f")));
 
         assertThat(refusal.code()).isEqualTo(ErrorCode.EINVAL);
-        assertThatThrownBy(() -> CommandCodec.encode(new Command.As(ADA, file("/f")), null, 0, FeatureLevel.THIRD))
+        assertThatThrownBy(() -> CommandCodec.encode(new Command.As(ADA, file("/f")), null, 0, FeatureLevel.FIRST))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 }

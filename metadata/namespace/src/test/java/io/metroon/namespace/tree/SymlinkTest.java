@@ -1,10 +1,10 @@
 package io.metroon.namespace.tree;
 
-import static io.metroon.namespace.tree.Tester.content;
-import static io.metroon.namespace.tree.Tester.directory;
-import static io.metroon.namespace.tree.Tester.file;
-import static io.metroon.namespace.tree.Tester.link;
-import static io.metroon.namespace.tree.Tester.path;
+import static io.metroon.namespace.machine.Tester.content;
+import static io.metroon.namespace.machine.Tester.directory;
+import static io.metroon.namespace.machine.Tester.file;
+import static io.metroon.namespace.machine.Tester.link;
+import static io.metroon.namespace.machine.Tester.path;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.namespace.EntryType;
@@ -12,6 +12,7 @@ import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
+import io.metroon.namespace.machine.Tester;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

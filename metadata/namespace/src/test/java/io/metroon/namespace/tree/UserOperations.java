@@ -11,6 +11,7 @@ import io.metroon.namespace.EntryType;
 import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
+import io.metroon.namespace.machine.Tester;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,0 +1,51 @@
+package io.metroon.namespace;
+
+/**
+ * The rules that depend on the {@link FeatureLevel}. A change of what a command decides or stores gets a constant here, with the level
+ * of the next release. The old rule stays, since a cluster follows it until all its members are upgraded.
+ */
+public enum Feature {
+    /** Commands carry the time of the log clock. Without it, that clock follows the time stamps of entries. */
+    LOG_CLOCK(10),
+    /** A stored refusal has a code instead of a sentence, and expires after minutes. The oldest key makes room for a new one. */
+    BRIEF_REFUSALS(10),
+    /** Directories know their names and how long the paths below them are. No entry gets deeper than a path can name. */
+    PATH_BOUNDS(10),
+    /** Each client has a share of the idempotency keys, and can number its requests in a session. */
+    SESSIONS(10),
+    /** The inodes of files and symlinks are stored in their directory entries. */
+    EMBEDDED_INODES(10),
+    /** There are users and tokens, and permissions are checked. */
+    USERS(10),
+    /** Directories have snapshots, schedules and restores. The name {@code .snapshot} is reserved. */
+    SNAPSHOTS(10),
+    /** A recursive delete puts the directory in the trash. */
+    TRASH(10),
+    /** Each log entry has a budget of rows and bytes, and replies count with their real size. */
+    BUDGETS(11),
+    /** Users, tokens and the directories with snapshots are indexed. */
+    INDEXES(11),
+    /** The entries of a large restore keep their inode numbers when they are written. */
+    STABLE_NUMBERS(11),
+    /** No step of a restore is refused, and none costs more than its entries. */
+    BOUNDED_RESTORES(11),
+    /** Schedules follow the wall clock, and delete a snapshot only for a new one. */
+    WALL_CLOCK_SCHEDULES(11),
+    /** No restore, snapshot, refusal or new user gives anybody more rights or names. */
+    STRICT_RIGHTS(11);
+
+    private final int level;
+
+    Feature(int level) {
+        this.level = level;
+    }
+
+    /** The first level that has it. */
+    public int level() {
+        return level;
+    }
+
+    public boolean isIn(int featureLevel) {
+        return featureLevel >= level;
+    }
+}

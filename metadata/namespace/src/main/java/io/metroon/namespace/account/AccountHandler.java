@@ -1,0 +1,258 @@
+package io.metroon.namespace.account;
+
+import io.metroon.namespace.AccountChange;
+import io.metroon.namespace.Caller;
+import io.metroon.namespace.Command;
+import io.metroon.namespace.ErrorCode;
+import io.metroon.namespace.Feature;
+import io.metroon.namespace.RefusedException;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.Token;
+import io.metroon.namespace.TrashChange;
+import io.metroon.namespace.User;
+import io.metroon.namespace.store.RowKey;
+import io.metroon.namespace.store.Rows;
+import io.metroon.namespace.tree.Checks;
+import io.metroon.namespace.tree.LookupResult;
+import io.metroon.namespace.tree.Permissions;
+import io.metroon.namespace.tree.Principal;
+import io.metroon.namespace.tree.Tree;
+import io.metroon.namespace.tree.TreeView;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes users and tokens, and lets commands in.  Apply thread only, except {@link #any}.
+ */
+public final class AccountHandler implements AccountChange.Handler<Reply> {
+    private static final int USERS_MAX = 10_000;
+    private static final int TOKENS_MAX = 10_000;
+    private static final int TOKENS_OF_USER_MAX = 1_000;
+    private static final int HASH_BYTES = 32;
+    private static final int PASSWORD_BYTES_MAX = 1_024;
+    private static final int LABEL_CHARS_MAX = 255;
+
+    private final Rows rows;
+    private final Tree tree;
+
+    private final Accounts accounts;
+    private final AccountIndex index;
+    private volatile boolean any;
+
+    public AccountHandler(Tree tree) {
+        this.tree = tree;
+        rows = tree.rows();
+        accounts = new Accounts(rows);
+        index = new AccountIndex(rows);
+    }
+
+    /** To be called when the rows were replaced. */
+    public void reset() {
+        any = accounts.any();
+    }
+
+    /** Whether there is any user. Any thread. */
+    public boolean any() {
+        return any;
+    }
+
+    /** Lets the caller of a command in. Housekeeping is always the system's. */
+    public Principal admit(Command command) {
+        Caller caller = command instanceof Command.As as ? as.caller() : null;
+        boolean housekeeping = command instanceof Command.Reclaim
+                || command instanceof Command.RaiseLevel
+                || (command instanceof Command.Trash of && of.change() instanceof TrashChange.MakeRoom);
+        return !any || housekeeping ? new Principal(caller, null) : accounts.admit(caller, true, tree.clockMillis());
+    }
+
+    @Override
+    public Reply handle(AccountChange.PutUser put) {
+        User before = accounts.user(put.name());
+        requireMayPut(put, before);
+        List<String> groups = put.groups();
+        byte[] password = put.password();
+        User after = new User(
+                put.name(),
+                groups != null ? groups : before == null ? List.of() : before.groups(),
+                password != null ? password : before == null ? new byte[0] : before.password(),
+                password != null || before == null ? rows.revision() : before.passwordRevision());
+        requireLegal(after);
+        if (before != null) {
+            unindex(new AccountKey.UserCount(), AccountIndex.keys(before));
+        }
+        if (after.groups().isEmpty() && (before == null || !before.groups().isEmpty())) {
+            requireOwnGroupUnused(after.name(), before);
+        }
+        rows.put(new AccountKey.OfUser(after.name()), Accounts.encode(after, rows.revision()));
+        index(new AccountKey.UserCount(), AccountIndex.keys(after));
+        any = true;
+        return new Reply.Done();
+    }
+
+    /** A user without groups is in the group with that name, which must not make anybody a member by accident. As in useradd(8). */
+    private void requireOwnGroupUnused(String name, @Nullable User before) {
+        boolean member =
+                name.equals(Caller.ROOT) || (before != null && before.groups().contains(name));
+        if (tree.has(Feature.STRICT_RIGHTS)
+                && !member
+                && (name.equals(tree.permissions().superusers()) || index.hasMembers(name))) {
+            throw new RefusedException(
+                    ErrorCode.EPERM,
+                    "a user without groups would be in the group " + name
+                            + ", which is in use: name the user's groups");
+        }
+    }
+
+    /** Indexes the users and tokens of earlier feature levels. */
+    public void buildIndex() {
+        accounts.users("").forEach(user -> index(new AccountKey.UserCount(), AccountIndex.keys(user)));
+        accounts.tokens(0).forEach(token -> index(new AccountKey.TokenCount(), AccountIndex.keys(token)));
+    }
+
+    private void index(RowKey counter, List<RowKey> keys) {
+        if (tree.has(Feature.INDEXES)) {
+            keys.forEach(rows::mark);
+            rows.add(counter, 1);
+        }
+    }
+
+    private void unindex(RowKey counter, List<RowKey> keys) {
+        if (tree.has(Feature.INDEXES)) {
+            keys.forEach(rows::remove);
+            rows.add(counter, -1);
+        }
+    }
+
+    private void requireMayPut(AccountChange.PutUser put, @Nullable User before) {
+        boolean ownPassword = !put.create() && put.groups() == null && isSelf(put.name());
+        if (!ownPassword) {
+            tree.permissions().requireOperator();
+        }
+        if (!any && !put.name().equals(Caller.ROOT)) {
+            throw new RefusedException(ErrorCode.EPERM, "the first user must be " + Caller.ROOT);
+        }
+        if (put.create() && before != null) {
+            throw new RefusedException(ErrorCode.EEXIST, "user " + put.name() + " exists already");
+        }
+        if (!put.create() && before == null) {
+            throw new RefusedException(ErrorCode.ENOENT, "there is no user " + put.name());
+        }
+        if (put.create() && index.users() >= USERS_MAX) {
+            throw new RefusedException(ErrorCode.E2BIG, "there are " + USERS_MAX + " users, which is the limit");
+        }
+    }
+
+    /** Whether callers change their own account, and not with a token, which could give more than it has. */
+    private boolean isSelf(String name) {
+        return tree.principal().token() == null && tree.permissions().user().equals(name);
+    }
+
+    private static void requireLegal(User user) {
+        if (user.password().length == 0 || user.password().length > PASSWORD_BYTES_MAX) {
+            throw Checks.invalid("a user has a password, whose hash has at most " + PASSWORD_BYTES_MAX + " bytes");
+        }
+        try {
+            Caller unused = new Caller(user.name(), user.groups());
+        } catch (IllegalArgumentException e) {
+            throw Checks.invalid(String.valueOf(e.getMessage()));
+        }
+    }
+
+    @Override
+    public Reply handle(AccountChange.DeleteUser delete) {
+        tree.permissions().requireOperator();
+        if (delete.name().equals(Caller.ROOT)) {
+            throw new RefusedException(
+                    ErrorCode.EBUSY, Caller.ROOT + " stays: without users everybody could do everything");
+        }
+        User user = accounts.user(delete.name());
+        if (user == null) {
+            throw new RefusedException(ErrorCode.ENOENT, "there is no user " + delete.name());
+        }
+        index.tokensOf(user.name(), 0).forEach(this::remove);
+        rows.remove(new AccountKey.OfUser(user.name()));
+        unindex(new AccountKey.UserCount(), AccountIndex.keys(user));
+        return new Reply.Done();
+    }
+
+    private void remove(Token token) {
+        rows.remove(new AccountKey.OfToken(token.number()));
+        unindex(new AccountKey.TokenCount(), AccountIndex.keys(token));
+    }
+
+    @Override
+    public Reply handle(AccountChange.CreateToken create) {
+        Token parent = tree.principal().token();
+        String user = tree.permissions().user();
+        if (!any || user.isEmpty()) {
+            throw Checks.invalid("a token belongs to a user, and there is none yet");
+        }
+        if (create.hash().length != HASH_BYTES
+                || create.lifeMillis() < 0
+                || create.lifeMillis() > Long.MAX_VALUE / 2
+                || create.label().length() > LABEL_CHARS_MAX) {
+            throw Checks.invalid("a token has a hash of " + HASH_BYTES + " bytes, a positive life and a short label");
+        }
+        makeRoom(user);
+        // Resolved with the rights of the caller, so that it is within the scope of the token in use.
+        LookupResult place = tree.open(create.path(), true);
+        Token.Scope scope = new Token.Scope(Checks.requireDentry(place).inode(), create.path(), create.readOnly());
+        Token token = new Token(
+                rows.revision(),
+                user,
+                create.hash(),
+                scope,
+                expiry(create.lifeMillis(), parent),
+                create.label(),
+                parent == null ? 0 : parent.number());
+        rows.put(new AccountKey.OfToken(token.number()), Accounts.encode(token, rows.revision()));
+        index(new AccountKey.TokenCount(), AccountIndex.keys(token));
+        return new Reply.Done();
+    }
+
+    private long expiry(long lifeMillis, @Nullable Token parent) {
+        long own = lifeMillis == 0 ? 0 : tree.clockMillis() + lifeMillis;
+        long parents = parent == null ? 0 : parent.expiryMillis();
+        return own == 0 || parents == 0 ? Math.max(own, parents) : Math.min(own, parents);
+    }
+
+    /** A token that is limited to a directory can only end itself. */
+    private boolean mayRevoke(Token token) {
+        Permissions permissions = tree.permissions();
+        Token used = tree.principal().token();
+        boolean limited = permissions.scope() != TreeView.ROOT && used != null && used.number() != token.number();
+        return permissions.isOperator() || (token.user().equals(permissions.user()) && !limited);
+    }
+
+    /** Removes expired tokens, and refuses one more than the limits. */
+    private void makeRoom(String user) {
+        index.expired(tree.clockMillis()).forEach(this::remove);
+        long all = index.tokens();
+        long own = index.tokensOf(user);
+        if (all >= TOKENS_MAX || own >= TOKENS_OF_USER_MAX) {
+            throw new RefusedException(
+                    ErrorCode.E2BIG,
+                    user + " has " + own + " tokens of at most " + TOKENS_OF_USER_MAX + ", and the cluster " + all
+                            + " of at most " + TOKENS_MAX + ": revoke some");
+        }
+    }
+
+    @Override
+    public Reply handle(AccountChange.RevokeToken revoke) {
+        Token token = accounts.token(revoke.number());
+        if (token == null || !mayRevoke(token)) {
+            throw new RefusedException(ErrorCode.ENOENT, "there is no token " + revoke.number());
+        }
+        // Tokens are in order of creation, so each comes after the one that created it.
+        Set<Long> revoked = new HashSet<>(Set.of(revoke.number()));
+        index.tokensOf(token.user(), token.number() - 1).forEach(other -> {
+            if (revoked.contains(other.number()) || revoked.contains(other.parent())) {
+                revoked.add(other.number());
+                remove(other);
+            }
+        });
+        return new Reply.Done();
+    }
+}

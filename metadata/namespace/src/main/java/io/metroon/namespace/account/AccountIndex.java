@@ -1,0 +1,82 @@
+package io.metroon.namespace.account;
+
+import io.metroon.namespace.Token;
+import io.metroon.namespace.User;
+import io.metroon.namespace.store.Row;
+import io.metroon.namespace.store.RowKey;
+import io.metroon.namespace.store.View;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** Finds some users or tokens without reading all, which it must without {@link Feature#INDEXES}. As thread-safe as its view. */
+record AccountIndex(View view) {
+    static List<RowKey> keys(User user) {
+        return user.groups().stream()
+                .distinct()
+                .<RowKey>map(group -> new AccountKey.Member(group, user.name()))
+                .toList();
+    }
+
+    static List<RowKey> keys(Token token) {
+        RowKey own = new AccountKey.UserToken(token.user(), token.number());
+        return token.expiryMillis() == 0
+                ? List.of(own)
+                : List.of(own, new AccountKey.Expiry(token.expiryMillis(), token.number()));
+    }
+
+    private boolean exists() {
+        return view.number(new AccountKey.UserCount()) > 0;
+    }
+
+    private Accounts accounts() {
+        return new Accounts(view);
+    }
+
+    long users() {
+        return exists()
+                ? view.number(new AccountKey.UserCount())
+                : accounts().users("").count();
+    }
+
+    long tokens() {
+        return exists()
+                ? view.number(new AccountKey.TokenCount())
+                : accounts().tokens(0).count();
+    }
+
+    long tokensOf(String user) {
+        return exists() ? rowsOfUser(user, 0).count() : tokensOf(user, 0).count();
+    }
+
+    /** The tokens of a user after a number, oldest first. */
+    Stream<Token> tokensOf(String user, long after) {
+        return exists()
+                ? rowsOfUser(user, after).map(this::token)
+                : accounts().tokens(after).filter(token -> token.user().equals(user));
+    }
+
+    private Stream<Row> rowsOfUser(String user, long after) {
+        RowKey from = new AccountKey.UserToken(user, after + 1);
+        return view.scan(from, from.bytes().length - Long.BYTES).stream();
+    }
+
+    /** The tokens that have expired at a time of the log clock. */
+    Stream<Token> expired(long clockMillis) {
+        return exists()
+                ? view.scan(new AccountKey.Expiry(0, 0), 1).stream()
+                        .takeWhile(row -> row.keyNumber(1) <= clockMillis)
+                        .map(this::token)
+                : accounts().tokens(0).filter(token -> token.isExpired(clockMillis));
+    }
+
+    private Token token(Row row) {
+        return Objects.requireNonNull(accounts().token(row.lastKeyNumber()));
+    }
+
+    /** Whether anybody was put into a group. Needs the index. */
+    boolean hasMembers(String group) {
+        RowKey from = new AccountKey.Member(group, "");
+        return view.scan(from, from.bytes().length - Short.BYTES).hasNext();
+    }
+}

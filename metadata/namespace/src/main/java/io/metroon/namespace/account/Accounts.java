@@ -1,0 +1,205 @@
+package io.metroon.namespace.account;
+
+import io.metroon.namespace.AccountQuery;
+import io.metroon.namespace.Caller;
+import io.metroon.namespace.ErrorCode;
+import io.metroon.namespace.FilePath;
+import io.metroon.namespace.Refusal;
+import io.metroon.namespace.RefusedException;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.Token;
+import io.metroon.namespace.User;
+import io.metroon.namespace.bytes.ByteReader;
+import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.store.Row;
+import io.metroon.namespace.store.RowFormat;
+import io.metroon.namespace.store.RowKey;
+import io.metroon.namespace.store.View;
+import io.metroon.namespace.tree.Permissions;
+import io.metroon.namespace.tree.Principal;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The users and tokens at one revision, and whom they let in. As thread-safe as its view. */
+public record Accounts(View view) {
+
+    /** All 10,000 users or tokens fit into a page, unless they have many groups or long paths. */
+    private static final int PAGE_BYTES = 4 << 20;
+
+    private static final int ITEM_BYTES = 100;
+
+    /** Whether there is any user. */
+    boolean any() {
+        return view.contains(new AccountKey.OfUser(Caller.ROOT));
+    }
+
+    @Nullable User user(String name) {
+        RowKey key = new AccountKey.OfUser(name);
+        byte[] value = view.get(key);
+        return value == null ? null : user(new Row(key.bytes(), value));
+    }
+
+    @Nullable Token token(long number) {
+        RowKey key = new AccountKey.OfToken(number);
+        byte[] value = view.get(key);
+        return value == null ? null : token(new Row(key.bytes(), value));
+    }
+
+    /** The users after a name. */
+    Stream<User> users(String after) {
+        return view.scan(new AccountKey.OfUser(after + '\0'), 0).stream().map(Accounts::user);
+    }
+
+    /** The tokens after a number. */
+    Stream<Token> tokens(long after) {
+        return view.scan(new AccountKey.OfToken(after + 1), 0).stream().map(Accounts::token);
+    }
+
+    public static byte[] encode(User user, long revision) {
+        ByteWriter bytes = RowFormat.begin(revision, 32 + user.password().length)
+                .int64(user.passwordRevision())
+                .bytes(user.password())
+                .int16(user.groups().size());
+        user.groups().forEach(bytes::string);
+        return bytes.toBytes();
+    }
+
+    static User user(Row row) {
+        ByteReader in = RowFormat.payload(row.value());
+        long passwordRevision = in.int64();
+        byte[] password = in.bytes();
+        List<String> groups = new ArrayList<>();
+        for (int count = in.int16(); count > 0; count--) {
+            groups.add(in.string());
+        }
+        return new User(new String(row.key(), StandardCharsets.UTF_8), groups, password, passwordRevision);
+    }
+
+    public static byte[] encode(Token token, long revision) {
+        Token.Scope scope = token.scope();
+        ByteWriter bytes = RowFormat.begin(revision, 128).string(token.user()).bytes(token.hash());
+        bytes.int64(scope.inode()).bool(scope.readOnly());
+        bytes.int64(token.expiryMillis()).string(token.label()).int64(token.parent());
+        scope.path().write(bytes);
+        return bytes.toBytes();
+    }
+
+    static Token token(Row row) {
+        ByteReader in = RowFormat.payload(row.value());
+        String user = in.string();
+        byte[] hash = in.bytes();
+        long inode = in.int64();
+        boolean readOnly = in.bool();
+        long expiryMillis = in.int64();
+        String label = in.string();
+        long parent = in.int64();
+        Token.Scope scope = new Token.Scope(inode, FilePath.read(in), readOnly);
+        return new Token(row.keyNumber(0), user, hash, scope, expiryMillis, label, parent);
+    }
+
+    /**
+     * Lets a caller in, with the user's current groups. While there are no users, callers aren't checked, and requests
+     * without a caller are the system's.
+     *
+     * @param changes whether the request changes something
+     * @throws RefusedException EAUTH if there is no such user, or the credential is not valid; EACCES if it only reads
+     */
+    public Principal admit(@Nullable Caller caller, boolean changes, long clockMillis) {
+        if (!any()) {
+            return new Principal(caller, null);
+        }
+        User user = caller == null ? null : user(caller.user());
+        if (caller == null || user == null) {
+            throw new RefusedException(
+                    ErrorCode.EAUTH, caller == null ? "this cluster has users: log in" : "no user " + caller.user());
+        }
+        Caller known = new Caller(user.name(), user.groups(), caller.umask(), caller.credential());
+        if (caller.credential() == 0 || caller.credential() == user.passwordRevision()) {
+            return new Principal(known, null);
+        }
+        Token token = token(caller.credential());
+        if (token == null || !token.user().equals(user.name()) || token.isExpired(clockMillis)) {
+            throw new RefusedException(ErrorCode.EAUTH, "the password or token is no longer valid");
+        }
+        if (changes && token.scope().readOnly()) {
+            throw new RefusedException(ErrorCode.EACCES, "the token only reads");
+        }
+        return new Principal(known, token);
+    }
+
+    /** Answers a question of somebody who was let in. */
+    public Reply answer(AccountQuery about, Principal principal, Permissions permissions, long clockMillis) {
+        if (about instanceof AccountQuery.Credentials wanted) {
+            User user = wanted.user().isEmpty() ? null : user(wanted.user());
+            Token token = wanted.token() == 0 ? null : token(wanted.token());
+            return new Reply.Accounts(
+                    user == null ? List.of() : List.of(user),
+                    token == null || token.isExpired(clockMillis) ? List.of() : List.of(token),
+                    clockMillis,
+                    false,
+                    false);
+        }
+        if (about instanceof AccountQuery.Operator operator) {
+            permissions.requireOperator();
+            return operator.changes()
+                            && principal.token() != null
+                            && principal.token().scope().readOnly()
+                    ? new Refusal(ErrorCode.EACCES, "the token only reads", null)
+                    : new Reply.Done();
+        }
+        if (about instanceof AccountQuery.Monitor) {
+            Caller caller = permissions.caller();
+            return permissions.isOperator() || (caller != null && caller.isIn(AccountQuery.Monitor.GROUP))
+                    ? new Reply.Done()
+                    : new Refusal(
+                            ErrorCode.EPERM,
+                            "only superusers and members of the group " + AccountQuery.Monitor.GROUP
+                                    + " may read metrics",
+                            null);
+        }
+        AccountQuery.Visible page = (AccountQuery.Visible) about;
+        boolean all = permissions.isOperator();
+        String self = permissions.user();
+        Iterator<User> users = (all
+                        ? users(page.afterUser())
+                        : Stream.ofNullable(page.afterUser().isEmpty() ? user(self) : null))
+                .map(User::withoutSecret)
+                .iterator();
+        Iterator<Token> tokens = (all
+                        ? tokens(page.afterToken())
+                        : new AccountIndex(view).tokensOf(self, page.afterToken()))
+                .map(Token::withoutSecret)
+                .iterator();
+        return new Reply.Accounts(
+                page(
+                        users,
+                        user -> user.name().length()
+                                + user.groups().stream()
+                                        .mapToInt(group -> ITEM_BYTES / 2 + group.length())
+                                        .sum()),
+                page(
+                        tokens,
+                        token -> token.user().length()
+                                + token.label().length()
+                                + token.scope().path().heapBytes()),
+                clockMillis,
+                users.hasNext(),
+                tokens.hasNext());
+    }
+
+    private static <T> List<T> page(Iterator<T> items, ToIntFunction<T> textBytes) {
+        List<T> page = new ArrayList<>();
+        long bytes = 0;
+        while (bytes < PAGE_BYTES && items.hasNext()) {
+            T item = items.next();
+            page.add(item);
+            bytes += ITEM_BYTES + textBytes.applyAsInt(item);
+        }
+        return page;
+    }
+}

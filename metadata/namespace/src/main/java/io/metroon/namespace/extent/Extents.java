@@ -1,0 +1,257 @@
+package io.metroon.namespace.extent;
+
+import io.metroon.namespace.Chunk;
+import io.metroon.namespace.ErrorCode;
+import io.metroon.namespace.RefusedException;
+import io.metroon.namespace.UploadId;
+import io.metroon.namespace.bytes.ByteReader;
+import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.store.Counters;
+import io.metroon.namespace.store.Row;
+import io.metroon.namespace.store.RowFormat;
+import io.metroon.namespace.store.Rows;
+import io.metroon.namespace.store.Table;
+import io.metroon.namespace.store.View;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Stages, completes, shares and frees content in chunks. Apply thread only, apart from the static methods. */
+public final class Extents {
+    /** The most chunks of a command or an extent: about a millisecond of the apply thread and 11 KiB. */
+    public static final int CHUNKS_MAX = 256;
+
+    private final Rows rows;
+    private long clockMillis;
+    private long stampMillis;
+
+    public Extents(Rows rows) {
+        this.rows = rows;
+    }
+
+    /** Starts a log entry at a time of the log clock. The entry's stamp may be later. */
+    public void begin(long logClockMillis, long entryStampMillis) {
+        clockMillis = logClockMillis;
+        stampMillis = Math.max(logClockMillis, entryStampMillis);
+    }
+
+    /** Starts or continues an upload. Returns its new id, whose deadline is that of the newest chunk. */
+    public UploadId stage(@Nullable UploadId upload, List<Chunk> chunks) {
+        long size = upload == null ? 0 : takeUpload(upload);
+        long number = upload == null ? newNumber() : upload.number();
+        long deadline = upload == null ? 0 : upload.deadlineMillis();
+        for (Chunk chunk : chunks) {
+            deadline = Math.max(deadline, chunk.deadlineMillis());
+        }
+        UploadId staged = new UploadId(deadline, number);
+        long end = append(number, size, chunks);
+        rows.putNumber(new ExtentKey.Upload(staged), end);
+        return staged;
+    }
+
+    /** Completes an upload with its last chunks, if any. */
+    public Whole complete(@Nullable UploadId upload, List<Chunk> chunks) {
+        long size = upload == null ? 0 : takeUpload(upload);
+        long number = upload == null ? newNumber() : upload.number();
+        return new Whole(number, chunks.isEmpty() ? size : append(number, size, chunks));
+    }
+
+    /**
+     * A complete content.
+     *
+     * @param number the key of its extents
+     * @param size in bytes
+     */
+    public record Whole(long number, long size) {}
+
+    /** A new content with the same chunks. Copies only references. */
+    public Whole copy(long number) {
+        long made = newNumber();
+        long size = 0;
+        for (Row extent = extentAt(rows, number, 0); extent != null; extent = extentAt(rows, number, size)) {
+            size = append(made, size, chunks(extent.value()));
+        }
+        return new Whole(made, size);
+    }
+
+    private long takeUpload(UploadId upload) {
+        byte[] value = rows.remove(new ExtentKey.Upload(upload));
+        if (value == null || upload.deadlineMillis() < clockMillis) {
+            throw new RefusedException(ErrorCode.ESTALE, "the upload has expired; start again");
+        }
+        return RowFormat.payload(value).int64();
+    }
+
+    private long newNumber() {
+        Counters counters = rows.counters();
+        rows.count(counters.withNextInode(counters.nextInode() + 1));
+        return counters.nextInode();
+    }
+
+    private long append(long number, long size, List<Chunk> chunks) {
+        ByteWriter extent = RowFormat.begin(rows.revision(), 8 + Chunk.entryBytes(chunks.size()))
+                .int64(size);
+        long end = size;
+        for (Chunk chunk : chunks) {
+            take(chunk);
+            chunk.write(extent);
+            end += chunk.length();
+        }
+        rows.put(new ExtentKey.Extent(number, end), extent.toBytes());
+        return end;
+    }
+
+    private void take(Chunk chunk) {
+        byte[] value = rows.get(new ExtentKey.References(chunk));
+        if (value == null) {
+            requireInTime(chunk);
+            count(chunk, 1);
+            return;
+        }
+        ByteReader in = RowFormat.payload(value);
+        long count = in.int64();
+        if (in.int32() != chunk.length()) {
+            throw new RefusedException(ErrorCode.EINVAL, "chunk " + chunk + " has another length");
+        }
+        count(chunk, count + 1);
+    }
+
+    // After the deadline the content store may have deleted the chunk.
+    private void requireInTime(Chunk chunk) {
+        if (chunk.deadlineMillis() < clockMillis) {
+            throw new RefusedException(ErrorCode.ESTALE, "the upload has expired at chunk " + chunk + "; start again");
+        }
+        if (chunk.deadlineMillis() > stampMillis + Chunk.LIFE_MILLIS_MAX) {
+            throw new RefusedException(
+                    ErrorCode.EINVAL,
+                    "a chunk is kept for at most " + Chunk.LIFE_MILLIS_MAX + " ms before it is in a file");
+        }
+    }
+
+    private void count(Chunk chunk, long count) {
+        if (count == 0) {
+            rows.remove(new ExtentKey.References(chunk));
+        } else {
+            ByteWriter value = RowFormat.begin(rows.revision(), 12).int64(count).int32(chunk.length());
+            rows.put(new ExtentKey.References(chunk), value.toBytes());
+        }
+    }
+
+    /** Gives a content one more inode. */
+    public void share(long number) {
+        rows.add(new ExtentKey.Sharers(number), 1);
+    }
+
+    /**
+     * Takes a content from an inode, in constant time. If that was the last one, {@link #reclaim} frees the chunks after the
+     * retention.
+     */
+    public void release(long number) {
+        long others = rows.number(new ExtentKey.Sharers(number));
+        if (others == 0) {
+            rows.mark(new ExtentKey.Deleted(clockMillis, number));
+        } else {
+            rows.putNumber(new ExtentKey.Sharers(number), others - 1);
+        }
+    }
+
+    /**
+     * Frees about {@code chunksMax} chunks of expired uploads and of deleted contents whose retention is over. Returns
+     * how much of {@code chunksMax} is left.
+     */
+    public int reclaim(int chunksMax, long retentionMillis) {
+        int left = chunksMax;
+        while (left > 0 && expireUpload()) {
+            left--;
+        }
+        Row deleted = firstDeleted(rows, clockMillis - retentionMillis);
+        while (left > 0 && deleted != null) {
+            left -= free(deleted);
+            deleted = firstDeleted(rows, clockMillis - retentionMillis);
+        }
+        return Math.max(0, left);
+    }
+
+    private boolean expireUpload() {
+        Row first = firstExpired(rows, clockMillis);
+        if (first == null) {
+            return false;
+        }
+        rows.remove(Table.UPLOAD, first.key());
+        // Its content was never visible, so it needs no retention.
+        rows.mark(new ExtentKey.Deleted(0, first.lastKeyNumber()));
+        return true;
+    }
+
+    private int free(Row deleted) {
+        long number = deleted.lastKeyNumber();
+        Row extent = extentAt(rows, number, 0);
+        if (extent == null) {
+            rows.remove(Table.DOOMED, deleted.key());
+            return 1;
+        }
+        List<Chunk> chunks = chunks(extent.value());
+        for (Chunk chunk : chunks) {
+            byte[] value = rows.get(new ExtentKey.References(chunk));
+            if (value == null) {
+                throw new IllegalStateException("chunk " + chunk + " of content " + number + " is missing");
+            }
+            count(chunk, RowFormat.payload(value).int64() - 1);
+        }
+        rows.remove(Table.EXTENT, extent.key());
+        return chunks.size();
+    }
+
+    /** Whether {@link #reclaim} has something to free at a time of the log clock. */
+    public static boolean hasReclaimable(View view, long clockMillis, long retentionMillis) {
+        return firstExpired(view, clockMillis) != null || firstDeleted(view, clockMillis - retentionMillis) != null;
+    }
+
+    private static @Nullable Row firstExpired(View view, long clockMillis) {
+        Row first = view.scan(Table.UPLOAD.keyOf(), 0).peek();
+        return first != null && first.keyNumber(0) < clockMillis ? first : null;
+    }
+
+    private static @Nullable Row firstDeleted(View view, long untilMillis) {
+        Row first = view.scan(Table.DOOMED.keyOf(), 0).peek();
+        return first != null && first.keyNumber(0) <= Math.max(0, untilMillis) ? first : null;
+    }
+
+    /** The extent row that covers an offset of a content; null at its end or beyond. */
+    public static @Nullable Row extentAt(View view, long number, long offset) {
+        return view.scan(new ExtentKey.Extent(number, offset + 1), Long.BYTES).peek();
+    }
+
+    /** The start offset of an extent. */
+    public static long start(byte[] value) {
+        return RowFormat.payload(value).int64();
+    }
+
+    /** The chunks of an extent, in order. */
+    public static List<Chunk> chunks(byte[] value) {
+        ByteReader in = RowFormat.payload(value);
+        in.int64();
+        List<Chunk> chunks = new ArrayList<>();
+        while (!in.atEnd()) {
+            chunks.add(Chunk.read(in));
+        }
+        return chunks;
+    }
+
+    /** The chunks in use after a given one, in order of hash and deadline. */
+    public static List<Chunk> held(View view, Chunk after, int chunksMax) {
+        byte[] key = after.key();
+        return view.scan(Table.CHUNK, Arrays.copyOf(key, key.length + 1), 0).stream()
+                .limit(chunksMax)
+                .map(Extents::heldChunk)
+                .toList();
+    }
+
+    /** The chunk of a row of {@link Table#CHUNK}. */
+    public static Chunk heldChunk(Row row) {
+        ByteReader in = RowFormat.payload(row.value());
+        in.int64();
+        return Chunk.ofKey(row.key(), in.int32());
+    }
+}

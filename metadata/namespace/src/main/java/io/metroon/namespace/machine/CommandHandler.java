@@ -1,0 +1,315 @@
+package io.metroon.namespace.machine;
+
+import io.metroon.namespace.Command;
+import io.metroon.namespace.ErrorCode;
+import io.metroon.namespace.Feature;
+import io.metroon.namespace.FeatureLevel;
+import io.metroon.namespace.IdempotencyKey;
+import io.metroon.namespace.Limits;
+import io.metroon.namespace.Refusal;
+import io.metroon.namespace.RefusedException;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.RevisionedReply;
+import io.metroon.namespace.SnapshotChange;
+import io.metroon.namespace.account.AccountHandler;
+import io.metroon.namespace.batch.SplitBatch;
+import io.metroon.namespace.codec.ReplyCodec;
+import io.metroon.namespace.idempotency.IdempotencyTable;
+import io.metroon.namespace.lock.LockHandler;
+import io.metroon.namespace.lock.LockRules;
+import io.metroon.namespace.lock.LockTable;
+import io.metroon.namespace.operation.ContentHandler;
+import io.metroon.namespace.operation.CopyHandler;
+import io.metroon.namespace.operation.CreateHandler;
+import io.metroon.namespace.operation.DeleteHandler;
+import io.metroon.namespace.operation.RenameHandler;
+import io.metroon.namespace.operation.SetAttributesHandler;
+import io.metroon.namespace.restore.RestoreHandler;
+import io.metroon.namespace.snapshot.CopyOnWrite;
+import io.metroon.namespace.snapshot.PreimageReclaimer;
+import io.metroon.namespace.snapshot.SnapshotHandler;
+import io.metroon.namespace.store.Budget;
+import io.metroon.namespace.store.OverBudgetException;
+import io.metroon.namespace.store.Rows;
+import io.metroon.namespace.trash.TrashHandler;
+import io.metroon.namespace.tree.Checks;
+import io.metroon.namespace.tree.Principal;
+import io.metroon.namespace.tree.Tree;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Executes commands atomically: a refusal rolls back the changes made before it. Apply thread only. */
+final class CommandHandler implements Command.Handler<Reply> {
+    private final Rows rows;
+    private final Tree tree;
+    private final IdempotencyTable keys;
+
+    private final ReclaimHandler reclaim;
+    private final LockHandler lock;
+
+    private final LockRules lockRules;
+    private final AccountHandler accounts;
+    private final SnapshotHandler snapshots;
+    private final TrashHandler trash;
+    private final RestoreHandler restores;
+    private final CopyOnWrite copyOnWrite;
+
+    CommandHandler(Tree tree, CopyOnWrite copyOnWrite, IdempotencyTable keys) {
+        this.tree = tree;
+        this.copyOnWrite = copyOnWrite;
+        this.keys = keys;
+        rows = tree.rows();
+        LockTable locks = new LockTable(tree);
+        lockRules = new LockRules(tree, locks);
+        accounts = new AccountHandler(tree);
+        snapshots = new SnapshotHandler(tree, copyOnWrite);
+        restores = new RestoreHandler(tree, snapshots, copyOnWrite, lockRules);
+        trash = new TrashHandler(tree, lockRules);
+        lock = new LockHandler(tree, locks, new CreateHandler(tree, lockRules)::makeFile);
+        reclaim = new ReclaimHandler(
+                tree,
+                keys,
+                locks,
+                snapshots,
+                restores,
+                trash,
+                new PreimageReclaimer(rows, copyOnWrite, tree.extents()));
+    }
+
+    /** Executes the command of a log entry with the rights of its caller, once for each idempotency key. */
+    RevisionedReply execute(Command command, @Nullable IdempotencyKey key) {
+        try {
+            tree.serve(accounts.admit(command));
+            return decide(command instanceof Command.As as ? as.command() : command, key);
+        } catch (RefusedException notAdmitted) {
+            return new RevisionedReply(rows.revision(), notAdmitted.refusal(), false);
+        } finally {
+            tree.serve(Principal.SYSTEM);
+        }
+    }
+
+    /** The users. */
+    AccountHandler accounts() {
+        return accounts;
+    }
+
+    /** Executes a command of the current caller, once for each idempotency key. */
+    RevisionedReply decide(Command command, @Nullable IdempotencyKey key) {
+        if (key == null) {
+            return new RevisionedReply(rows.revision(), decide(command), false);
+        }
+        try {
+            // Which rows the table of keys reads depends on what this replica has read before.
+            return new Replays(tree)
+                    .checked(rows.counted(false, () -> keys.once(ofCaller(key), () -> decide(command))));
+        } catch (RefusedException e) {
+            return new RevisionedReply(rows.revision(), e.refusal(), false);
+        }
+    }
+
+    /** Users can't use each other's keys, whatever the sender says. */
+    private IdempotencyKey ofCaller(IdempotencyKey key) {
+        return tree.permissions().caller() == null
+                ? key
+                : new IdempotencyKey(tree.permissions().user(), key.key(), key.fingerprint(), key.client());
+    }
+
+    private Reply decide(Command command) {
+        tree.savepoint();
+        try {
+            return endsByItself(command)
+                    ? rows.counted(true, () -> command.dispatch(this))
+                    : rows.within(Budget.COMMAND, () -> command.dispatch(this));
+        } catch (RefusedException e) {
+            tree.rollback();
+            return e.refusal();
+        } catch (OverBudgetException e) {
+            tree.rollback();
+            return overBudget();
+        }
+    }
+
+    /** Whether a command has parts, and stops between two once its entry has done enough; or happens only once. */
+    private static boolean endsByItself(Command command) {
+        Command bare = command instanceof Command.Guarded guarded ? guarded.command() : command;
+        return bare instanceof Command.Batch || bare instanceof Command.Reclaim || bare instanceof Command.RaiseLevel;
+    }
+
+    @Override
+    public Reply handle(Command.Create command) {
+        return new CreateHandler(tree, lockRules).handle(command);
+    }
+
+    @Override
+    public Reply handle(Command.PutContent command) {
+        return new ContentHandler(tree, lockRules).handle(command);
+    }
+
+    @Override
+    public Reply handle(Command.SetAttributes command) {
+        return new SetAttributesHandler(tree, lockRules).handle(command);
+    }
+
+    @Override
+    public Reply handle(Command.Delete command) {
+        return new DeleteHandler(tree, lockRules, copyOnWrite, trash).handle(command);
+    }
+
+    @Override
+    public Reply handle(Command.Rename command) {
+        return new RenameHandler(tree, lockRules, copyOnWrite, trash).handle(command);
+    }
+
+    @Override
+    public Reply handle(Command.Batch command) {
+        return new BatchHandler(tree, this).handle(command);
+    }
+
+    @Override
+    public Reply handle(Command.Reclaim command) {
+        return reclaim.handle(command);
+    }
+
+    @Override
+    public Reply handle(Command.Lock command) {
+        return lock.handle(command);
+    }
+
+    @Override
+    public Reply handle(Command.RefreshLock command) {
+        return lock.handle(command);
+    }
+
+    @Override
+    public Reply handle(Command.Unlock command) {
+        return lock.handle(command);
+    }
+
+    @Override
+    public Reply handle(Command.Copy command) {
+        return new CopyHandler(tree, lockRules).handle(command);
+    }
+
+    @Override
+    public Reply handle(Command.Guarded command) {
+        rows.within(Budget.COMMAND, () -> {
+            lockRules.hold(command.guard());
+            return command;
+        });
+        try {
+            return command.command().dispatch(this);
+        } finally {
+            lockRules.release();
+        }
+    }
+
+    /** A refusal of one command rolls back all: the savepoint is before the first. */
+    @Override
+    public Reply handle(Command.Transaction transaction) {
+        requireTransaction(transaction, tree.limits());
+        List<Reply.Result> results = new ArrayList<>(transaction.commands().size());
+        long replyBytes = 0;
+        for (Command command : transaction.commands()) {
+            Reply reply = command.dispatch(this);
+            replyBytes += ReplyCodec.bytes(reply, tree.level());
+            requireReplyFits(replyBytes);
+            results.add(new Reply.Result(reply, false));
+        }
+        return new Reply.Results(results);
+    }
+
+    @Override
+    public Reply handle(Command.RaiseLevel command) {
+        int level = FeatureLevel.requireKnown(command.level());
+        boolean indexed = tree.has(Feature.INDEXES);
+        rows.count(rows.counters().withLevel(Math.max(level, tree.level())));
+        if (!indexed && tree.has(Feature.INDEXES)) {
+            copyOnWrite.buildIndex();
+            accounts.buildIndex();
+        }
+        return new Reply.Done();
+    }
+
+    @Override
+    public Reply handle(Command.Account command) {
+        return command.change().dispatch(accounts);
+    }
+
+    @Override
+    public Reply handle(Command.Snapshot command) {
+        SnapshotChange change = command.change();
+        if (change instanceof SnapshotChange.Create create) {
+            return snapshots.handle(create);
+        } else if (change instanceof SnapshotChange.Alter alter) {
+            return snapshots.handle(alter);
+        } else if (change instanceof SnapshotChange.Delete delete) {
+            return snapshots.handle(delete);
+        } else if (change instanceof SnapshotChange.Schedule schedule) {
+            return snapshots.handle(schedule);
+        }
+        return change instanceof SnapshotChange.Rollback rollback
+                ? restores.handle(rollback)
+                : restores.handle((SnapshotChange.Restore) change);
+    }
+
+    @Override
+    public Reply handle(Command.Trash command) {
+        return command.change().dispatch(trash);
+    }
+
+    @Override
+    public Reply handle(Command.As command) {
+        throw Checks.invalid("a command has one caller");
+    }
+
+    @Override
+    public Reply handle(Command.StageChunks command) {
+        return new ContentHandler(tree, lockRules).handle(command);
+    }
+
+    @Override
+    public Reply handle(Command.PutChunks command) {
+        return new ContentHandler(tree, lockRules).handle(command);
+    }
+
+    private static void requireTransaction(Command.Transaction transaction, Limits limits) {
+        List<Command> commands = transaction.commands();
+        if (commands.isEmpty()) {
+            throw Checks.invalid("a transaction has a command");
+        }
+        if (commands.size() > limits.batchItemsMax()) {
+            throw new RefusedException(
+                    ErrorCode.E2BIG, "a transaction has at most " + limits.batchItemsMax() + " commands");
+        }
+        if (!commands.stream().allMatch(CommandHandler::standsAlone)) {
+            throw Checks.invalid("a transaction holds commands that change the tree and stand alone");
+        }
+    }
+
+    private static boolean standsAlone(Command command) {
+        return command instanceof Command.Create
+                || command instanceof Command.PutContent
+                || command instanceof Command.PutChunks
+                || command instanceof Command.SetAttributes
+                || command instanceof Command.Delete
+                || command instanceof Command.Rename
+                || command instanceof Command.Copy;
+    }
+
+    private static void requireReplyFits(long replyBytes) {
+        if (replyBytes > SplitBatch.REPLY_BYTES_MAX) {
+            throw new RefusedException(
+                    ErrorCode.E2BIG, "the replies of one transaction pass " + SplitBatch.REPLY_BYTES_MAX + " bytes");
+        }
+    }
+
+    /** The refusal of a command that exceeds {@link Budget#COMMAND}. */
+    private static Refusal overBudget() {
+        return new Refusal(
+                ErrorCode.E2BIG,
+                "one step reads at most " + Budget.COMMAND.rows() + " rows and writes " + (Budget.COMMAND.bytes() >> 20)
+                        + " MiB, copies for snapshots included: send this change in parts",
+                null);
+    }
+}

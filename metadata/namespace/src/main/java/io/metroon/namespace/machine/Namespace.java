@@ -1,0 +1,530 @@
+package io.metroon.namespace.machine;
+
+import io.metroon.namespace.Caller;
+import io.metroon.namespace.Chunk;
+import io.metroon.namespace.Command;
+import io.metroon.namespace.Feature;
+import io.metroon.namespace.FeatureLevel;
+import io.metroon.namespace.Limits;
+import io.metroon.namespace.Query;
+import io.metroon.namespace.Refusal;
+import io.metroon.namespace.RefusedException;
+import io.metroon.namespace.Retained;
+import io.metroon.namespace.RevisionedReply;
+import io.metroon.namespace.Usage;
+import io.metroon.namespace.account.Accounts;
+import io.metroon.namespace.bytes.UnknownFormatException;
+import io.metroon.namespace.codec.CommandCodec;
+import io.metroon.namespace.dump.DamagedSnapshotException;
+import io.metroon.namespace.dump.SnapshotReader;
+import io.metroon.namespace.dump.SnapshotWriter;
+import io.metroon.namespace.extent.ExtentKey;
+import io.metroon.namespace.extent.Extents;
+import io.metroon.namespace.idempotency.IdempotencyTable;
+import io.metroon.namespace.lock.LockView;
+import io.metroon.namespace.query.Queries;
+import io.metroon.namespace.query.QueryBatch;
+import io.metroon.namespace.restore.Restores;
+import io.metroon.namespace.snapshot.CopyOnWrite;
+import io.metroon.namespace.snapshot.NewNames;
+import io.metroon.namespace.snapshot.PreimageSum;
+import io.metroon.namespace.snapshot.Schedules;
+import io.metroon.namespace.snapshot.Snapshots;
+import io.metroon.namespace.store.Budget;
+import io.metroon.namespace.store.Lookahead;
+import io.metroon.namespace.store.NamespaceState;
+import io.metroon.namespace.store.NamespaceStore;
+import io.metroon.namespace.store.Row;
+import io.metroon.namespace.store.Rows;
+import io.metroon.namespace.store.SavedState;
+import io.metroon.namespace.store.StateDigest;
+import io.metroon.namespace.store.StateHeader;
+import io.metroon.namespace.store.Table;
+import io.metroon.namespace.store.View;
+import io.metroon.namespace.trash.TrashView;
+import io.metroon.namespace.tree.Checks;
+import io.metroon.namespace.tree.Overlay;
+import io.metroon.namespace.tree.PathBoundsKeeper;
+import io.metroon.namespace.tree.Principal;
+import io.metroon.namespace.tree.Tree;
+import io.metroon.namespace.tree.UsageCounter;
+import io.metroon.namespace.watch.ChangeFeed;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replicated state machine of the file namespace: applies log entries in order and answers queries. Its state
+ * depends only on the entries: inode numbers, times and expiry come from them. Two namespaces that applied the same
+ * entries, or loaded a snapshot of them, have equal digests.
+ *
+ * <p>Threads: call {@link #apply}, {@link #advance}, {@link #loadSnapshot}, {@link #close} and what says so from one
+ * thread, the apply thread. All other methods are thread-safe, never wait, and see only the state between entries.
+ *
+ * <p>Errors: an invalid request gets a {@link Refusal}, an ordinary reply that is equal on every replica. A
+ * {@link CommandFailedException} leaves the namespace as it was. Any other exception from a method of the apply thread means a failed disk
+ * or an entry of a newer release: don't use the namespace any further.
+ */
+public final class Namespace implements AutoCloseable {
+    private final NamespaceStore store;
+    private final Limits limits;
+    private final Rows rows;
+    private final Tree tree;
+    private final CopyOnWrite copyOnWrite;
+    private final IdempotencyTable keys;
+    private final CommandHandler commands;
+    private final LogClock clock;
+    private final Queries reads;
+    private final ChangeFeed changes;
+    private volatile NamespaceState state;
+
+    /** A namespace on an empty or sealed store, with the machine's monotonic clock. */
+    public Namespace(NamespaceStore store, Limits limits) {
+        this(store, limits, System::nanoTime);
+    }
+
+    /**
+     * A namespace on an empty or sealed store.
+     *
+     * @param nanoTime monotonic clock in nanoseconds, for the life of cursors and for {@link #nowMillis}
+     */
+    public Namespace(NamespaceStore store, Limits limits, LongSupplier nanoTime) {
+        this.store = store;
+        this.limits = limits;
+        rows = new Rows(store);
+        tree = new Tree(rows, limits, this::overlay);
+        copyOnWrite = new CopyOnWrite(tree);
+        keys = new IdempotencyTable(rows, limits, tree::clockMillis);
+        commands = new CommandHandler(tree, copyOnWrite, keys);
+        clock = new LogClock(nanoTime);
+        changes = new ChangeFeed(tree);
+        tree.observe(
+                copyOnWrite,
+                new NewNames(rows, copyOnWrite),
+                new PathBoundsKeeper(tree),
+                new UsageCounter(rows),
+                changes.observer());
+        reads = new Queries(limits, changes, this::clockMillis, nanoTime);
+        state = store.publish(store.reopened().map(this::resume).orElseGet(this::format));
+        changes.reset(state.revision());
+    }
+
+    /** A restore needs a snapshot, so most clusters pay no lookup. */
+    private Overlay overlay() {
+        return copyOnWrite.count() == 0 ? Overlay.NONE : Restores.of(rows);
+    }
+
+    private StateHeader format() {
+        rows.reset(StateHeader.EMPTY);
+        commands.accounts().reset();
+        tree.reset();
+        tree.format();
+        return new StateHeader(0, 0, rows.counters(), rows.digest());
+    }
+
+    private StateHeader resume(StateHeader stored) {
+        rows.reset(stored);
+        // Refuses a restore that this release can't finish.
+        Restores.of(rows);
+        keys.reset();
+        commands.accounts().reset();
+        tree.reset();
+        clock.read(stored.logClockMillis());
+        return stored;
+    }
+
+    /**
+     * Applies the next log entry.
+     *
+     * @param revision its log slot, greater than that of every earlier entry
+     * @param stampMillis its time stamp, in milliseconds since 1970
+     * @param command encoded by {@link CommandCodec#encode}
+     * @return the reply and its revision, which is an earlier one if an idempotency key replays it
+     * @throws CommandFailedException if the rules threw; the entry is then not applied
+     */
+    public RevisionedReply apply(long revision, long stampMillis, byte[] command) {
+        CommandCodec.Request request;
+        try {
+            request = CommandCodec.decode(command);
+            // As a release that supports only the level in force refuses it.
+            if (request.command().featureLevel() > featureLevel()) {
+                throw Checks.invalid(
+                        "this command needs feature level " + request.command().featureLevel());
+            }
+        } catch (RefusedException unknown) {
+            advance(revision, stampMillis);
+            return new RevisionedReply(revision, unknown.refusal(), false);
+        }
+        // Raising the feature level writes no rows. So an empty cluster needn't reserve space in each table for it.
+        if (!(request.command() instanceof Command.RaiseLevel)) {
+            store.awaitRoom();
+        }
+        // At the first level the stamp moves the clock, also for the entry that raises the level.
+        boolean tellsTime = request.clockMillis() > 0 || !rows.has(Feature.LOG_CLOCK);
+        begin(revision, stampMillis, clockAt(stampMillis, request));
+        RevisionedReply answer = execute(request);
+        publish();
+        if (tellsTime) {
+            clock.read(logClockMillis());
+        }
+        return answer;
+    }
+
+    private RevisionedReply execute(CommandCodec.Request request) {
+        try {
+            return commands.execute(request.command(), request.key());
+        } catch (UncheckedIOException | UnknownFormatException ofThisNode) {
+            throw ofThisNode;
+        } catch (RuntimeException e) {
+            long revision = rows.revision();
+            store.discard();
+            resume(state.head());
+
+            throw new CommandFailedException(revision, e);
+        }
+    }
+
+    /** Applies a log entry without a command: advances the revision and, at the first feature level, the log clock. */
+    public void advance(long revision, long stampMillis) {
+        begin(revision, stampMillis, clockAt(stampMillis, null));
+        publish();
+    }
+
+    private long clockAt(long stampMillis, CommandCodec.@Nullable Request request) {
+        if (!rows.has(Feature.LOG_CLOCK)) {
+            boolean catchUp = request != null && request.command() instanceof Command.Reclaim;
+            return LogClock.after(logClockMillis(), stampMillis, catchUp);
+        }
+        return Math.max(logClockMillis(), request == null ? 0 : request.clockMillis());
+    }
+
+    private void begin(long revision, long stampMillis, long clockMillis) {
+        if (revision <= revision()) {
+            throw new IllegalStateException("entry " + revision + " after entry " + revision());
+        }
+        rows.begin(revision);
+        tree.begin(stampMillis, clockMillis);
+    }
+
+    private void publish() {
+        // First the changes: a reader of the new state may ask for all changes up to its revision.
+        changes.add(rows.revision());
+        state = store.publish(new StateHeader(rows.revision(), tree.clockMillis(), rows.counters(), rows.digest()));
+    }
+
+    /**
+     * Answers a query from the current state, or with a cursor from the state in which the listing started. Runs on the
+     * caller's thread.
+     */
+    public RevisionedReply query(Query query) {
+        return query(query, state);
+    }
+
+    /** Answers several queries from the current state, on the caller's thread. */
+    public RevisionedReply query(List<Query> queries) {
+        Deque<Runnable> turns = new ArrayDeque<>();
+        CompletableFuture<RevisionedReply> done = query(queries, turns::add);
+        while (!turns.isEmpty()) {
+            turns.remove().run();
+        }
+        return done.join();
+    }
+
+    /**
+     * Answers several queries from the current state, in turns of a few milliseconds.
+     *
+     * @throws RejectedExecutionException if the executor rejects the first turn
+     */
+    public CompletableFuture<RevisionedReply> query(List<Query> queries, Executor executor) {
+        NamespaceState now = state;
+        QueryBatch batch = new QueryBatch(queries, query -> query(query, now).reply(), now.revision(), executor);
+        executor.execute(batch);
+        return batch.done();
+    }
+
+    /** Answers a query from a state. With a cursor, that of the listing counts instead. */
+    public RevisionedReply query(Query query, NamespaceState at) {
+        return query instanceof Query.As as ? query(as.query(), as.caller(), at) : query(query, null, at);
+    }
+
+    private RevisionedReply query(Query query, @Nullable Caller caller, NamespaceState at) {
+        try {
+            return reads.answer(query, admit(query, caller, at), at);
+        } catch (RefusedException e) {
+            return new RevisionedReply(at.revision(), e.refusal(), false);
+        }
+    }
+
+    private Principal admit(Query query, @Nullable Caller caller, NamespaceState at) {
+        // Read after the state: if that has users, this says so.
+        boolean open = !hasUsers() || (query instanceof Query.Account account && account.isOfSystem());
+        return open ? new Principal(caller, null) : new Accounts(at.view()).admit(caller, false, clockMillis(at));
+    }
+
+    /** The log clock now: it moves only with commands, but tokens expire also while there are none. */
+    private long clockMillis(NamespaceState at) {
+        return Math.max(at.head().logClockMillis(), nowMillis());
+    }
+
+    /** Whether the current state has users, so that every request needs a caller. */
+    public boolean hasUsers() {
+        return commands.accounts().any();
+    }
+
+    /** The newest changes, and who waits for more. */
+    public ChangeFeed changes() {
+        return changes;
+    }
+
+    /** The state after the last applied entry. */
+    public NamespaceState state() {
+        return state;
+    }
+
+    /** The last applied log slot; 0 before the first. */
+    public long revision() {
+        return state.revision();
+    }
+
+    /** The log clock at the last applied entry, in milliseconds since 1970. Never goes back. Keys and locks expire by it. */
+    public long logClockMillis() {
+        return state.head().logClockMillis();
+    }
+
+    /**
+     * The current time of the log clock: its value at the last entry plus the time since on this node. Commands carry
+     * it to all replicas.
+     */
+    public long nowMillis() {
+        return clock.nowMillis();
+    }
+
+    /** The {@link FeatureLevel} in force. */
+    public int featureLevel() {
+        return state.head().counters().level();
+    }
+
+    /** The digest of the current state, with its revision. */
+    public StateDigest digest() {
+        return state.digest();
+    }
+
+    /** What snapshots, the trash and readers keep of the past. Reads two rows. */
+    public Retained retained() {
+        View view = state.view();
+        PreimageSum preimages = PreimageSum.of(view);
+        TrashView.Sum trash = new TrashView(view).total();
+        return new Retained(
+                copyOnWrite.count(),
+                preimages.entries(),
+                preimages.bytes(),
+                trash.items(),
+                trash.usage().entries(),
+                trash.usage().bytes(),
+                reads.pins());
+    }
+
+    /** The usage of the current state, with the trash. */
+    public Usage usage() {
+        return state.head().counters().usage().capped();
+    }
+
+    /** The limits in force. */
+    public Limits limits() {
+        return limits;
+    }
+
+    /**
+     * Whether a {@link Command.Reclaim} would do something at a given time: free a deleted subtree or snapshot, or expired keys, locks
+     * or contents. The log clock itself may be behind, since it moves only with commands.
+     *
+     * @param nowMillis the time, from {@link #nowMillis}
+     * @param retentionMillis the retention of the command
+     */
+    public boolean hasReclaimable(long nowMillis, long retentionMillis) {
+        View view = state.view();
+        Restores restores = Restores.of(view);
+        return ReclaimHandler.firstDetached(restores).isPresent()
+                || IdempotencyTable.hasExpired(view, nowMillis)
+                || LockView.firstExpired(view, nowMillis) != null
+                || new TrashView(view).hasWork(nowMillis, restores.unwritten().isEmpty())
+                || Snapshots.firstDeleted(view).isPresent()
+                || Extents.hasReclaimable(view, nowMillis, retentionMillis);
+    }
+
+    /**
+     * Whether a {@link Command.Reclaim} would take a snapshot for a schedule.
+     *
+     * @param nowMillis the time, from {@link #nowMillis}
+     * @param stampMillis the time stamp that its entry would get
+     */
+    public boolean hasDueSnapshot(long nowMillis, long stampMillis) {
+        return new Schedules(state.view()).firstDue(Schedules.nowMillis(featureLevel(), nowMillis, stampMillis))
+                != null;
+    }
+
+    /** What the last entry has read and written. Apply thread. */
+    Budget spent() {
+        return rows.spent();
+    }
+
+    /** Whether a restore waits for {@link Command.Reclaim#restores} to write its rows. */
+    public boolean isRestoring() {
+        return Restores.of(state.view()).isPending();
+    }
+
+    /** Whether a file, retained content or an upload uses a chunk in the current state. */
+    public boolean holds(Chunk chunk) {
+        return state.view().contains(new ExtentKey.References(chunk));
+    }
+
+    /**
+     * Whether a chunk is garbage: unused, and the log clock is past its deadline, so no command can use it again. Once
+     * true, it stays true.
+     */
+    public boolean isGarbage(Chunk chunk) {
+        NamespaceState now = state;
+        return now.head().logClockMillis() > chunk.deadlineMillis()
+                && !now.view().contains(new ExtentKey.References(chunk));
+    }
+
+    /**
+     * The chunks in use in the current state, in order of hash and deadline.
+     *
+     * @param after return only chunks after this one
+     * @param chunksMax the most chunks to return
+     */
+    public List<Chunk> held(Chunk after, int chunksMax) {
+        return Extents.held(state.view(), after, chunksMax);
+    }
+
+    /**
+     * Writes a snapshot of a state, in the format of {@link SnapshotWriter}. Runs concurrently with the apply thread.
+     *
+     * @throws IOException if writing fails
+     * @throws java.io.UncheckedIOException if the rows don't match the state's digest: the store is damaged
+     */
+    public static void writeSnapshot(NamespaceState state, OutputStream out) throws IOException {
+        new SnapshotWriter(state, out).write();
+    }
+
+    /**
+     * The chunks in use in the state of a snapshot, in order of hash and deadline. Reads the stream lazily, so its
+     * errors are {@link java.io.UncheckedIOException}s. The caller closes the stream.
+     *
+     * @throws DamagedSnapshotException if the snapshot is damaged before the chunks
+     */
+    public static Iterator<Chunk> heldIn(InputStream snapshot) throws IOException {
+        Iterator<Row> rows = new SnapshotReader(snapshot).rows(Table.CHUNK);
+        return new Lookahead<>() {
+            @Override
+            protected @Nullable Chunk advance() {
+                return rows.hasNext() ? Extents.heldChunk(rows.next()) : null;
+            }
+        };
+    }
+
+    /**
+     * Checks a snapshot as {@link #loadSnapshot} does, without loading it.
+     *
+     * @return the header of its state
+     * @throws DamagedSnapshotException if it is damaged or its state inconsistent
+     */
+    public static StateHeader checkSnapshot(InputStream in) throws IOException {
+        return new SnapshotReader(in).check(new StateCheck());
+    }
+
+    /**
+     * Replaces the state by that of a snapshot. All cursors become stale. After an error the state is empty, at
+     * revision 0, and another snapshot can be loaded.
+     *
+     * @throws IOException if reading fails
+     * @throws DamagedSnapshotException if the snapshot is damaged
+     */
+    public void loadSnapshot(InputStream in) throws IOException {
+        boolean whole = false;
+        try {
+            clear();
+            state = store.publish(resume(new SnapshotReader(in).load(store, new StateCheck())));
+            whole = true;
+        } finally {
+            if (!whole) {
+                clear();
+                state = store.publish(format());
+            }
+            changes.reset(state.revision());
+        }
+    }
+
+    private void clear() {
+        reads.clear();
+        store.clear();
+    }
+
+    // ---- checkpoints ----
+
+    /** The metadata of the checkpoint from which this namespace started; empty if there is none. */
+    public byte[] metadata() {
+        return store.note();
+    }
+
+    /** Sets the source of the metadata of checkpoints; it is called on the apply thread. */
+    public void metadataFrom(Supplier<byte[]> source) {
+        store.noteWith(source);
+    }
+
+    /** Writes a checkpoint of the state after the last entry; see {@link NamespaceStore#keep}. Apply thread. */
+    public CompletableFuture<Void> checkpoint() {
+        return store.keep();
+    }
+
+    /** The checkpoints, newest first. */
+    public List<SavedState> checkpoints() {
+        return store.kept();
+    }
+
+    /** Forgets the checkpoints at other revisions. */
+    public void retain(LongPredicate revisions) {
+        store.retain(revisions);
+    }
+
+    /** Returns to a checkpoint. All cursors become stale. Apply thread. */
+    public void restore(SavedState checkpoint) {
+        reads.clear();
+        state = store.publish(resume(store.restore(checkpoint)));
+        changes.reset(state.revision());
+    }
+
+    /** Closes the store without saving the newest changes, as a crash would. Call nothing afterwards. */
+    public void closeUnsaved() {
+        store.close();
+    }
+
+    /**
+     * Deletes the state, but not the checkpoints, and closes the store, because the state may be wrong. Call nothing
+     * afterwards.
+     */
+    public void abandon() {
+        store.abandon();
+    }
+
+    /**
+     * Makes the state durable and closes the store, so that it opens again at this revision. Call nothing afterwards.
+     */
+    @Override
+    public void close() {
+        reads.clear();
+        store.seal();
+    }
+}

@@ -1,0 +1,114 @@
+package io.metroon.namespace.machine;
+
+import io.metroon.namespace.Command;
+import io.metroon.namespace.FilePath;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.idempotency.IdempotencyTable;
+import io.metroon.namespace.lock.LockTable;
+import io.metroon.namespace.restore.RestoreHandler;
+import io.metroon.namespace.restore.Restores;
+import io.metroon.namespace.snapshot.PreimageReclaimer;
+import io.metroon.namespace.snapshot.SnapshotHandler;
+import io.metroon.namespace.store.Row;
+import io.metroon.namespace.trash.TrashHandler;
+import io.metroon.namespace.tree.Checks;
+import io.metroon.namespace.tree.Dentry;
+import io.metroon.namespace.tree.Inode;
+import io.metroon.namespace.tree.LookupResult;
+import io.metroon.namespace.tree.Tree;
+import io.metroon.namespace.tree.TreeKey;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * Frees deleted subtrees, snapshots and contents, expired keys and expired locks, a limited number at a time. Or takes a snapshot that is
+ * due. Also counts and empties the trash, and writes large restores.
+ */
+record ReclaimHandler(
+        Tree tree,
+        IdempotencyTable keys,
+        LockTable locks,
+        SnapshotHandler snapshots,
+        RestoreHandler restores,
+        TrashHandler trash,
+        PreimageReclaimer preimages) {
+    private static final int RECLAIM_ENTRIES_MAX = 10_000;
+
+    Reply handle(Command.Reclaim reclaim) {
+        requireReclaimBound(reclaim.entriesMax());
+        requireRetention(reclaim.retentionMillis());
+        if (snapshots.takeDue()) {
+            return new Reply.Done();
+        }
+        trash.expire();
+        int left = restores.write(reclaim)
+                ? reclaim.entriesMax()
+                : tree.during(Tree.Cause.BACKGROUND, () -> free(reclaim));
+        tree.rows().counted(false, () -> {
+            keys.expire(left);
+            return left;
+        });
+        locks.expire(left);
+        return new Reply.Done();
+    }
+
+    /** Returns how many more entries may be freed. */
+    private int free(Command.Reclaim reclaim) {
+        int left = reclaim.entriesMax();
+        Restores pending = Restores.of(tree.rows());
+        OptionalLong detached = firstDetached(pending);
+        while (left > 0 && detached.isPresent() && !tree.rows().isSpent()) {
+            left -= free(detached.getAsLong(), left);
+            detached = firstDetached(pending);
+        }
+        left = preimages.reclaim(left);
+        left = tree.extents().reclaim(left, reclaim.retentionMillis());
+        // The trash may have entries without rows, which would not be counted.
+        return pending.unwritten().isEmpty() ? trash.count(left) : left;
+    }
+
+    /** The next detached directory to free, if any. Those into which a restore writes must wait. */
+    static OptionalLong firstDetached(Restores restores) {
+        return restores.view().scan(new TreeKey.Detached(0), 0).stream()
+                .mapToLong(Row::lastKeyNumber)
+                .filter(directory -> !restores.isOpen(directory))
+                .findFirst();
+    }
+
+    /**
+     * Frees entries of a detached directory, then the directory itself. Returns how many inodes were freed or detached.
+     */
+    private int free(long directory, int entriesMax) {
+        List<Row> children = tree.children(directory, new byte[0], entriesMax);
+        for (Row child : children) {
+            if (tree.rows().isSpent()) {
+                return entriesMax;
+            }
+            free(directory, child);
+        }
+        if (children.size() == entriesMax) {
+            return entriesMax;
+        }
+        tree.unlink(null, tree.directory(directory), Tree.Fate.FREED);
+        return children.size() + 1;
+    }
+
+    private void free(long directory, Row child) {
+        Dentry dentry = Dentry.decode(child.value());
+        Inode inode = tree.inode(dentry);
+        LookupResult place = new LookupResult(FilePath.ROOT, directory, Dentry.name(child.key()), dentry);
+        tree.unlink(place, inode, dentry.isDirectory() ? Tree.Fate.DETACHED : tree.fateOf(inode));
+    }
+
+    private static void requireReclaimBound(int entriesMax) {
+        if (entriesMax < 1 || entriesMax > RECLAIM_ENTRIES_MAX) {
+            throw Checks.invalid("housekeeping frees 1 to " + RECLAIM_ENTRIES_MAX + " entries at a time");
+        }
+    }
+
+    private static void requireRetention(long retentionMillis) {
+        if (retentionMillis < 0) {
+            throw Checks.invalid("the retention of replaced content must not be negative");
+        }
+    }
+}

@@ -1,0 +1,47 @@
+package io.metroon.namespace.operation;
+
+import io.metroon.namespace.Command;
+import io.metroon.namespace.ErrorCode;
+import io.metroon.namespace.FilePath;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.lock.LockRules;
+import io.metroon.namespace.snapshot.CopyOnWrite;
+import io.metroon.namespace.trash.TrashHandler;
+import io.metroon.namespace.tree.Checks;
+import io.metroon.namespace.tree.Inode;
+import io.metroon.namespace.tree.LookupResult;
+import io.metroon.namespace.tree.Preconditions;
+import io.metroon.namespace.tree.SubtreeCheck;
+import io.metroon.namespace.tree.Tree;
+
+/** Removes entries. A directory with entries goes to the trash, in constant time. */
+public record DeleteHandler(Tree tree, LockRules locks, CopyOnWrite snapshots, TrashHandler trash) {
+
+    public Reply handle(Command.Delete delete) {
+        LookupResult place = tree.open(delete.path(), false);
+        Checks.requireName(place);
+        Inode inode = tree.inode(Checks.requireDentry(place));
+        tree.permissions().requireRemovable(place, inode);
+        if (delete.mustBeDirectory()) {
+            Checks.requireDirectory(place);
+        }
+        Preconditions.requireCondition(tree, delete.condition(), delete.path(), inode);
+
+        snapshots.requireNoneIn(delete.path(), inode);
+        if (inode.isDirectory() && delete.recursive()) {
+            SubtreeCheck.requireDeletable(tree, delete.path(), inode);
+        } else if (inode.isDirectory()) {
+            requireEmpty(tree, delete.path(), inode.number());
+        }
+        locks.requireRemovable(place, inode);
+        locks.drop(inode);
+        tree.unlink(place, inode, trash.accept(delete.path(), inode));
+        return new Reply.Done();
+    }
+
+    static void requireEmpty(Tree tree, FilePath path, long directory) {
+        if (!tree.isEmpty(directory)) {
+            throw Checks.refused(ErrorCode.ENOTEMPTY, path, "the directory is not empty");
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package io.metroon.namespace.query;
+
+import io.metroon.namespace.Limits;
+import io.metroon.namespace.Query;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.RevisionedReply;
+import io.metroon.namespace.Usage;
+import io.metroon.namespace.account.Accounts;
+import io.metroon.namespace.snapshot.VisibleTree;
+import io.metroon.namespace.store.NamespaceState;
+import io.metroon.namespace.trash.TrashView;
+import io.metroon.namespace.tree.Principal;
+import io.metroon.namespace.watch.ChangeFeed;
+import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
+
+/** Hands each query of a caller who was let in to the class that answers it. Thread-safe. */
+public final class Queries {
+    private final Limits limits;
+    private final ChangeFeed changes;
+    private final ToLongFunction<NamespaceState> clockMillis;
+    private final PinnedRevisions pinned;
+    private final Listings listings;
+    private final RevisionReads past;
+
+    /** {@code clockMillis} gives the log clock, by which tokens expire. */
+    public Queries(
+            Limits limits, ChangeFeed changes, ToLongFunction<NamespaceState> clockMillis, LongSupplier nanoTime) {
+        this.limits = limits;
+        this.changes = changes;
+        this.clockMillis = clockMillis;
+        pinned = new PinnedRevisions(nanoTime);
+        listings = new Listings(limits, pinned);
+        past = new RevisionReads(pinned, limits, this::answer);
+    }
+
+    /** The answer from a state. A refusal may also be thrown. */
+    public RevisionedReply answer(Query query, Principal principal, NamespaceState at) {
+        if (query instanceof Query.GetPage page) {
+            return listings.answer(page, principal, at);
+        }
+        if (query instanceof Query.GetEncodedPage page) {
+            return listings.answer(page, principal, at);
+        }
+        if (query instanceof Query.GetDifferences differences) {
+            return listings.answer(differences, principal, at);
+        }
+        if (query instanceof Query.At earlier) {
+            return past.answer(earlier, principal, at);
+        }
+        if (query instanceof Query.GetUsage) {
+            Usage trash = new TrashView(at.view()).total().usage();
+            return new RevisionedReply(
+                    at.revision(),
+                    new Reply.Counted(at.head().counters().usage().minus(trash).capped()),
+                    false);
+        }
+        VisibleTree newest = RevisionReads.tree(at, limits, principal);
+        if (query instanceof Query.Account account) {
+            Reply reply = new Accounts(at.view())
+                    .answer(account.about(), principal, newest.permissions(), clockMillis.applyAsLong(at));
+            return new RevisionedReply(at.revision(), reply, false);
+        }
+        if (query instanceof Query.GetChanges wanted) {
+            return new RevisionedReply(at.revision(), changes.answer(wanted, newest, at.revision()), false);
+        }
+        Reply reply = new QueryHandler(newest, at.revision(), at.head().logClockMillis()).answer(query);
+        return new RevisionedReply(at.revision(), reply, false);
+    }
+
+    /** How many earlier states are pinned. */
+    public int pins() {
+        return pinned.size();
+    }
+
+    /** Releases them, and makes all cursors stale. */
+    public void clear() {
+        listings.clear();
+    }
+}

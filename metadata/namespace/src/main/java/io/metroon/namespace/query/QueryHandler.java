@@ -1,0 +1,172 @@
+package io.metroon.namespace.query;
+
+import io.metroon.namespace.ErrorCode;
+import io.metroon.namespace.Query;
+import io.metroon.namespace.RefusedException;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.Stat;
+import io.metroon.namespace.Stat.ContentState;
+import io.metroon.namespace.Token;
+import io.metroon.namespace.batch.SplitBatch;
+import io.metroon.namespace.lock.LockPage;
+import io.metroon.namespace.lock.LockView;
+import io.metroon.namespace.restore.Restores;
+import io.metroon.namespace.snapshot.Schedules;
+import io.metroon.namespace.snapshot.SnapshotCost;
+import io.metroon.namespace.snapshot.Snapshots;
+import io.metroon.namespace.snapshot.VisibleTree;
+import io.metroon.namespace.trash.TrashView;
+import io.metroon.namespace.tree.Checks;
+import io.metroon.namespace.tree.Inode;
+import io.metroon.namespace.tree.LookupResult;
+import io.metroon.namespace.tree.PathWalk;
+import io.metroon.namespace.tree.Permissions;
+import java.util.List;
+
+/**
+ * Answers queries from one view. A listing must fit into one page, otherwise it is refused with E2BIG; {@link Listings}
+ * handles listings of several pages.
+ */
+public record QueryHandler(VisibleTree tree, long revision, long clockMillis) implements Query.Handler<Reply> {
+
+    /** The reply, or the refusal. */
+    public Reply answer(Query query) {
+        try {
+            return query.dispatch(this);
+        } catch (RefusedException e) {
+            return e.refusal();
+        }
+    }
+
+    @Override
+    public Reply handle(Query.GetStat getStat) {
+        PathWalk.Found found = tree.find(getStat.path(), getStat.follow());
+        if (getStat.mustBeDirectory()) {
+            Checks.requireDirectory(found.place());
+        }
+        return new Reply.Stated(found.tree().stat(getStat.path(), found.inode()), false);
+    }
+
+    @Override
+    public Reply handle(Query.GetContent getContent) {
+        PathWalk.Found found = tree.find(getContent.path(), true);
+        Checks.requireFile(found.place());
+        Inode file = found.inode();
+        found.tree().permissions().require(getContent.path(), file, Permissions.READ);
+        if (file.content() == ContentState.ABSENT) {
+            throw Checks.refused(ErrorCode.ENODATA, getContent.path(), "the bytes are not kept here");
+        }
+        Stat stat = found.tree().stat(getContent.path(), file);
+        return file.isChunked()
+                ? new Reply.Chunked(stat, file.contentNumber())
+                : new Reply.Content(stat, found.tree().content(file));
+    }
+
+    @Override
+    public Reply handle(Query.CheckAccess check) {
+        PathWalk.Found found = tree.find(check.path(), true);
+        Inode inode = found.inode();
+        Token token = tree.principal().token();
+        boolean writes = Permissions.has(check.rights(), Permissions.WRITE);
+        if (writes && token != null && token.scope().readOnly()) {
+            throw Checks.refused(ErrorCode.EACCES, check.path(), "the token only reads");
+        }
+        if (writes && found.isInSnapshot()) {
+            throw Checks.refused(ErrorCode.EACCES, check.path(), "snapshots are read-only");
+        }
+        found.tree().permissions().require(check.path(), inode, check.rights());
+        return new Reply.Stated(found.tree().stat(check.path(), inode), false);
+    }
+
+    @Override
+    public Reply handle(Query.GetExtent getExtent) {
+        return tree.extent(getExtent.number(), getExtent.offset());
+    }
+
+    @Override
+    public Reply handle(Query.GetPage getPage) {
+        Page.requirePage(getPage);
+        if (getPage.cursor() != null) {
+            throw Checks.invalid("a listing inside a batch has one page and no cursor");
+        }
+        PathWalk.Found found = tree.findListable(getPage.path());
+        Page page = new Page(getPage, found.number());
+        List<Reply.Entry> entries = page.read(found.tree());
+        if (page.end() != null) {
+            return SplitBatch.pageTooSmall(getPage.path());
+        }
+        return new Reply.Listed(getPage.path(), revision, entries, null);
+    }
+
+    @Override
+    public Reply handle(Query.GetEncodedPage getPage) {
+        throw new IllegalStateException("listings answer it");
+    }
+
+    @Override
+    public Reply handle(Query.GetLocks getLocks) {
+        PathWalk.Found found = tree.find(getLocks.path(), true);
+        LookupResult place = found.place();
+        Checks.requireDentry(place);
+        if (found.isInSnapshot()) {
+            return new Reply.Locks(List.of(), List.of());
+        }
+        return new LockPage(new LockView(tree, this::clockMillis), getLocks.after()).read(place, tree.permissions());
+    }
+
+    @Override
+    public Reply handle(Query.GetSnapshots getSnapshots) {
+        PathWalk.Found found = tree.findListable(getSnapshots.path());
+        long directory = found.number();
+        Long restoring = Restores.of(tree.view()).progress(directory);
+        return found.isInSnapshot()
+                ? new Reply.Snapshots(List.of())
+                : new Reply.Snapshots(
+                        new Snapshots(tree.view()).of(directory), new Schedules(tree.view()).of(directory), restoring);
+    }
+
+    @Override
+    public Reply handle(Query.GetSnapshotCost cost) {
+        PathWalk.Found found = tree.findListable(cost.path());
+        // The sum tells about entries that others may not see.
+        found.tree().permissions().requireOwner(cost.path(), found.inode());
+        return new SnapshotCost(
+                        tree.view(), Snapshots.require(found, cost.name()).revision())
+                .count();
+    }
+
+    @Override
+    public Reply handle(Query.GetTrash getTrash) {
+        return new TrashView(tree.view()).page(tree.permissions(), getTrash.after());
+    }
+
+    @Override
+    public Reply handle(Query.At at) {
+        throw new IllegalStateException("the state is chosen before");
+    }
+
+    @Override
+    public Reply handle(Query.GetDifferences getDifferences) {
+        throw new IllegalStateException("a comparison needs a whole state");
+    }
+
+    @Override
+    public Reply handle(Query.As as) {
+        throw new IllegalStateException("the caller is set before");
+    }
+
+    @Override
+    public Reply handle(Query.Account account) {
+        throw new IllegalStateException("questions about users need a whole state");
+    }
+
+    @Override
+    public Reply handle(Query.GetChanges getChanges) {
+        throw new IllegalStateException("changes aren't part of a state");
+    }
+
+    @Override
+    public Reply handle(Query.GetUsage getUsage) {
+        throw Checks.invalid("the usage of an earlier revision is not available");
+    }
+}

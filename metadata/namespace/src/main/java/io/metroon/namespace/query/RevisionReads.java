@@ -1,0 +1,126 @@
+package io.metroon.namespace.query;
+
+import io.metroon.namespace.ErrorCode;
+import io.metroon.namespace.Limits;
+import io.metroon.namespace.Query;
+import io.metroon.namespace.RefusedException;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.RevisionedReply;
+import io.metroon.namespace.extent.Extents;
+import io.metroon.namespace.restore.Restores;
+import io.metroon.namespace.snapshot.SnapshotKey;
+import io.metroon.namespace.snapshot.SnapshotView;
+import io.metroon.namespace.snapshot.Snapshots;
+import io.metroon.namespace.snapshot.VisibleTree;
+import io.metroon.namespace.store.NamespaceState;
+import io.metroon.namespace.store.Row;
+import io.metroon.namespace.store.StateHeader;
+import io.metroon.namespace.store.Table;
+import io.metroon.namespace.store.View;
+import io.metroon.namespace.tree.Checks;
+import io.metroon.namespace.tree.Overlay;
+import io.metroon.namespace.tree.Principal;
+import io.metroon.namespace.tree.TreeView;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Opens the tree of a state, and finds the state for a {@link Query.At}. Thread-safe. */
+final class RevisionReads {
+    private final PinnedRevisions pinned;
+    private final Limits limits;
+    private final Reader reader;
+
+    /** Answers a query from a state. */
+    interface Reader {
+        RevisionedReply answer(Query query, Principal principal, NamespaceState state);
+    }
+
+    RevisionReads(PinnedRevisions pinned, Limits limits, Reader reader) {
+        this.limits = limits;
+        this.pinned = pinned;
+        this.reader = reader;
+    }
+
+    /** The rows of a snapshot of the root. It has only the tree: no locks, and no snapshots of its own. */
+    record TreeOnly(SnapshotView past) implements View {
+        private static final List<Table> TABLES = SnapshotKey.Preimage.TABLES;
+
+        @Override
+        public byte @Nullable [] get(Table table, byte[] key) {
+            return TABLES.contains(table) ? past.get(table, key) : null;
+        }
+
+        @Override
+        public Iterator<Row> scan(Table table, byte[] from) {
+            return TABLES.contains(table) ? past.scan(table, from) : Collections.emptyIterator();
+        }
+    }
+
+    static VisibleTree tree(NamespaceState state, Limits limits, Principal principal) {
+        View view = state.view();
+        if (view instanceof TreeOnly only) {
+            View entries = Restores.of(only.past.now()).entries(view, only.past.revision());
+            return new VisibleTree(view, entries, Overlay.NONE, limits, principal);
+        }
+        Overlay overlay = Restores.of(view);
+        return new VisibleTree(view, overlay.entries(view, Overlay.NOW), overlay, limits, principal);
+    }
+
+    /** Answers a caller whom the newest state has let in. */
+    RevisionedReply answer(Query.At at, Principal principal, NamespaceState newest) {
+        NamespaceState state = find(at.revision(), newest);
+        pinned.pin(state);
+        if (state.view() instanceof TreeOnly && needsMoreThanTheTree(at.query())) {
+            throw new RefusedException(
+                    ErrorCode.ESTALE, "of revision " + at.revision() + " only the entries are kept, in a snapshot");
+        }
+        TreeView today = tree(newest, limits, Principal.SYSTEM);
+        RevisionedReply answer =
+                reader.answer(at.query(), new Principal(principal.caller(), principal.token(), today), state);
+        if (answer.revision() != state.revision()) {
+            throw Checks.invalid("the cursor belongs to revision " + answer.revision() + ", not " + state.revision());
+        }
+        // Other nodes don't know what this one holds, so it doesn't keep chunks.
+        if (answer.reply() instanceof Reply.Chunked file && Extents.extentAt(newest.view(), file.number(), 0) == null) {
+            throw Checks.refused(
+                    ErrorCode.ESTALE,
+                    file.stat().path(),
+                    "this content is no longer kept: take a snapshot to keep content");
+        }
+        return answer;
+    }
+
+    private static boolean needsMoreThanTheTree(Query query) {
+        return query instanceof Query.GetUsage
+                || query instanceof Query.GetTrash
+                || query instanceof Query.GetSnapshots
+                || query instanceof Query.GetSnapshotCost
+                || query instanceof Query.GetDifferences;
+    }
+
+    private NamespaceState find(long revision, NamespaceState newest) {
+        if (revision == Query.At.NOW || revision == newest.revision()) {
+            return newest;
+        }
+        if (revision > newest.revision()) {
+            throw Checks.invalid("revision " + revision + " is ahead of this node, which is at " + newest.revision());
+        }
+        NamespaceState known = pinned.at(revision);
+        if (known != null) {
+            return known;
+        }
+        if (new Snapshots(newest.view()).of(TreeView.ROOT).stream().noneMatch(one -> one.revision() == revision)) {
+            throw new RefusedException(
+                    ErrorCode.ESTALE,
+                    "this node doesn't hold revision " + revision
+                            + ": read at \"now\", or at the revision of a snapshot of /");
+        }
+        StateHeader head = newest.head();
+        return new NamespaceState(
+                new StateHeader(revision, head.logClockMillis(), head.counters(), head.rows()),
+                new TreeOnly(new SnapshotView(newest.view(), revision)),
+                newest.changes());
+    }
+}

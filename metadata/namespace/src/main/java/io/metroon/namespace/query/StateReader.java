@@ -1,0 +1,70 @@
+package io.metroon.namespace.query;
+
+import io.metroon.namespace.Chunk;
+import io.metroon.namespace.FilePath;
+import io.metroon.namespace.Limits;
+import io.metroon.namespace.Name;
+import io.metroon.namespace.Query;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.Stat;
+import io.metroon.namespace.snapshot.VisibleTree;
+import io.metroon.namespace.store.NamespaceState;
+import io.metroon.namespace.tree.Inode;
+import io.metroon.namespace.tree.PathWalk;
+import io.metroon.namespace.tree.Principal;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the files of one state without checking permissions, for tools that have a copy of the whole state. Not thread-safe. */
+public final class StateReader {
+    private static final int PAGE_ENTRIES = 500;
+
+    private final VisibleTree tree;
+
+    /** A reader of this state. */
+    public StateReader(NamespaceState state) {
+        tree = RevisionReads.tree(state, Limits.DEFAULT, Principal.SYSTEM);
+    }
+
+    private PathWalk.Found find(FilePath path) {
+        return tree.find(path, false);
+    }
+
+    /**
+     * The attributes of an entry; a symlink at the end of the path is not followed.
+     *
+     * @throws io.metroon.namespace.RefusedException if there is no such entry
+     */
+    public Stat stat(FilePath path) {
+        PathWalk.Found found = find(path);
+        return found.tree().stat(path, found.inode());
+    }
+
+    /** The next few entries of a directory after a name, or the first ones; none at its end. */
+    public List<Reply.Entry> entries(FilePath directory, @Nullable Name after) {
+        PathWalk.Found found = find(directory);
+        Query.GetPage page = new Query.GetPage(directory, PAGE_ENTRIES, null, null, after);
+        return new Page(page, found.number()).read(found.tree());
+    }
+
+    /** The bytes of a file whose content is inline. */
+    public byte[] content(FilePath file) {
+        PathWalk.Found found = find(file);
+        return found.tree().content(found.inode());
+    }
+
+    /** The chunks of a file whose content is chunked, in order. */
+    public List<Chunk> chunks(FilePath file) {
+        Inode inode = find(file).inode();
+        List<Chunk> chunks = new ArrayList<>();
+        long offset = 0;
+        while (offset < inode.size()) {
+            for (Chunk chunk : tree.extent(inode.contentNumber(), offset).chunks()) {
+                chunks.add(chunk);
+                offset += chunk.length();
+            }
+        }
+        return chunks;
+    }
+}

@@ -1,0 +1,122 @@
+package io.metroon.namespace.snapshot;
+
+import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.extent.Extents;
+import io.metroon.namespace.snapshot.SnapshotKey.Preimage;
+import io.metroon.namespace.store.Row;
+import io.metroon.namespace.store.RowFormat;
+import io.metroon.namespace.store.RowKey;
+import io.metroon.namespace.store.Rows;
+import io.metroon.namespace.store.Table;
+import io.metroon.namespace.store.View;
+import io.metroon.namespace.tree.Dentry;
+import io.metroon.namespace.tree.Holders;
+import io.metroon.namespace.tree.Inode;
+import io.metroon.namespace.tree.TreeKey;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.Objects;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/** Frees the preimages of deleted snapshots, or hands them to older snapshots that show them too. Apply thread only. */
+public record PreimageReclaimer(Rows rows, CopyOnWrite snapshots, Extents extents) {
+    /** Looks at about {@code rowsMax} rows. Returns how much of {@code rowsMax} is left. */
+    public int reclaim(int rowsMax) {
+        int left = rowsMax;
+        OptionalLong deleted = Snapshots.firstDeleted(rows);
+        while (left > 0 && deleted.isPresent() && !rows.isSpent()) {
+            long snapshot = deleted.getAsLong();
+            Row first = rows.scan(new SnapshotKey.Directory(snapshot, 0), Long.BYTES)
+                    .peek();
+            if (first != null) {
+                left -= free(first, snapshot, left);
+            } else {
+                rows.remove(new SnapshotKey.Deleted(snapshot));
+                left--;
+            }
+            deleted = Snapshots.firstDeleted(rows);
+        }
+        return Math.max(0, left);
+    }
+
+    /** Frees the preimages of one directory. Returns how many were looked at. */
+    private int free(Row row, long snapshot, int rowsMax) {
+        long directory = row.lastKeyNumber();
+        PreimageDirectory stored = PreimageDirectory.decode(row.value());
+        Holders heirs = stored.holders().map(snapshots::floor);
+        int visited = 0;
+        byte[] last = stored.freed();
+        if (last.length == 0) {
+            last = Preimage.from(Table.DENTRY, ByteWriter.key(directory)).bytes();
+            visited++;
+            free(new Preimage(new TreeKey.Attributes(directory), snapshot), directory, heirs);
+        }
+        Iterator<Row> entries = rows.scan(Table.PREIMAGE, Arrays.copyOf(last, last.length + 1), 1 + Long.BYTES);
+        while (visited < rowsMax && !rows.isSpent() && entries.hasNext()) {
+            Row entry = entries.next();
+            visited++;
+            last = entry.key();
+            if (entry.lastKeyNumber() == snapshot) {
+                free(Preimage.of(entry), directory, heirs);
+            }
+        }
+        RowKey key = new SnapshotKey.Directory(snapshot, directory);
+        if (visited < rowsMax && !rows.isSpent()) {
+            rows.remove(key);
+        } else {
+            rows.put(key, new PreimageDirectory(stored.holders(), last).encode(rows.revision()));
+        }
+        return visited;
+    }
+
+    /** Frees a preimage with those of its inode, or hands them on. */
+    private void free(Preimage key, long directory, Holders heirs) {
+        byte[] value = rows.get(key);
+        if (value == null) {
+            return;
+        }
+        long heir = isInherited(rows, key, value, heirs) ? heirs.newest() : 0;
+        Inode inode = inode(rows, key, value);
+        if (inode != null) {
+            CopyOnWrite.rowsOf(inode).forEach(row -> move(new Preimage(row, key.snapshot()), heir));
+            PreimageSum.add(rows, key.snapshot(), inode, -1);
+            if (heir != 0) {
+                PreimageSum.add(rows, heir, inode, 1);
+            } else if (inode.isChunked()) {
+                extents.release(inode.contentNumber());
+            }
+        }
+        move(key, heir);
+        if (heir != 0) {
+            snapshots.remember(directory, heirs);
+        }
+    }
+
+    /** Whether the newest of the heirs needs a preimage once its snapshot is deleted. */
+    static boolean isInherited(View view, Preimage key, byte[] value, Holders heirs) {
+        return !heirs.isEmpty()
+                && RowFormat.revision(value) <= heirs.newest()
+                && !view.contains(key.in(heirs.newest()));
+    }
+
+    /** The inode whose rows were preserved with a preimage; null for the name of a directory. */
+    static @Nullable Inode inode(View view, Preimage key, byte[] value) {
+        if (key.table() == Table.INODE) {
+            return Inode.decode(ByteWriter.int64At(key.key(), 0), value);
+        }
+        Dentry dentry = Dentry.decode(value);
+        if (dentry.isDirectory() || dentry.embedded() != null) {
+            return dentry.embedded();
+        }
+        byte[] row = view.get(new Preimage(new TreeKey.Attributes(dentry.inode()), key.snapshot()));
+        return Inode.decode(dentry.inode(), Objects.requireNonNull(row));
+    }
+
+    private void move(Preimage key, long heir) {
+        byte[] value = Objects.requireNonNull(rows.remove(key));
+        if (heir != 0) {
+            rows.put(key.in(heir), value);
+        }
+    }
+}

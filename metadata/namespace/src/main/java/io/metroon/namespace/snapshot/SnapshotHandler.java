@@ -1,0 +1,227 @@
+package io.metroon.namespace.snapshot;
+
+import io.metroon.namespace.DirectorySnapshot;
+import io.metroon.namespace.ErrorCode;
+import io.metroon.namespace.Feature;
+import io.metroon.namespace.FilePath;
+import io.metroon.namespace.Name;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.SnapshotChange;
+import io.metroon.namespace.SnapshotSchedule;
+import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.store.Row;
+import io.metroon.namespace.store.RowKey;
+import io.metroon.namespace.store.Rows;
+import io.metroon.namespace.store.Table;
+import io.metroon.namespace.tree.Checks;
+import io.metroon.namespace.tree.LookupResult;
+import io.metroon.namespace.tree.Tree;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Takes, renames, holds and deletes snapshots of directories. Apply thread only. */
+public final class SnapshotHandler {
+    private static final long EVERY_MILLIS_MIN = Duration.ofMinutes(1).toMillis();
+    private static final long EVERY_MILLIS_MAX = Duration.ofDays(366).toMillis();
+    private static final int KEEP_MAX = 1_000;
+
+    /** Housekeeping looks at all of them each time. */
+    private static final int SCHEDULES_MAX = 1_000;
+
+    private final Rows rows;
+    private final Tree tree;
+    private final CopyOnWrite copyOnWrite;
+    private final Snapshots snapshots;
+    private final Schedules schedules;
+
+    public SnapshotHandler(Tree tree, CopyOnWrite copyOnWrite) {
+        this.tree = tree;
+        this.copyOnWrite = copyOnWrite;
+        rows = tree.rows();
+        snapshots = new Snapshots(rows);
+        schedules = new Schedules(rows);
+    }
+
+    public Reply handle(SnapshotChange.Create create) {
+        DirectorySnapshot taken = take(create.path(), requireOwn(create.path()), create.name(), create.held());
+        return new Reply.Snapshots(List.of(taken));
+    }
+
+    /** Nothing may have changed at the revision of this entry. */
+    public DirectorySnapshot take(FilePath path, long directory, Name name, boolean held) {
+        requireFree(path, directory, name);
+        copyOnWrite.requireRoom();
+
+        DirectorySnapshot taken = new DirectorySnapshot(
+                name, rows.revision() - 1, tree.nowNanos(), tree.permissions().user(), held);
+        put(directory, taken);
+        copyOnWrite.add(directory, taken.revision());
+        PreimageSum.begin(rows, taken.revision());
+        return taken;
+    }
+
+    public Reply handle(SnapshotChange.Alter alter) {
+        long directory = requireOwn(alter.path());
+        DirectorySnapshot before = requireThere(alter, directory);
+        Name name = alter.newName() == null ? before.name() : alter.newName();
+        if (!name.equals(before.name())) {
+            requireFree(alter.path(), directory, name);
+            rows.remove(new SnapshotKey.Named(directory, before.name().bytes()));
+        }
+        boolean held = alter.held() == null ? before.held() : alter.held();
+        DirectorySnapshot after =
+                new DirectorySnapshot(name, before.revision(), before.createdNanos(), before.user(), held);
+        put(directory, after);
+        return new Reply.Snapshots(List.of(after));
+    }
+
+    public Reply handle(SnapshotChange.Delete delete) {
+        long directory = requireOwn(delete.path());
+        DirectorySnapshot deleted = requireThere(delete, directory);
+        if (deleted.held()) {
+            throw Checks.refused(
+                    ErrorCode.EBUSY, delete.path(), "snapshot " + delete.name() + " is held: release it first");
+        }
+
+        remove(directory, deleted);
+        return new Reply.Done();
+    }
+
+    private void remove(long directory, DirectorySnapshot deleted) {
+        rows.remove(new SnapshotKey.Named(directory, deleted.name().bytes()));
+        if (snapshots.rows(directory, new byte[0]).hasNext()) {
+            changed(directory);
+        } else {
+            rows.remove(new SnapshotKey.Changed(directory));
+        }
+        copyOnWrite.remove(directory, deleted.revision());
+    }
+
+    public Reply handle(SnapshotChange.Schedule schedule) {
+        long directory = requireOwn(schedule.path());
+        RowKey key = new SnapshotKey.Schedule(directory, schedule.name().bytes());
+        byte[] before = rows.get(key);
+        boolean exists = before != null;
+        if (schedule.everyMillis() == 0) {
+            if (!exists) {
+                throw Checks.refused(
+                        ErrorCode.ENOENT, schedule.path(), "has no schedule " + schedule.name() + " for snapshots");
+            }
+            rows.remove(key);
+            return new Reply.Done();
+        }
+        requireSensible(schedule);
+        if (!exists) {
+            requireFewSchedules(schedule.path());
+        }
+        SnapshotSchedule wanted =
+                new SnapshotSchedule(schedule.name(), schedule.everyMillis(), schedule.keep(), nowMillis());
+        if (before != null && tree.has(Feature.WALL_CLOCK_SCHEDULES)) {
+            // A snapshot at once would push out one that is still to be kept.
+            SnapshotSchedule old = Schedules.decode(new Row(key.bytes(), before));
+            long due = old.everyMillis() == wanted.everyMillis()
+                    ? old.dueMillis()
+                    : Math.min(old.dueMillis(), wanted.after(nowMillis()).dueMillis());
+            wanted = new SnapshotSchedule(wanted.name(), wanted.everyMillis(), wanted.keep(), due);
+        }
+        rows.put(key, Schedules.encode(wanted, rows.revision()));
+        return new Reply.Done();
+    }
+
+    private long nowMillis() {
+        return Schedules.nowMillis(tree.level(), tree.clockMillis(), TimeUnit.NANOSECONDS.toMillis(tree.nowNanos()));
+    }
+
+    private static void requireSensible(SnapshotChange.Schedule schedule) {
+        if (schedule.everyMillis() < EVERY_MILLIS_MIN || schedule.everyMillis() > EVERY_MILLIS_MAX) {
+            throw Checks.invalid("snapshots can be taken every minute to every 366 days, not every "
+                    + schedule.everyMillis() + " ms");
+        }
+        if (schedule.keep() < 1 || schedule.keep() > KEEP_MAX) {
+            throw Checks.invalid("a schedule keeps 1 to " + KEEP_MAX + " snapshots, not " + schedule.keep());
+        }
+        if (schedule.name().length() > SnapshotSchedule.NAME_BYTES_MAX) {
+            throw Checks.invalid("the name of a schedule has at most " + SnapshotSchedule.NAME_BYTES_MAX
+                    + " bytes, since the time is added");
+        }
+    }
+
+    private void requireFewSchedules(FilePath path) {
+        if (schedules.rows().stream().count() >= SCHEDULES_MAX) {
+            throw Checks.refused(
+                    ErrorCode.E2BIG,
+                    path,
+                    "there are " + SCHEDULES_MAX + " schedules for snapshots, which is the limit: end some");
+        }
+    }
+
+    /**
+     * Takes one snapshot that is due, and deletes those that its schedule doesn't keep. Returns whether any was due. Nothing may have
+     * changed at the revision of this entry.
+     */
+    public boolean takeDue() {
+        long now = nowMillis();
+        Row due = schedules.firstDue(now);
+        if (due == null) {
+            return false;
+        }
+        long directory = Schedules.directory(due);
+        if (!VisibleTree.of(tree).hasPath(directory)) {
+            rows.remove(Table.SNAPSHOT, due.key());
+            return true;
+        }
+        SnapshotSchedule schedule = Schedules.decode(due);
+
+        rows.put(Table.SNAPSHOT, due.key(), Schedules.encode(schedule.after(now), rows.revision()));
+        Name name = schedule.nameAt(now);
+        boolean careful = tree.has(Feature.WALL_CLOCK_SCHEDULES);
+        // After the clock was set back. Nothing is deleted unless a new snapshot takes its place.
+        if (careful && (schedule.dueMillis() > now || snapshots.get(directory, name.bytes()) != null)) {
+            return true;
+        }
+        List<DirectorySnapshot> earlier = snapshots.of(directory).stream()
+                .filter(snapshot -> !snapshot.held() && schedule.owns(snapshot.name()))
+                .sorted(Comparator.comparingLong(snapshot -> careful ? snapshot.revision() : 0))
+                .toList();
+        int tooMany = Math.max(0, earlier.size() + 1 - schedule.keep());
+        earlier.subList(0, tooMany).forEach(snapshot -> remove(directory, snapshot));
+        // If there are too many snapshots, this one is left out.
+        if (copyOnWrite.hasRoom() && snapshots.get(directory, name.bytes()) == null) {
+            take(FilePath.ROOT, directory, name, false);
+        }
+        return true;
+    }
+
+    private void put(long directory, DirectorySnapshot snapshot) {
+        rows.put(
+                new SnapshotKey.Named(directory, snapshot.name().bytes()), Snapshots.encode(snapshot, rows.revision()));
+        changed(directory);
+    }
+
+    private void changed(long directory) {
+        rows.putPayload(new SnapshotKey.Changed(directory), ByteWriter.key(tree.nowNanos()));
+    }
+
+    public long requireOwn(FilePath path) {
+        LookupResult place = tree.open(path, true);
+        long directory = Checks.requireDirectory(place).inode();
+        tree.permissions().requireOwner(path, tree.directory(directory));
+        return directory;
+    }
+
+    private void requireFree(FilePath path, long directory, Name name) {
+        if (snapshots.get(directory, name.bytes()) != null) {
+            throw Checks.refused(ErrorCode.EEXIST, path, "has a snapshot " + name + " already");
+        }
+    }
+
+    public DirectorySnapshot requireThere(SnapshotChange change, long directory) {
+        DirectorySnapshot found = snapshots.get(directory, change.name().bytes());
+        if (found == null) {
+            throw Checks.refused(ErrorCode.ENOENT, change.path(), "has no snapshot " + change.name());
+        }
+        return found;
+    }
+}

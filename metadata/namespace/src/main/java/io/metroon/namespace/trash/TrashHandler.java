@@ -1,0 +1,218 @@
+package io.metroon.namespace.trash;
+
+import io.metroon.namespace.ErrorCode;
+import io.metroon.namespace.Feature;
+import io.metroon.namespace.FilePath;
+import io.metroon.namespace.RefusedException;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.TrashChange;
+import io.metroon.namespace.TrashItem;
+import io.metroon.namespace.TrashLimits;
+import io.metroon.namespace.Usage;
+import io.metroon.namespace.dump.RevisionJump;
+import io.metroon.namespace.lock.LockRules;
+import io.metroon.namespace.store.Row;
+import io.metroon.namespace.store.RowFormat;
+import io.metroon.namespace.store.RowKey;
+import io.metroon.namespace.store.Rows;
+import io.metroon.namespace.store.Table;
+import io.metroon.namespace.tree.Checks;
+import io.metroon.namespace.tree.Dentry;
+import io.metroon.namespace.tree.Inode;
+import io.metroon.namespace.tree.LookupResult;
+import io.metroon.namespace.tree.Permissions;
+import io.metroon.namespace.tree.Tree;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Puts directories in the trash, gives them back, and detaches them when their time is over. None of this
+ * touches the entries below them, which housekeeping counts a limited number at a time. Apply thread only.
+ */
+public final class TrashHandler implements TrashChange.Handler<Reply> {
+    private static final long KEEP_MILLIS_MAX = Duration.ofDays(366).toMillis();
+
+    /** Items that one command of housekeeping deletes. Each changes six rows. */
+    private static final int PURGED_MAX = 100;
+
+    private final Rows rows;
+    private final Tree tree;
+    private final TrashView trash;
+    private final LockRules lockRules;
+
+    public TrashHandler(Tree tree, LockRules lockRules) {
+        rows = tree.rows();
+        this.tree = tree;
+        this.lockRules = lockRules;
+
+        trash = new TrashView(rows);
+    }
+
+    /** The fate of an entry that the caller deletes. A directory with entries becomes an item of the caller's trash. */
+    public Tree.Fate accept(FilePath path, Inode inode) {
+        if (!inode.isDirectory()
+                || tree.isEmpty(inode.number())
+                || !tree.has(Feature.TRASH)
+                || trash.limits().keepMillis() == 0) {
+            return tree.fateOf(inode);
+        }
+        add(path, inode.number(), tree.permissions().user());
+        return Tree.Fate.TRASHED;
+    }
+
+    private void add(FilePath path, long directory, String user) {
+        if (trash.sum(new TrashKey.Sum(user)).items() >= TrashLimits.ITEMS_MAX) {
+            purge(trash.items(user, 0).findFirst().orElseThrow());
+        }
+        long id = RevisionJump.nextNumber(rows.counters(), rows.revision());
+        rows.count(rows.counters().withNextInode(id + 1));
+
+        TrashItem item =
+                new TrashItem(id, directory, path, user, tree.nowNanos(), tree.clockMillis(), Usage.ROOT_ONLY, false);
+        save(item);
+
+        rows.mark(new TrashKey.OfUser(user, id));
+        rows.mark(new TrashKey.Uncounted(id, directory));
+        addToSums(user, 1, item.usage());
+    }
+
+    private void save(TrashItem item) {
+        rows.put(new TrashKey.Item(item.id()), TrashView.encode(item, rows.revision()));
+    }
+
+    private void addToSums(String user, long items, Usage usage) {
+        for (RowKey key : List.of(new TrashKey.Sum(user), new TrashKey.Total())) {
+            TrashView.Sum sum = trash.sum(key).plus(items, usage);
+            if (sum.items() == 0) {
+                rows.remove(key);
+            } else {
+                rows.put(key, sum.encode(rows.revision()));
+            }
+        }
+    }
+
+    /** Leaves the rows of what is not counted yet to housekeeping, since there may be many. */
+    private void remove(TrashItem item) {
+        rows.remove(new TrashKey.Item(item.id()));
+
+        rows.remove(new TrashKey.OfUser(item.user(), item.id()));
+        addToSums(item.user(), -1, Usage.NONE.minus(item.usage()));
+    }
+
+    private void purge(TrashItem item) {
+        tree.unlink(null, tree.directory(item.inode()), Tree.Fate.DETACHED);
+        remove(item);
+    }
+
+    @Override
+    public Reply handle(TrashChange.Undelete undelete) {
+        TrashItem item = named(undelete.id())
+                .filter(one -> one.path().equals(undelete.path()))
+                .reduce((older, newer) -> newer)
+                .orElseThrow(() -> Checks.refused(
+                        ErrorCode.ENOENT,
+                        undelete.path(),
+                        "not in your trash, which keeps directories that were deleted with their entries"));
+        LookupResult to = tree.open(undelete.to(), false);
+        if (to.dentry() != null) {
+            throw Checks.refused(ErrorCode.EEXIST, to.path(), "exists already: undelete to another path");
+        }
+        tree.permissions().requireAddable(to);
+        lockRules.requireNamesUnlocked(to.path(), to.directory());
+        Inode back = tree.link(to, tree.directory(item.inode()));
+        remove(item);
+        return new Reply.Stated(tree.stat(to.path(), back), true);
+    }
+
+    /** The item with an id if the caller may use it; without an id all of the caller. */
+    private Stream<TrashItem> named(long id) {
+        Permissions permissions = tree.permissions();
+        permissions.requireWholeTree();
+        return id == TrashChange.NO_ID
+                ? trash.items(permissions.user(), 0)
+                : Stream.ofNullable(trash.item(id))
+                        .filter(item -> item.user().equals(permissions.user()) || permissions.isSuperuser());
+    }
+
+    @Override
+    public Reply handle(TrashChange.Empty empty) {
+        List<TrashItem> items = named(empty.id()).toList();
+        if (items.isEmpty() && empty.id() != TrashChange.NO_ID) {
+            throw new RefusedException(ErrorCode.ENOENT, "nothing in your trash has the id " + empty.id());
+        }
+        items.forEach(this::purge);
+        return new Reply.Done();
+    }
+
+    @Override
+    public Reply handle(TrashChange.SetLimits set) {
+        tree.permissions().requireOperator();
+        TrashLimits wanted = set.limits();
+        if (wanted.keepMillis() < 0 || wanted.keepMillis() > KEEP_MILLIS_MAX || wanted.bytesMax() < 0) {
+            throw Checks.invalid("the trash keeps directories for 0 seconds to 366 days, and 0 bytes or more");
+        }
+        rows.put(new TrashKey.Limits(), TrashView.encode(wanted, rows.revision()));
+        return new Reply.Done();
+    }
+
+    @Override
+    public Reply handle(TrashChange.MakeRoom makeRoom) {
+        tree.permissions().requireOperator();
+        List<TrashItem> oldest = trash.items(0).limit(PURGED_MAX).toList();
+        oldest.forEach(this::purge);
+        return new Reply.Done();
+    }
+
+    /** Deletes some of the items that are due. */
+    public void expire() {
+        for (int purged = 0; purged < PURGED_MAX; purged++) {
+            Optional<TrashItem> due = trash.firstDue(tree.clockMillis());
+            if (due.isEmpty()) {
+                return;
+            }
+            purge(due.get());
+        }
+    }
+
+    /** Counts about {@code entriesMax} entries. Returns how much of {@code entriesMax} is left. */
+    public int count(int entriesMax) {
+        int left = entriesMax;
+        while (left > 0) {
+            Row next = trash.firstUncounted();
+            if (next == null) {
+                return left;
+            }
+            rows.remove(Table.TRASH, next.key());
+            TrashItem item = trash.item(next.keyNumber(1));
+            left -= 1 + (item == null ? 0 : count(item, next, left));
+        }
+        return 0;
+    }
+
+    /** Counts entries of one directory, and returns how many. */
+    private int count(TrashItem item, Row uncounted, int entriesMax) {
+        List<Row> children = tree.children(
+                uncounted.lastKeyNumber(), RowFormat.payload(uncounted.value()).rest(), entriesMax + 1);
+        if (children.size() > entriesMax) {
+            byte[] next = Dentry.name(children.remove(entriesMax).key());
+            rows.put(Table.TRASH, uncounted.key(), RowFormat.of(rows.revision(), next));
+        }
+        Usage found = Usage.NONE;
+        for (Row child : children) {
+            Dentry dentry = Dentry.decode(child.value());
+            found = found.plus(dentry.type(), 1);
+            if (dentry.isDirectory()) {
+                rows.mark(new TrashKey.Uncounted(item.id(), dentry.inode()));
+            } else {
+                found = found.plusBytes(tree.inode(dentry).size());
+            }
+        }
+        save(item.plus(
+                found,
+                !rows.scan(new TrashKey.Uncounted(item.id(), 0), 1 + Long.BYTES).hasNext()));
+        addToSums(item.user(), 0, found);
+        return children.size();
+    }
+}

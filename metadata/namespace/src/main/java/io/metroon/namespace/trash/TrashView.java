@@ -1,0 +1,148 @@
+package io.metroon.namespace.trash;
+
+import io.metroon.namespace.FilePath;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.TrashItem;
+import io.metroon.namespace.TrashLimits;
+import io.metroon.namespace.Usage;
+import io.metroon.namespace.bytes.ByteReader;
+import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.store.Row;
+import io.metroon.namespace.store.RowFormat;
+import io.metroon.namespace.store.RowKey;
+import io.metroon.namespace.store.View;
+import io.metroon.namespace.tree.Permissions;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The trash at one revision. As thread-safe as its view. */
+public record TrashView(View view) {
+
+    /** With the longest paths a page takes 1 MiB. */
+    private static final int PAGE_ITEMS = 250;
+
+    /** Several items together. */
+    public record Sum(long items, Usage usage) {
+        static final Sum NONE = new Sum(0, Usage.NONE);
+
+        Sum plus(long moreItems, Usage more) {
+            return new Sum(items + moreItems, usage.plus(more));
+        }
+
+        byte[] encode(long writtenAt) {
+            return write(RowFormat.begin(writtenAt, 24).varint(items), usage).toBytes();
+        }
+
+        static Sum decode(byte[] value) {
+            ByteReader in = RowFormat.payload(value);
+            return new Sum(in.varint(), readUsage(in));
+        }
+    }
+
+    private static ByteWriter write(ByteWriter bytes, Usage usage) {
+        return bytes.varint(usage.files())
+                .varint(usage.directories())
+                .varint(usage.symlinks())
+                .varint(usage.bytes());
+    }
+
+    private static Usage readUsage(ByteReader in) {
+        return new Usage(in.varint(), in.varint(), in.varint(), in.varint());
+    }
+
+    static byte[] encode(TrashItem item, long writtenAt) {
+        ByteWriter bytes = RowFormat.begin(writtenAt, 96).int64(item.inode());
+        item.path().write(bytes);
+        bytes.string(item.user()).int64(item.deletedNanos()).int64(item.clockMillis());
+        return write(bytes, item.usage()).bool(item.counted()).toBytes();
+    }
+
+    static byte[] encode(TrashLimits limits, long writtenAt) {
+        return RowFormat.begin(writtenAt, 16)
+                .int64(limits.keepMillis())
+                .int64(limits.bytesMax())
+                .toBytes();
+    }
+
+    static TrashItem decode(long id, byte[] value) {
+        ByteReader in = RowFormat.payload(value);
+        return new TrashItem(
+                id, in.int64(), FilePath.read(in), in.string(), in.int64(), in.int64(), readUsage(in), in.bool());
+    }
+
+    TrashLimits limits() {
+        byte[] value = view.get(new TrashKey.Limits());
+        if (value == null) {
+            return TrashLimits.DEFAULT;
+        }
+        ByteReader in = RowFormat.payload(value);
+        return new TrashLimits(in.int64(), in.int64());
+    }
+
+    Sum sum(RowKey key) {
+        byte[] value = view.get(key);
+        return value == null ? Sum.NONE : Sum.decode(value);
+    }
+
+    public Sum total() {
+        return sum(new TrashKey.Total());
+    }
+
+    @Nullable TrashItem item(long id) {
+        byte[] value = view.get(new TrashKey.Item(id));
+        return value == null ? null : decode(id, value);
+    }
+
+    /** The items of all users after an id, oldest first. */
+    Stream<TrashItem> items(long after) {
+        return view.scan(new TrashKey.Item(after + 1), 1).stream().map(row -> decode(row.lastKeyNumber(), row.value()));
+    }
+
+    /** The items of one user after an id, oldest first. */
+    Stream<TrashItem> items(String user, long after) {
+        RowKey from = new TrashKey.OfUser(user, after + 1);
+        return view.scan(from, from.bytes().length - Long.BYTES).stream()
+                .map(row -> Objects.requireNonNull(item(row.lastKeyNumber())));
+    }
+
+    /** The first {@link TrashKey.Uncounted}; null if everything is counted. */
+    @Nullable Row firstUncounted() {
+        return view.scan(new TrashKey.Uncounted(0, 0), 1).peek();
+    }
+
+    /** An item that has to go at a time of the log clock, for its age or because its user has too much. */
+    Optional<TrashItem> firstDue(long clockMillis) {
+        Optional<TrashItem> oldest = items(0).findFirst();
+        TrashLimits limits = limits();
+        if (oldest.isEmpty() || clockMillis - oldest.get().clockMillis() >= limits.keepMillis()) {
+            return oldest;
+        }
+        if (!limits.isExceededBy(total().usage())) {
+            return Optional.empty();
+        }
+        return view.scan(new TrashKey.Sum(""), 1).stream()
+                .filter(row -> limits.isExceededBy(Sum.decode(row.value()).usage()))
+                .map(row -> items(new ByteReader(row.key(), 1).string(), 0)
+                        .findFirst()
+                        .orElseThrow())
+                .filter(item -> clockMillis - item.clockMillis() >= TrashLimits.GRACE_MILLIS)
+                .findFirst();
+    }
+
+    /** Whether housekeeping has something to count or to delete. */
+    public boolean hasWork(long clockMillis, boolean counting) {
+        return (counting && firstUncounted() != null) || firstDue(clockMillis).isPresent();
+    }
+
+    /** A page of what a caller may see. */
+    public Reply.Trash page(Permissions permissions, long after) {
+        permissions.requireWholeTree();
+        Stream<TrashItem> visible = permissions.isSuperuser() ? items(after) : items(permissions.user(), after);
+        List<TrashItem> found = visible.limit(PAGE_ITEMS + 1).toList();
+        return new Reply.Trash(
+                found.subList(0, Math.min(PAGE_ITEMS, found.size())), found.size() > PAGE_ITEMS, limits());
+    }
+}

@@ -1,0 +1,188 @@
+package io.metroon.namespace.tree;
+
+import io.metroon.namespace.Feature;
+import io.metroon.namespace.Name;
+import io.metroon.namespace.Usage;
+import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.dump.SnapshotReader;
+import io.metroon.namespace.extent.ExtentKey;
+import io.metroon.namespace.extent.Extents;
+import io.metroon.namespace.store.Counters;
+import io.metroon.namespace.store.Row;
+import io.metroon.namespace.store.RowFormat;
+import io.metroon.namespace.store.RowKey;
+import io.metroon.namespace.store.Table;
+import java.util.Arrays;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * Checks that the rows of the tree are consistent, and helps the checks of other tables. Whether two tables refer to the same objects is
+ * checked by sums of hashes with a random salt, so crafted rows can't pass by collisions. Each sum must end at zero. Needs 20 bytes of
+ * memory for each directory and 4 for each other inode.
+ */
+public final class TreeCheck implements SnapshotReader.RowCheck {
+    private final long salt = ThreadLocalRandom.current().nextLong();
+    private final DistinctNumbers inodes = new DistinctNumbers();
+    private final Numbers holders = new Numbers();
+    private final Numbers directories = new Numbers();
+    private final Numbers parents = new Numbers();
+    private long names;
+    private long dependentRows;
+    private long chunks;
+    private Usage usage = Usage.NONE;
+    private long lastInode;
+    private boolean embedsInodes;
+
+    /** A growing array of numbers. */
+    private static final class Numbers {
+        private long[] values = new long[64];
+        private int size;
+
+        void add(long value) {
+            values = size == values.length ? Arrays.copyOf(values, 2 * size) : values;
+            values[size++] = value;
+        }
+
+        int indexOf(long value) {
+            return Arrays.binarySearch(values, 0, size, value);
+        }
+    }
+
+    public static void require(boolean condition, String otherwise) {
+        if (!condition) {
+            throw new IllegalArgumentException(otherwise);
+        }
+    }
+
+    public long hash(long... values) {
+        long hash = salt;
+        for (long value : values) {
+            hash ^= value;
+            hash = (hash ^ (hash >>> 30)) * 0xBF58476D1CE4E5B9L;
+            hash = (hash ^ (hash >>> 27)) * 0x94D049BB133111EBL;
+            hash ^= hash >>> 31;
+        }
+        return hash;
+    }
+
+    public long hash(byte[] bytes) {
+        long[] values = new long[bytes.length / 8 + 2];
+        byte[] padded = Arrays.copyOf(bytes, 8 * (values.length - 1));
+        for (int i = 0; i < values.length - 1; i++) {
+            values[i] = ByteWriter.int64At(padded, 8 * i);
+        }
+        values[values.length - 1] = bytes.length;
+        return hash(values);
+    }
+
+    public long hash(RowKey key) {
+        return hash(key.encode().table().code(), hash(key.bytes()));
+    }
+
+    public long hash(Table table, Row row) {
+        return hash(new RowKey.Encoded(table, row.key()));
+    }
+
+    @Override
+    public void add(Table table, Row row) {
+        switch (table) {
+            case DENTRY -> addName(row);
+            case INODE -> addInode(Inode.decode(row.keyNumber(0), row.value()));
+            case CONTENT, XATTR, LAYOUT -> dependentRows -= hash(table, row);
+            case DETACHED -> addDetached(row.keyNumber(0));
+            case EXTENT ->
+                Extents.chunks(row.value()).forEach(chunk -> chunks += hash(new ExtentKey.References(chunk)));
+            case CHUNK ->
+                chunks -= hash(table, row) * RowFormat.payload(row.value()).int64();
+            case SHARED -> require(RowFormat.payload(row.value()).int64() > 0, "a shared content has no further owner");
+            default -> {}
+        }
+    }
+
+    private void addName(Row row) {
+        long directory = row.keyNumber(0);
+        Name name = Name.of(Dentry.name(row.key()));
+        Dentry dentry = Dentry.decode(row.value());
+        require(dentry.inode() != TreeView.ROOT, "the name \"" + name + "\" leads to the root");
+        if (holders.size == 0 || holders.values[holders.size - 1] != directory) {
+            holders.add(directory);
+        }
+        names += dentry.isDirectory()
+                ? hash(dentry.inode(), directory)
+                : hash(dentry.inode(), -dentry.type().code());
+        Inode embedded = dentry.embedded();
+        if (embedded != null) {
+            require(!embedded.isDirectory(), "directory " + embedded.number() + " is embedded in a name");
+            embedsInodes = true;
+            addInode(embedded);
+        }
+    }
+
+    private void addInode(Inode inode) {
+        inodes.add(inode.number());
+        lastInode = Math.max(lastInode, inode.number());
+        usage = usage.plus(inode.type(), 1).plusBytes(inode.size());
+        if (inode.isDirectory()) {
+            require(inode.nlink() == 1, "directory " + inode.number() + " has " + inode.nlink() + " names");
+            directories.add(inode.number());
+            parents.add(inode.parent());
+            names -= inode.number() == TreeView.ROOT ? 0 : hash(inode.number(), inode.parent());
+        } else {
+            require(inode.nlink() > 0, "inode " + inode.number() + " has no name");
+            names -= inode.nlink() * hash(inode.number(), -inode.type().code());
+        }
+        inode.dependentRows().forEach(key -> dependentRows += hash(key));
+    }
+
+    /** A detached directory has no name and no parent. */
+    public void addDetached(long directory) {
+        int index = requireDirectory(directory);
+        names += hash(directory, parents.values[index]);
+        parents.values[index] = directory;
+    }
+
+    public int requireDirectory(long number) {
+        int index = directories.indexOf(number);
+        require(index >= 0, "inode " + number + " has entries but is no directory");
+        return index;
+    }
+
+    /** Every chain of parents must end at the root or at a detached directory. */
+    private void requireTree() {
+        int[] seenFrom = new int[directories.size];
+        for (int start = 0; start < directories.size; start++) {
+            int at = start;
+            while (seenFrom[at] == 0) {
+                seenFrom[at] = start + 1;
+                long parent = parents.values[at];
+                if (parent == directories.values[at]) {
+                    break;
+                }
+                at = requireDirectory(parent);
+                require(seenFrom[at] != start + 1, "directory " + directories.values[at] + " is its own ancestor");
+            }
+        }
+    }
+
+    public long parent(long directory) {
+        return parents.values[requireDirectory(directory)];
+    }
+
+    @Override
+    public void requireSound(Counters counters) {
+        require(directories.indexOf(TreeView.ROOT) >= 0, "there is no root directory");
+        for (int i = 0; i < holders.size; i++) {
+            requireDirectory(holders.values[i]);
+        }
+        require(inodes.areDistinct(), "two inodes have the same number");
+        require(
+                !embedsInodes || Feature.EMBEDDED_INODES.isIn(counters.level()),
+                "inodes are embedded at feature level " + counters.level());
+        require(names == 0, "names and inodes don't match: a name leads nowhere, or a link count is wrong");
+        requireTree();
+        require(dependentRows == 0, "the rows of content, attributes or layouts don't match the inodes");
+        require(chunks == 0, "the reference counts of chunks are wrong");
+        require(usage.equals(counters.usage()), "the counts of files, directories, symlinks and bytes are wrong");
+        require(lastInode < counters.nextInode(), "the next inode number is in use");
+    }
+}

@@ -1,0 +1,48 @@
+package io.metroon.namespace.tree;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps something in step with the {@link Tree}. The four changes are told before their rows are written, so the tree still shows the old
+ * state. An observer may add to the draft, and may refuse the command. Apply thread only.
+ */
+public interface TreeObserver {
+    /** An inode gets a free name. {@code before} is absent for a new one. */
+    default void link(LookupResult to, @Nullable Inode before, Inode.Draft after) {}
+
+    /** An inode loses its name. {@code from} is absent for a directory that has lost it earlier, and meets another fate now. */
+    default void unlink(@Nullable LookupResult from, Inode before, Tree.Fate fate) {}
+
+    /** An inode gets another name. An inode that had this name was unlinked. */
+    default void move(LookupResult from, Inode before, LookupResult to, Inode.Draft after) {}
+
+    /** An inode gets other attributes or content. */
+    default void update(LookupResult place, Inode before, Inode.Draft after) {}
+
+    /** Two moves at once. */
+    default void exchange(Tree.Move there, Tree.Move back) {
+        move(back.from(), back.before(), back.to(), back.after());
+        move(there.from(), there.before(), there.to(), there.after());
+    }
+
+    /** Follows the changes by which a restore has replaced an entry, with everything below it. */
+    default void restored(LookupResult place, @Nullable Inode before, Inode after) {}
+
+    /** Follows each write or removal of a {@link TreeKey.Entry}, for indexes of these rows. */
+    default void entryWritten(TreeKey.Entry key, byte @Nullable [] before, boolean exists) {}
+
+    /** Follows each step of the tree that outdates what an observer holds in memory. */
+    default void on(Step step) {}
+
+    enum Step {
+        /** The rows were replaced. */
+        RESET,
+        /** A log entry begins. */
+        BEGIN,
+        SAVEPOINT,
+        /** The rows were set back to the last savepoint. */
+        ROLLBACK,
+        /** Rows were written with an earlier revision. */
+        BACKDATED
+    }
+}

@@ -1,0 +1,76 @@
+package io.metroon.namespace.watch;
+
+import io.metroon.namespace.ChangeWatch;
+import io.metroon.namespace.FilePath;
+import io.metroon.namespace.Query;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.tree.Tree;
+import io.metroon.namespace.tree.TreeObserver;
+import io.metroon.namespace.tree.TreeView;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Tells what changes in a namespace. Every replica applies the same log entries, so each one notes the same changes for itself.
+ * The newest are kept in memory, up to a sixteenth of the heap, whether or not somebody watches: a watcher of another node may
+ * come at any time and ask for those that it has missed.
+ *
+ * <p>{@link #watch} and {@link #tell} are thread-safe.
+ */
+public final class ChangeFeed {
+    private static final int HEAP_SHARE = 16;
+
+    private final Tree tree;
+    private final ChangeRecorder recorder;
+    private final ChangeLog log = new ChangeLog(Runtime.getRuntime().maxMemory() / HEAP_SHARE);
+    private final WatchedPaths watched = new WatchedPaths(log);
+
+    public ChangeFeed(Tree tree) {
+        this.tree = tree;
+        recorder = new ChangeRecorder(tree);
+    }
+
+    /** What the tree must tell its changes. */
+    public TreeObserver observer() {
+        return recorder;
+    }
+
+    /** Forgets the changes up to a revision, since the tree was replaced. */
+    public void reset(long revision) {
+
+        log.reset(revision);
+    }
+
+    /** Adds the changes of the log entry that ends. */
+    public void add(long revision) {
+
+        List<ChangeEvent> changes = recorder.changes();
+        if (changes == null) {
+            log.reset(revision);
+        } else {
+            log.add(revision, TimeUnit.NANOSECONDS.toMillis(tree.nowNanos()), changes, recorder.heapBytes());
+        }
+    }
+
+    /** Answers a question of the caller whom the newest state serves. */
+    public Reply answer(Query.GetChanges query, TreeView newest, long revision) {
+        return new ChangeReader(
+                        newest.withOverlay(), query.path(), tree.limits().linksFollowedMax())
+                .read(log, query, revision);
+    }
+
+    /** Watches a path, which need not exist. */
+    public ChangeWatch watch(FilePath path, Runnable onChange) {
+        return watched.add(path, onChange);
+    }
+
+    /**
+     * Tells the watchers about new changes. Returns at once; costs next to nothing while there are none.
+     *
+     * @param executor finds the watchers, and calls them. If it is too busy, this thread does
+     */
+    public void tell(Executor executor) {
+        watched.tell(executor);
+    }
+}

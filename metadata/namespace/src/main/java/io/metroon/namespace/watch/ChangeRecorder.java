@@ -1,0 +1,190 @@
+package io.metroon.namespace.watch;
+
+import io.metroon.namespace.Change.Kind;
+import io.metroon.namespace.Name;
+import io.metroon.namespace.tree.Acl;
+import io.metroon.namespace.tree.Checks;
+import io.metroon.namespace.tree.Inode;
+import io.metroon.namespace.tree.LookupResult;
+import io.metroon.namespace.tree.Permissions;
+import io.metroon.namespace.tree.Tree;
+import io.metroon.namespace.tree.TreeObserver;
+import io.metroon.namespace.tree.TreeView;
+import io.metroon.namespace.watch.ChangeEvent.Spot;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Notes what the commands of a log entry change, each change when it is made, for {@link ChangeLog}. It is no part of the
+ * replicated state. Apply thread only.
+ */
+final class ChangeRecorder implements TreeObserver {
+    /** Of a log entry whose changes are longer as messages, none are kept. */
+    static final int MESSAGE_BYTES_MAX = 4 << 20;
+
+    /** The same for the heap that they take. */
+    private static final int HEAP_BYTES_MAX = 16 << 20;
+
+    /** Later changes refer to the known directories without being charged for them, so these have a bound of their own. */
+    private static final int DIRECTORY_BYTES_MAX = 2 << 20;
+
+    private final Supplier<Tree.Cause> cause;
+    private final TreeView tree;
+    /** Those in which something has changed lately. For each, all above it are here too. */
+    private final Map<Long, DirectoryPath> directories = new HashMap<>();
+
+    private final List<ChangeEvent> changes = new ArrayList<>();
+    private long directoryBytes;
+    /** The last list that was read. Directories that inherit their lists have equal ones. */
+    private @Nullable Acl lastAcl;
+
+    private long heapBytes;
+    private long messageBytes;
+    private boolean dropped;
+    private int savedChanges;
+    private long savedMessageBytes;
+
+    ChangeRecorder(Tree observed) {
+        cause = observed::cause;
+        tree = new TreeView(observed.rows().uncounted());
+    }
+
+    @Override
+    public void on(Step step) {
+        if (step == Step.BEGIN || step == Step.RESET) {
+            changes.clear();
+            heapBytes = 0;
+            messageBytes = 0;
+            dropped = false;
+            if (step == Step.RESET || directoryBytes > DIRECTORY_BYTES_MAX) {
+                directories.clear();
+                directoryBytes = 0;
+            }
+        }
+        if (step == Step.ROLLBACK && changes.size() > savedChanges) {
+            changes.subList(savedChanges, changes.size()).clear();
+            messageBytes = savedMessageBytes;
+            // They may have been noted as the undone changes left them.
+            directories.clear();
+        } else if (step != Step.ROLLBACK && step != Step.BACKDATED) {
+            savedChanges = changes.size();
+            savedMessageBytes = messageBytes;
+        }
+    }
+
+    /** The changes of this log entry; null if there are too many to keep. */
+    @Nullable List<ChangeEvent> changes() {
+        return dropped ? null : List.copyOf(changes);
+    }
+
+    /** Heap that the changes take. */
+    long heapBytes() {
+        return heapBytes;
+    }
+
+    @Override
+    public void link(LookupResult to, @Nullable Inode before, Inode.Draft after) {
+        note(before == null ? Kind.CREATED : Kind.MOVED, null, to, after::done);
+    }
+
+    @Override
+    public void unlink(@Nullable LookupResult from, Inode before, Tree.Fate fate) {
+        if (from != null) {
+            note(Kind.DELETED, from, null, () -> before);
+        }
+    }
+
+    @Override
+    public void move(LookupResult from, Inode before, LookupResult to, Inode.Draft after) {
+        note(Kind.MOVED, from, to, after::done);
+    }
+
+    @Override
+    public void update(LookupResult place, Inode before, Inode.Draft after) {
+        note(Kind.UPDATED, place, place, after::done);
+    }
+
+    /** One entry leaves and comes back, so that whoever repeats the changes can do it one by one. */
+    @Override
+    public void exchange(Tree.Move there, Tree.Move back) {
+        note(Kind.MOVED, back.from(), null, back.after()::done);
+        note(Kind.MOVED, there.from(), there.to(), there.after()::done);
+        note(Kind.MOVED, null, back.to(), back.after()::done);
+    }
+
+    /** As if another entry had taken its place, since anything below it may be different. */
+    @Override
+    public void restored(LookupResult place, @Nullable Inode before, Inode after) {
+        if (before != null) {
+            note(Kind.DELETED, place, null, () -> before.number() == after.number() ? after : before);
+        }
+        note(Kind.MOVED, null, place, () -> after);
+        directories.clear();
+    }
+
+    private void note(Kind kind, @Nullable LookupResult from, @Nullable LookupResult to, Supplier<Inode> inode) {
+        if (cause.get().isVisible()) {
+            ChangeEvent change =
+                    new ChangeEvent(kind, from == null ? null : spot(from), to == null ? null : spot(to), inode.get());
+            add(change);
+            outdate(change.inode());
+        }
+    }
+
+    private void add(ChangeEvent change) {
+        messageBytes += change.messageBytes();
+        heapBytes += change.heapBytes();
+        dropped |= messageBytes > MESSAGE_BYTES_MAX || heapBytes > HEAP_BYTES_MAX;
+        if (dropped) {
+            changes.clear();
+        } else {
+            changes.add(change);
+        }
+    }
+
+    private void outdate(Inode inode) {
+        DirectoryPath known = inode.isDirectory() ? directories.remove(inode.number()) : null;
+        if (known != null) {
+            known.outdate();
+        }
+    }
+
+    private Spot spot(LookupResult place) {
+        LookupResult named = place.named();
+        return named == null || dropped ? Spot.ROOT : new Spot(directoryOf(named), Checks.requireName(named));
+    }
+
+    /** The directory that an entry is in. */
+    private DirectoryPath directoryOf(LookupResult entry) {
+        DirectoryPath known = directories.get(entry.directory());
+        if (known != null && known.isCurrent()) {
+            return known;
+        }
+        Inode inode = tree.directory(entry.directory());
+        Acl acl = shared(Permissions.effectiveAcl(tree, inode));
+        LookupResult itself = entry.above();
+        DirectoryPath found = itself == null
+                ? new DirectoryPath(inode, acl)
+                : new DirectoryPath(directoryOf(itself), Name.of(Checks.requireName(itself)), inode, acl);
+        directories.put(inode.number(), found);
+        charge(found.heapBytes());
+        return found;
+    }
+
+    private @Nullable Acl shared(@Nullable Acl acl) {
+        if (acl != null && !acl.equals(lastAcl)) {
+            lastAcl = acl;
+            charge(acl.heapBytes());
+        }
+        return acl == null ? null : lastAcl;
+    }
+
+    private void charge(int bytes) {
+        heapBytes += bytes;
+        directoryBytes += bytes;
+    }
+}

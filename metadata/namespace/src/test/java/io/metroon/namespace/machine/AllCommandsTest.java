@@ -1,0 +1,273 @@
+package io.metroon.namespace.machine;
+
+import static io.metroon.namespace.machine.Tester.by;
+import static io.metroon.namespace.machine.Tester.change;
+import static io.metroon.namespace.machine.Tester.chmod;
+import static io.metroon.namespace.machine.Tester.content;
+import static io.metroon.namespace.machine.Tester.deleteAll;
+import static io.metroon.namespace.machine.Tester.directory;
+import static io.metroon.namespace.machine.Tester.path;
+import static io.metroon.namespace.machine.Tester.rename;
+import static io.metroon.namespace.machine.Tester.take;
+import static io.metroon.namespace.restore.RollbackTest.back;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.metroon.namespace.AccountChange;
+import io.metroon.namespace.AccountQuery;
+import io.metroon.namespace.Attributes;
+import io.metroon.namespace.Caller;
+import io.metroon.namespace.Command;
+import io.metroon.namespace.Command.RenameMode;
+import io.metroon.namespace.DirectorySnapshot;
+import io.metroon.namespace.EntryType;
+import io.metroon.namespace.FeatureLevel;
+import io.metroon.namespace.FilePath;
+import io.metroon.namespace.Guard;
+import io.metroon.namespace.IdempotencyKey;
+import io.metroon.namespace.Limits;
+import io.metroon.namespace.Name;
+import io.metroon.namespace.Operation;
+import io.metroon.namespace.Query;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.SnapshotChange;
+import io.metroon.namespace.Stat;
+import io.metroon.namespace.Token;
+import io.metroon.namespace.store.MemoryRunFiles;
+import io.metroon.namespace.store.NamespaceStore;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * All commands and queries at random, with users, and with restores that count as large from three entries on. Nothing may throw, no step
+ * of housekeeping may be refused, and a replica that has just loaded the state must read the same rows and come to the same digest. To
+ * repeat one seed: {@code -Dnamespace.seed=N}; for more seeds: {@code -Dnamespace.seeds=N}.
+ */
+class AllCommandsTest {
+    private static final Limits LIMITS = new Limits(64 << 10, 400, 32, 5, 2, 50, 20_000);
+    private static final int STEPS = 400;
+
+    /** Seeds in which a command copies up a name of the directory that the restore's own command has changed last. */
+    private static final long[] COPY_UP_AFTER_A_RELOAD = {17, 19};
+
+    private static final int ENTRIES_MAX = 80;
+    private static final List<String> USERS = List.of("root", "root", "root", "ada", "bob");
+
+    private final Tester replica = new Tester(LIMITS);
+    private Tester tester = new Tester(LIMITS);
+    private Random random = new Random(0);
+    private RandomCommands commands = new RandomCommands(random);
+    private List<Stat> entries = List.of();
+    private List<FilePath> snapshots = List.of();
+
+    static LongStream seeds() {
+        Long one = Long.getLong("namespace.seed");
+        return one != null
+                ? LongStream.of(one)
+                : LongStream.concat(
+                        LongStream.rangeClosed(1, Integer.getInteger("namespace.seeds", 10)),
+                        LongStream.of(COPY_UP_AFTER_A_RELOAD));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void nothingThrows_andAReloadedReplicaAgrees(long seed) throws IOException {
+        random = new Random(seed);
+        commands = new RandomCommands(random, "/d");
+        int raisedAt = random.nextBoolean() ? 0 : random.nextInt(STEPS);
+        int stepsPerWrite = 2 + random.nextInt(30);
+        tester =
+                new Tester(new NamespaceStore(new MemoryRunFiles(), Runnable::run, 20_000), LIMITS, FeatureLevel.TENTH);
+        tester.must(chmod("/", 0777), directory("/d"), chmod("/d", 0777), take("/d", "first"));
+        for (String user : List.of("root", "ada", "bob")) {
+            tester.run(by("root", account(new AccountChange.PutUser(user, true, List.of(user, "dev"), new byte[1]))));
+        }
+        for (int step = 0; step < STEPS; step++) {
+            tester.stampMillis += random.nextInt(2_000);
+            look();
+            if (step == raisedAt) {
+                apply(new Command.RaiseLevel(FeatureLevel.NEWEST), null);
+            }
+            IdempotencyKey key = random.nextInt(4) == 0 ? Tester.key("k" + random.nextInt(40)) : null;
+            apply(by(pick(USERS), command()), key);
+            if (random.nextInt(stepsPerWrite) == 0) {
+                Command housekeeping = new Command.Reclaim(1 + random.nextInt(8), 0, random.nextBoolean());
+                assertThat(apply(housekeeping, null)).isInstanceOf(Reply.Done.class);
+            }
+            for (int i = 0; i < 4; i++) {
+                tester.ask(new Query.As(new Caller(pick(USERS), List.of()), query()));
+            }
+        }
+        tester.reclaim();
+        replica.load(tester.snapshot());
+    }
+
+    private Reply apply(Command command, @Nullable IdempotencyKey key) throws IOException {
+        if (random.nextInt(4) > 0) {
+            return tester.apply(command, key).reply();
+        }
+        replica.load(tester.snapshot());
+        replica.stampMillis = tester.stampMillis;
+        replica.apply(command, key);
+        Reply reply = tester.apply(command, key).reply();
+        assertThat(replica.namespace.digest()).as("%s", command).isEqualTo(tester.namespace.digest());
+        assertThat(replica.namespace.spent()).as("%s", command).isEqualTo(tester.namespace.spent());
+        return reply;
+    }
+
+    private <T> T pick(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    private Reply ask(Query query) {
+        return tester.ask(new Query.As(new Caller("root", List.of()), query));
+    }
+
+    private void look() {
+        entries = below(FilePath.ROOT);
+        snapshots = new ArrayList<>();
+        for (Stat entry : entries) {
+            if (entry.type() == EntryType.DIRECTORY) {
+                for (DirectorySnapshot one :
+                        ((Reply.Snapshots) ask(new Query.GetSnapshots(entry.path()))).snapshots()) {
+                    snapshots.add(entry.path().child(Name.of(".snapshot")).child(one.name()));
+                }
+            }
+        }
+        assertThat(entries).extracting(Stat::inode).doesNotHaveDuplicates();
+    }
+
+    private List<Stat> below(FilePath top) {
+        List<Stat> all = new ArrayList<>(List.of(((Reply.Stated) ask(new Query.GetStat(top, false, false))).stat()));
+        for (int i = 0; i < all.size(); i++) {
+            if (all.get(i).type() == EntryType.DIRECTORY) {
+                ((Reply.Listed) ask(new Query.GetPage(all.get(i).path(), 10_000, null, null)))
+                        .entries()
+                        .forEach(entry -> all.add(entry.stat()));
+            }
+        }
+        return all;
+    }
+
+    private String existing() {
+        return pick(entries).path().toString();
+    }
+
+    private String free() {
+        return pick(entries).path().child(Name.of("n" + random.nextInt(4))).toString();
+    }
+
+    /** Also in a snapshot, or a directory {@code .snapshot} itself. */
+    private FilePath anywhere() {
+        FilePath snapshot = snapshots.isEmpty() ? commands.anywhere() : pick(snapshots);
+        return switch (random.nextInt(4)) {
+            case 0 -> snapshot.parent();
+            case 1 -> snapshot.child(Name.of("n" + random.nextInt(4)));
+            case 2 -> snapshot;
+            default -> pick(entries).path();
+        };
+    }
+
+    private Command command() {
+        String name = "s" + tester.namespace.revision();
+        if (snapshots.size() > 8) {
+            FilePath some = pick(snapshots);
+            return new Command.Snapshot(new SnapshotChange.Delete(some.parent().parent(), some.name()));
+        }
+        return switch (random.nextInt(26)) {
+            case 0, 1 -> take(existing(), name);
+            case 2, 3, 4, 5 ->
+                snapshots.isEmpty() || entries.size() > ENTRIES_MAX ? deleteAll(existing()) : recovery(name);
+            case 6, 7 -> directory(free());
+            case 8 -> content(random.nextBoolean() ? existing() : free(), name);
+            case 9 -> tester.chunked(free(), 1 + random.nextInt(9));
+            case 10, 11 ->
+                rename(existing(), random.nextBoolean() ? existing() : free(), pick(List.of(RenameMode.values())));
+            case 12, 13, 14 -> change(existing(), ((Command.SetAttributes) commands.accessControl()).attributes());
+            case 15 -> change(existing(), new Attributes(0777, pick(USERS), null, null, null, null, Map.of(), null));
+            case 16, 17 ->
+                new Command.Batch(
+                        List.of(new Command.Keyed((Operation) commands.next(), null), new Command.Keyed(read(), null)));
+            case 18 -> commands.transaction();
+            case 19 -> commands.recovery();
+            case 20 -> lock();
+            case 21 -> account(accountChange());
+            case 22 ->
+                new Command.Snapshot(
+                        new SnapshotChange.Schedule(path(existing()), Name.of("h"), 60_000L * random.nextInt(3), 1));
+            case 23 -> new Command.Copy(anywhere(), true, path(free()), true);
+            default -> commands.next();
+        };
+    }
+
+    private Command recovery(String kept) {
+        FilePath snapshot = pick(snapshots);
+        FilePath from = random.nextBoolean() ? snapshot : pick(below(snapshot)).path();
+        return random.nextBoolean()
+                ? back(snapshot.parent().parent().toString(), snapshot.name().toString(), kept)
+                : new Command.Snapshot(
+                        SnapshotChange.Restore.of(from, random.nextBoolean() ? null : path(free()), Name.of(kept)));
+    }
+
+    private Command lock() {
+        String token = "t" + random.nextInt(3);
+        FilePath some = path(existing());
+        return switch (random.nextInt(4)) {
+            case 0 -> new Command.RefreshLock(some, token, 5_000);
+            case 1 -> new Command.Unlock(some, token);
+            case 2 -> new Guard(List.of(token), List.of()).around(deleteAll(existing()));
+            default -> new Command.Lock(some, token, random.nextBoolean(), random.nextBoolean(), new byte[0], 5_000);
+        };
+    }
+
+    private static Command account(AccountChange change) {
+        return new Command.Account(change);
+    }
+
+    private AccountChange accountChange() {
+        return switch (random.nextInt(6)) {
+            case 0 ->
+                new AccountChange.PutUser(
+                        "bob", random.nextBoolean(), pick(List.of(List.of(), List.of("dev", "ops"))), new byte[1]);
+            case 1 -> new AccountChange.DeleteUser("bob");
+            case 2 -> {
+                List<Token> tokens = ((Reply.Accounts) ask(new Query.Account(new AccountQuery.Visible()))).tokens();
+                yield new AccountChange.RevokeToken(
+                        tokens.isEmpty() ? 1 : pick(tokens).number());
+            }
+            default ->
+                new AccountChange.CreateToken(new byte[32], path(existing()), false, 20_000L * random.nextInt(3), "");
+        };
+    }
+
+    private Operation read() {
+        return pick(List.of(
+                new Query.GetStat(anywhere(), true, false),
+                new Query.GetPage(anywhere(), 5, null, null),
+                new Query.GetContent(anywhere())));
+    }
+
+    private Query query() {
+        FilePath snapshot = snapshots.isEmpty() ? path("/.snapshot/none") : pick(snapshots);
+        FilePath directory = snapshot.parent().parent();
+        return switch (random.nextInt(12)) {
+            case 0 -> new Query.GetLocks(anywhere());
+            case 1 -> new Query.GetDifferences(directory, snapshot.name(), null, 1 + random.nextInt(20), null);
+            case 2 -> new Query.GetSnapshotCost(directory, snapshot.name());
+            case 3 -> new Query.GetChanges(path(existing()), Math.max(0, tester.namespace.revision() - 5));
+            case 4 -> new Query.CheckAccess(anywhere(), random.nextInt(8));
+            case 5 ->
+                pick(List.of(
+                        new Query.GetTrash(0), new Query.GetUsage(), new Query.Account(new AccountQuery.Visible())));
+            case 6 -> new Query.GetSnapshots(anywhere());
+            case 7, 8 -> new Query.At(Math.max(1, tester.namespace.revision() - random.nextInt(12)), (Query) read());
+            default -> (Query) read();
+        };
+    }
+}

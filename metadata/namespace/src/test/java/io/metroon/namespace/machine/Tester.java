@@ -1,0 +1,268 @@
+package io.metroon.namespace.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.metroon.namespace.Attributes;
+import io.metroon.namespace.Caller;
+import io.metroon.namespace.Chunk;
+import io.metroon.namespace.Command;
+import io.metroon.namespace.Command.Create;
+import io.metroon.namespace.Command.IfExists;
+import io.metroon.namespace.Command.RenameMode;
+import io.metroon.namespace.Condition;
+import io.metroon.namespace.EntryType;
+import io.metroon.namespace.FeatureLevel;
+import io.metroon.namespace.FilePath;
+import io.metroon.namespace.IdempotencyKey;
+import io.metroon.namespace.Limits;
+import io.metroon.namespace.Name;
+import io.metroon.namespace.Query;
+import io.metroon.namespace.Refusal;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.RevisionedReply;
+import io.metroon.namespace.SnapshotChange;
+import io.metroon.namespace.Stat;
+import io.metroon.namespace.TrashChange;
+import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.codec.CommandCodec;
+import io.metroon.namespace.store.Digest;
+import io.metroon.namespace.store.NamespaceState;
+import io.metroon.namespace.store.NamespaceStore;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** A namespace in memory that applies each command at the next revision. */
+public final class Tester {
+    public static final long STAMP = 1_700_000_000_000L;
+
+    public final AtomicLong nanos = new AtomicLong();
+    public final Namespace namespace;
+    public long stampMillis = STAMP;
+
+    public Tester() {
+        this(Limits.DEFAULT);
+    }
+
+    public Tester(Limits limits) {
+        this(NamespaceStore.inMemory(), limits);
+    }
+
+    Tester(NamespaceStore store, Limits limits) {
+        this(store, limits, FeatureLevel.NEWEST);
+    }
+
+    /** Uses an existing namespace. */
+    public Tester(Namespace namespace) {
+        this.namespace = namespace;
+    }
+
+    public Tester(NamespaceStore store, Limits limits, int level) {
+        namespace = new Namespace(store, limits, nanos::get);
+        apply(new Command.RaiseLevel(level), null);
+    }
+
+    public static FilePath path(String text) {
+        return FilePath.parse(text);
+    }
+
+    public static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    public static IdempotencyKey key(String key) {
+        return key(key, "");
+    }
+
+    /** The same, in the share of a client. */
+    public static IdempotencyKey key(String key, String client) {
+        return new IdempotencyKey("", key, bytes("fingerprint"), client);
+    }
+
+    public RevisionedReply apply(Command command, @Nullable IdempotencyKey key) {
+        return namespace.apply(namespace.revision() + 1, stampMillis, CommandCodec.encode(command, key, stampMillis));
+    }
+
+    public Reply run(Command command) {
+        return apply(command, null).reply();
+    }
+
+    public Reply ask(Query query) {
+        return namespace.query(query).reply();
+    }
+
+    /** The chunks in use. */
+    public List<Chunk> held() {
+        return namespace.held(new Chunk(new byte[Chunk.HASH_BYTES], 1, 0), 1_000);
+    }
+
+    /** Whether a {@link Command.Reclaim} would free something now. */
+    public boolean hasReclaimable() {
+        return namespace.isRestoring()
+                || namespace.hasDueSnapshot(stampMillis, stampMillis)
+                || namespace.hasReclaimable(stampMillis, Command.Reclaim.RETENTION_MILLIS);
+    }
+
+    /** Reclaims until nothing is left to free. */
+    public void reclaim() {
+        while (hasReclaimable()) {
+            assertThat(run(new Command.Reclaim(100))).isInstanceOf(Reply.Done.class);
+        }
+    }
+
+    // Shorthands for commands
+
+    public static Create create(String path, EntryType type, Attributes attributes) {
+        byte[] target = type == EntryType.SYMLINK ? bytes("target") : null;
+        return new Create(path(path), type, target, false, attributes, IfExists.REFUSE, Condition.NONE);
+    }
+
+    public static Create file(String path) {
+        return create(path, EntryType.FILE, Attributes.NONE);
+    }
+
+    public static Create directory(String path) {
+        return create(path, EntryType.DIRECTORY, Attributes.NONE);
+    }
+
+    public static Create link(String path, String target) {
+        return new Create(
+                path(path), EntryType.SYMLINK, bytes(target), false, Attributes.NONE, IfExists.REFUSE, Condition.NONE);
+    }
+
+    public static Command.PutContent content(String path, String content) {
+        return new Command.PutContent(path(path), bytes(content), Attributes.NONE, Condition.NONE);
+    }
+
+    public static Command.SetAttributes change(String path, Attributes attributes) {
+        return new Command.SetAttributes(path(path), true, false, attributes, Condition.NONE);
+    }
+
+    public static Command.Delete delete(String path) {
+        return new Command.Delete(path(path), false, false, Condition.NONE);
+    }
+
+    public static Command.Delete deleteAll(String path) {
+        return new Command.Delete(path(path), true, false, Condition.NONE);
+    }
+
+    /** Deletes for good what the system has in its trash. */
+    public static Command emptyTrash() {
+        return new Command.Trash(new TrashChange.Empty(TrashChange.NO_ID));
+    }
+
+    public static Command undelete(String path, String to) {
+        return new Command.Trash(new TrashChange.Undelete(path(path), TrashChange.NO_ID, path(to)));
+    }
+
+    public static Command take(String path, String name) {
+        return new Command.Snapshot(new SnapshotChange.Create(path(path), Name.of(name), false));
+    }
+
+    public static Command by(String user, Command command) {
+        return new Command.As(new Caller(user, List.of()), command);
+    }
+
+    public static Command chmod(String path, int mode) {
+        return change(path, new Attributes(mode, null, null, null, null, null, Map.of(), null));
+    }
+
+    /** Writes a file of one chunk, whose length tells it from others. */
+    public Command chunked(String path, int length) {
+        byte[] hash = Arrays.copyOf(ByteWriter.key(length), Chunk.HASH_BYTES);
+        return new Command.PutChunks(
+                path(path),
+                null,
+                List.of(new Chunk(hash, length, stampMillis + 1_000)),
+                Attributes.NONE,
+                Condition.NONE);
+    }
+
+    /** Lets time pass, and reclaims. */
+    public void pass(long millis) {
+        stampMillis += millis;
+        reclaim();
+    }
+
+    public static Command.Rename rename(String from, String to, RenameMode mode) {
+        return new Command.Rename(path(from), path(to), mode, null, null);
+    }
+
+    // Assertions
+
+    /** Runs commands that must succeed. Returns the last stat. */
+    public Stat must(Command... commands) {
+        Stat stat = null;
+        for (Command command : commands) {
+            Reply reply = run(command);
+            assertThat(reply).as("%s", command).isNotInstanceOf(Refusal.class);
+            stat = reply instanceof Reply.Stated stated ? stated.stat() : stat;
+        }
+        return stat == null ? stat("/") : stat;
+    }
+
+    /** Runs a command that must be refused and change nothing. */
+    public Refusal refused(Command command) {
+        Digest before = rowsDigest();
+        Reply reply = run(command);
+        assertThat(reply).as("%s", command).isInstanceOf(Refusal.class);
+        assertThat(rowsDigest()).isEqualTo(before);
+        return (Refusal) reply;
+    }
+
+    public Digest rowsDigest() {
+        return namespace.state().head().rows();
+    }
+
+    public long keys() {
+        return namespace.state().head().counters().keys();
+    }
+
+    public byte[] snapshot() throws IOException {
+        return snapshot(namespace.state());
+    }
+
+    public static byte[] snapshot(NamespaceState state) throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        Namespace.writeSnapshot(state, out);
+        return out.toByteArray();
+    }
+
+    public void load(byte[] snapshot) throws IOException {
+        namespace.loadSnapshot(new ByteArrayInputStream(snapshot));
+    }
+
+    public Refusal refused(Query query) {
+        Reply reply = ask(query);
+        assertThat(reply).as("%s", query).isInstanceOf(Refusal.class);
+        return (Refusal) reply;
+    }
+
+    public Stat stat(String path) {
+        return ((Reply.Stated) ask(new Query.GetStat(path(path), true, false))).stat();
+    }
+
+    public Stat linkStat(String path) {
+        return ((Reply.Stated) ask(new Query.GetStat(path(path), false, false))).stat();
+    }
+
+    public boolean exists(String path) {
+        return ask(new Query.GetStat(path(path), false, false)) instanceof Reply.Stated;
+    }
+
+    public String read(String path) {
+        Reply.Content content = (Reply.Content) ask(new Query.GetContent(path(path)));
+        return new String(content.bytes(), StandardCharsets.UTF_8);
+    }
+
+    public List<String> names(String path) {
+        Reply.Listed listed = (Reply.Listed) ask(new Query.GetPage(path(path), 10_000, null, null));
+        return listed.entries().stream().map(entry -> entry.name().toString()).toList();
+    }
+}
