@@ -40,6 +40,19 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- Only so that it is built before PeersTest starts it. -->
+      <groupId>io.metroon</groupId>
+      <artifactId>metroon-peer-and-scale-benchmarks</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <!-- For its S3 server. -->
       <groupId>io.metroon</groupId>
       <artifactId>metroon-s3-content-store</artifactId>
