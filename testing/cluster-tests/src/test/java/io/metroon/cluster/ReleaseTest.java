@@ -122,6 +122,7 @@ class ReleaseTest {
                 diff -r "metroon-$VERSION/lib" debian/usr/share/metroon/lib
                 diff -r "metroon-$VERSION/lib" context/lib
                 debian/usr/bin/metroon version
+                debian/usr/bin/metroon compare --help
                 context/bin/metroon version
                 """);
         assertThat(printed.lines())
