@@ -3,11 +3,11 @@ package io.metroon.gateway;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.metroon.namespace.Attributes;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.Name;
+import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Name;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import java.util.List;

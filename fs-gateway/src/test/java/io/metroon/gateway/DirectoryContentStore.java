@@ -3,7 +3,7 @@ package io.metroon.gateway;
 import io.metroon.content.ChunkDirectory;
 import io.metroon.content.ContentStore;
 import io.metroon.content.ContentStoreException;
-import io.metroon.namespace.Chunk;
+import io.metroon.namespace.model.Chunk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.metroon.localcluster;
 
 import io.metroon.consensus.Hash128;
-import io.metroon.namespace.Chunk;
 import io.metroon.namespace.dump.DamagedSnapshotException;
 import io.metroon.namespace.machine.Namespace;
+import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.query.StateReader;
 import io.metroon.namespace.store.Digest;
 import io.metroon.namespace.store.NamespaceState;

@@ -1,10 +1,10 @@
 package io.metroon.localcluster;
 
 import io.metroon.cli.console.Unfinished;
-import io.metroon.namespace.Chunk;
-import io.metroon.namespace.Usage;
 import io.metroon.namespace.dump.DamagedSnapshotException;
 import io.metroon.namespace.machine.Namespace;
+import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.Usage;
 import io.metroon.namespace.store.StateHeader;
 import io.metroon.node.backup.ContentMatch;
 import io.metroon.node.backup.ContentReader;

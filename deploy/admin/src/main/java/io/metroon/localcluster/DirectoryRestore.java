@@ -9,13 +9,13 @@ import io.metroon.client.Outcome;
 import io.metroon.client.Precondition;
 import io.metroon.client.RenameMode;
 import io.metroon.gateway.facade.HiddenAttributes;
-import io.metroon.namespace.Chunk;
-import io.metroon.namespace.EntryType;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.Name;
-import io.metroon.namespace.RefusedException;
 import io.metroon.namespace.Reply;
-import io.metroon.namespace.Stat;
+import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Name;
+import io.metroon.namespace.model.RefusedException;
+import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.query.StateReader;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -92,7 +92,7 @@ public final class DirectoryRestore {
             }
         } catch (RefusedException e) {
             throw LocalClusterException.refused(
-                    e.refusal().code().name(), "at revision " + state.header().revision() + ", " + e.getMessage());
+                    e.code().name(), "at revision " + state.header().revision() + ", " + e.getMessage());
         }
         return new Copied(entries, properties);
     }

@@ -1,7 +1,7 @@
 package io.metroon.localcluster;
 
 import io.metroon.consensus.Hash128;
-import io.metroon.namespace.Chunk;
+import io.metroon.namespace.model.Chunk;
 import io.metroon.node.backup.ContentReader;
 import java.io.IOException;
 import java.io.OutputStream;

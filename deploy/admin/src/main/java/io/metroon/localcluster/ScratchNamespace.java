@@ -1,9 +1,9 @@
 package io.metroon.localcluster;
 
 import io.metroon.cli.console.Unfinished;
-import io.metroon.namespace.Limits;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.mapdb.MapDbRunFiles;
+import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.store.RunFiles;
 import java.io.IOException;

@@ -33,7 +33,9 @@ class PackageSizeTest {
     record Checked(String directory, String rootPackage) {}
 
     static List<Checked> modules() {
-        return List.of(new Checked("fs-gateway", "io.metroon.gateway"));
+        return List.of(
+                new Checked("fs-gateway", "io.metroon.gateway"),
+                new Checked("metadata/namespace", "io.metroon.namespace"));
     }
 
     @ParameterizedTest

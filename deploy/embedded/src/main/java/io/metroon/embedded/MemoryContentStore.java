@@ -2,7 +2,7 @@ package io.metroon.embedded;
 
 import io.metroon.content.ContentStore;
 import io.metroon.content.ContentStoreException;
-import io.metroon.namespace.Chunk;
+import io.metroon.namespace.model.Chunk;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;

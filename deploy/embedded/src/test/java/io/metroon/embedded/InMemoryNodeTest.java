@@ -8,7 +8,7 @@ import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.client.Snapshots;
-import io.metroon.namespace.Chunk;
+import io.metroon.namespace.model.Chunk;
 import java.util.Random;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;

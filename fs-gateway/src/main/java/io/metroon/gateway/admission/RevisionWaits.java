@@ -1,11 +1,11 @@
 package io.metroon.gateway.admission;
 
 import io.metroon.gateway.http.Bounds;
-import io.metroon.namespace.FilePath;
 import io.metroon.namespace.NamespaceService;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.RevisionedReply;
+import io.metroon.namespace.model.FilePath;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.metroon.gateway.auth;
 
 import io.metroon.gateway.http.RequestHeaders;
-import io.metroon.namespace.Token;
+import io.metroon.namespace.model.Token;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.SecureRandom;

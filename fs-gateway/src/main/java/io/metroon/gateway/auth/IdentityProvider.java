@@ -10,7 +10,7 @@ public interface IdentityProvider {
     /**
      * Whom a token names.
      *
-     * @param user as in {@link io.metroon.namespace.Caller}, not checked yet
+     * @param user as in {@link io.metroon.namespace.model.Caller}, not checked yet
      * @param groups the same; absent if the provider doesn't manage them
      * @param issuedSeconds when the token was issued, in seconds since 1970
      */

@@ -1,6 +1,6 @@
 package io.metroon.gateway.auth;
 
-import io.metroon.namespace.User;
+import io.metroon.namespace.model.User;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -3,7 +3,7 @@ package io.metroon.gateway.auth;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.ProblemException;
 import io.metroon.gateway.http.RequestHeaders;
-import io.metroon.namespace.User;
+import io.metroon.namespace.model.User;
 import io.vertx.ext.auth.hashing.HashingStrategy;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

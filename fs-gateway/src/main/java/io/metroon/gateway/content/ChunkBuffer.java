@@ -2,7 +2,7 @@ package io.metroon.gateway.content;
 
 import io.metroon.gateway.admission.HeapBudget;
 import io.metroon.gateway.http.HttpErrors;
-import io.metroon.namespace.Chunk;
+import io.metroon.namespace.model.Chunk;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;

@@ -24,7 +24,8 @@ public record ContentConfig(
     /** Default memory: an eighth of the heap, at least two chunks. */
     public static long heapBytesByDefault() {
         return Math.max(
-                2 * io.metroon.namespace.Chunk.BYTES_MAX, Runtime.getRuntime().maxMemory() / 8);
+                2 * io.metroon.namespace.model.Chunk.BYTES_MAX,
+                Runtime.getRuntime().maxMemory() / 8);
     }
 
     /**

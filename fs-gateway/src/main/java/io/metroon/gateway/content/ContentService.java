@@ -1,9 +1,9 @@
 package io.metroon.gateway.content;
 
-import io.metroon.namespace.FilePath;
 import io.metroon.namespace.NamespaceService;
 import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.RevisionedReply;
+import io.metroon.namespace.model.FilePath;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;

@@ -1,13 +1,13 @@
 package io.metroon.gateway.content;
 
-import io.metroon.namespace.Attributes;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
-import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Guard;
 import io.metroon.namespace.IdempotencyKey;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
+import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.FilePath;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;

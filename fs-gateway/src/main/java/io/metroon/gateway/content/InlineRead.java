@@ -1,7 +1,7 @@
 package io.metroon.gateway.content;
 
 import io.metroon.gateway.http.BodyOutput;
-import io.metroon.namespace.Stat;
+import io.metroon.namespace.model.Stat;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 

@@ -2,13 +2,13 @@ package io.metroon.gateway.content;
 
 import io.metroon.gateway.admission.HeapBudget;
 import io.metroon.gateway.http.HttpErrors;
-import io.metroon.namespace.FilePath;
 import io.metroon.namespace.NamespaceService;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
+import io.metroon.namespace.model.FilePath;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

@@ -9,7 +9,7 @@ import io.vertx.core.Future;
 @FunctionalInterface
 public interface Action {
     /**
-     * Answers a request. A failed future or a thrown {@link io.metroon.namespace.RefusedException}, {@link
+     * Answers a request. A failed future or a thrown {@link io.metroon.namespace.model.RefusedException}, {@link
      * io.metroon.namespace.ServiceException} or {@link ProblemException} becomes an error response through {@link
      * HttpErrors}.
      */

@@ -3,7 +3,7 @@ package io.metroon.gateway.facade;
 import io.metroon.gateway.http.Bounds;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.ProblemException;
-import io.metroon.namespace.ErrorCode;
+import io.metroon.namespace.model.ErrorCode;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;

@@ -6,7 +6,7 @@ import io.metroon.gateway.http.HeaderNames;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.Preconditions;
 import io.metroon.gateway.http.Response;
-import io.metroon.namespace.Stat;
+import io.metroon.namespace.model.Stat;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;

@@ -12,7 +12,7 @@ import io.metroon.gateway.admission.HeapSize;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.PathDecoder;
 import io.metroon.gateway.http.PercentCoding;
-import io.metroon.namespace.FilePath;
+import io.metroon.namespace.model.FilePath;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

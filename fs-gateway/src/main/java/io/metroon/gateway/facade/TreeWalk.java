@@ -1,15 +1,15 @@
 package io.metroon.gateway.facade;
 
 import io.metroon.gateway.admission.HeapSize;
-import io.metroon.namespace.EntryType;
-import io.metroon.namespace.ErrorCode;
-import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
-import io.metroon.namespace.Stat;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Stat;
 import io.vertx.core.Future;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

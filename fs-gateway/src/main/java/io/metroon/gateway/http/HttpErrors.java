@@ -3,10 +3,10 @@ package io.metroon.gateway.http;
 import io.metroon.content.ContentStoreException;
 import io.metroon.gateway.http.Problem.Retry;
 import io.metroon.gateway.http.Response.Header;
-import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.Refusal;
-import io.metroon.namespace.RefusedException;
 import io.metroon.namespace.ServiceException;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.RefusedException;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
@@ -175,7 +175,7 @@ public final class HttpErrors {
             return exception.problem();
         }
         if (failure instanceof RefusedException exception) {
-            return of(exception.refusal());
+            return of(Refusal.of(exception));
         }
         if (failure instanceof ServiceException exception) {
             return of(exception.kind(), exception.getMessage());

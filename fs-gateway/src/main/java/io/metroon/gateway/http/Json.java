@@ -2,8 +2,8 @@ package io.metroon.gateway.http;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.Name;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Name;
 import io.vertx.core.buffer.Buffer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

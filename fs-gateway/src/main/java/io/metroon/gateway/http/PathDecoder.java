@@ -1,9 +1,9 @@
 package io.metroon.gateway.http;
 
-import io.metroon.namespace.ErrorCode;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.Name;
-import io.metroon.namespace.RefusedException;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Name;
+import io.metroon.namespace.model.RefusedException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

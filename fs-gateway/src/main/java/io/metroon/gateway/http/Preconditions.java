@@ -2,12 +2,12 @@ package io.metroon.gateway.http;
 
 import io.metroon.namespace.Condition;
 import io.metroon.namespace.Condition.Tag;
-import io.metroon.namespace.EntryType;
-import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Guard;
 import io.metroon.namespace.Guard.Alternative;
 import io.metroon.namespace.Guard.Term;
-import io.metroon.namespace.Stat;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Stat;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpHeaders;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.metroon.gateway.http;
 
-import io.metroon.namespace.FilePath;
+import io.metroon.namespace.model.FilePath;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

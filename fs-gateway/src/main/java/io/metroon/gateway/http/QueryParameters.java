@@ -1,6 +1,6 @@
 package io.metroon.gateway.http;
 
-import io.metroon.namespace.EntryType;
+import io.metroon.namespace.model.EntryType;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;

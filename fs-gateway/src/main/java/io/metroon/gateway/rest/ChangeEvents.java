@@ -2,9 +2,9 @@ package io.metroon.gateway.rest;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.metroon.gateway.http.Json;
-import io.metroon.namespace.Change;
-import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Reply.Changes.Revision;
+import io.metroon.namespace.model.Change;
+import io.metroon.namespace.model.FilePath;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.util.List;

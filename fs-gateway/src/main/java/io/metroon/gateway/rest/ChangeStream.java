@@ -2,7 +2,6 @@ package io.metroon.gateway.rest;
 
 import io.metroon.gateway.http.BodyOutput;
 import io.metroon.namespace.ChangeWatch;
-import io.metroon.namespace.FilePath;
 import io.metroon.namespace.NamespaceService;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.ReadMode;
@@ -10,6 +9,7 @@ import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.ServiceException;
+import io.metroon.namespace.model.FilePath;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

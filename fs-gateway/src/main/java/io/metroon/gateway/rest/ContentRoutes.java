@@ -11,7 +11,7 @@ import io.metroon.gateway.http.PathDecoder;
 import io.metroon.gateway.http.PathDecoder.Target;
 import io.metroon.gateway.http.Response;
 import io.metroon.gateway.rest.RestResponses.Representation;
-import io.metroon.namespace.FilePath;
+import io.metroon.namespace.model.FilePath;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;

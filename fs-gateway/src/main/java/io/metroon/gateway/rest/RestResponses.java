@@ -11,7 +11,7 @@ import io.metroon.gateway.http.Response.Header;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
-import io.metroon.namespace.Stat;
+import io.metroon.namespace.model.Stat;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.metroon.gateway.webdav;
 
-import io.metroon.namespace.LockState;
+import io.metroon.namespace.model.LockState;
 
 /** Writes a lock as {@code DAV:activelock} (RFC 4918, 14.1). */
 final class ActiveLock {

@@ -1,9 +1,9 @@
 package io.metroon.gateway.webdav;
 
-import io.metroon.namespace.EntryType;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.LockState;
-import io.metroon.namespace.Stat;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.LockState;
+import io.metroon.namespace.model.Stat;
 import java.util.List;
 
 /**

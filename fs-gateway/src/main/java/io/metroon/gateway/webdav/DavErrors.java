@@ -3,7 +3,7 @@ package io.metroon.gateway.webdav;
 import io.metroon.gateway.http.Problem;
 import io.metroon.gateway.http.Response;
 import io.metroon.gateway.http.Response.Header;
-import io.metroon.namespace.ErrorCode;
+import io.metroon.namespace.model.ErrorCode;
 
 /** Writes the body of an error (RFC 4918, 16): the precondition code if there is one, and a description. */
 final class DavErrors {

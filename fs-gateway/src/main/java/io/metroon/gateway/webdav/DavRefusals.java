@@ -2,12 +2,12 @@ package io.metroon.gateway.webdav;
 
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.HttpErrors.Status;
-import io.metroon.namespace.ErrorCode;
-import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
-import io.metroon.namespace.Stat;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Stat;
 import java.util.List;
 
 /** Maps refusals to the statuses of RFC 4918, which distinguishes a missing parent from a missing entry. */

@@ -1,7 +1,7 @@
 package io.metroon.gateway.webdav;
 
 import io.metroon.gateway.facade.HiddenAttributes;
-import io.metroon.namespace.Attributes.Setting;
+import io.metroon.namespace.model.Attributes.Setting;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

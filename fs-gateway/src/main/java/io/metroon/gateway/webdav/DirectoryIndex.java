@@ -10,9 +10,9 @@ import io.metroon.gateway.http.PathDecoder.Target;
 import io.metroon.gateway.http.PercentCoding;
 import io.metroon.gateway.http.Preconditions;
 import io.metroon.gateway.http.Response;
-import io.metroon.namespace.EntryType;
 import io.metroon.namespace.Query;
-import io.metroon.namespace.Stat;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.Stat;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 

@@ -4,7 +4,7 @@ import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.PathDecoder;
 import io.metroon.gateway.http.PathDecoder.Target;
 import io.metroon.gateway.http.PercentCoding;
-import io.metroon.namespace.FilePath;
+import io.metroon.namespace.model.FilePath;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Optional;

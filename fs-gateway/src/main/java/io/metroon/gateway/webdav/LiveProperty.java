@@ -3,7 +3,7 @@ package io.metroon.gateway.webdav;
 import io.metroon.gateway.facade.ContentResponse;
 import io.metroon.gateway.http.HttpDate;
 import io.metroon.gateway.http.Preconditions;
-import io.metroon.namespace.LockState;
+import io.metroon.namespace.model.LockState;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

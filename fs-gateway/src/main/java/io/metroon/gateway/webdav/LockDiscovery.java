@@ -2,12 +2,12 @@ package io.metroon.gateway.webdav;
 
 import io.metroon.gateway.facade.Exchange;
 import io.metroon.gateway.http.HttpErrors;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.LockState;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.LockState;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.metroon.gateway.webdav;
 
 import io.metroon.gateway.facade.Exchange;
 import io.metroon.gateway.http.HttpErrors;
-import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Guard;
+import io.metroon.namespace.model.FilePath;
 
 /** Headers that several methods share, and what all responses to changes have. */
 final class Requests {

@@ -1,7 +1,7 @@
 package io.metroon.gateway.webhdfs;
 
-import io.metroon.namespace.Attributes.Setting;
-import io.metroon.namespace.Stat;
+import io.metroon.namespace.model.Attributes.Setting;
+import io.metroon.namespace.model.Stat;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -4,11 +4,11 @@ import static io.metroon.gateway.webhdfs.AclEntries.ACCESS;
 import static io.metroon.gateway.webhdfs.AclEntries.DEFAULT;
 
 import io.metroon.gateway.http.Response;
-import io.metroon.namespace.Attributes.Setting;
-import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
-import io.metroon.namespace.Stat;
+import io.metroon.namespace.model.Attributes.Setting;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Stat;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.metroon.gateway.webhdfs;
 
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.Response;
-import io.metroon.namespace.Attributes;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
+import io.metroon.namespace.model.Attributes;
 import io.vertx.core.Future;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

@@ -1,8 +1,8 @@
 package io.metroon.gateway.webhdfs;
 
-import io.metroon.namespace.Difference;
-import io.metroon.namespace.Difference.Kind;
-import io.metroon.namespace.FilePath;
+import io.metroon.namespace.model.Difference;
+import io.metroon.namespace.model.Difference.Kind;
+import io.metroon.namespace.model.FilePath;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

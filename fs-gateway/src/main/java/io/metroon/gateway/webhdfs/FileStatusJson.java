@@ -2,9 +2,9 @@ package io.metroon.gateway.webhdfs;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.metroon.gateway.http.Json;
-import io.metroon.namespace.EntryType;
-import io.metroon.namespace.Name;
-import io.metroon.namespace.Stat;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.Name;
+import io.metroon.namespace.model.Stat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;

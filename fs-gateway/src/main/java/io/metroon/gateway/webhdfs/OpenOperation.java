@@ -5,10 +5,10 @@ import io.metroon.gateway.facade.ContentResponse;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.ProblemException;
 import io.metroon.gateway.http.Response;
-import io.metroon.namespace.EntryType;
-import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.Query;
-import io.metroon.namespace.Stat;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.Stat;
 import io.vertx.core.Future;
 
 /**

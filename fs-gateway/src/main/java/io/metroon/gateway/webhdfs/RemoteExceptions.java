@@ -6,7 +6,7 @@ import io.metroon.gateway.http.Json;
 import io.metroon.gateway.http.Problem;
 import io.metroon.gateway.http.Response;
 import io.metroon.gateway.http.Response.Header;
-import io.metroon.namespace.ErrorCode;
+import io.metroon.namespace.model.ErrorCode;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.metroon.gateway.webhdfs;
 
 import io.metroon.gateway.http.Response;
-import io.metroon.namespace.EntryType;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.RevisionedReply;
-import io.metroon.namespace.Stat;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.Stat;
 import io.vertx.core.Future;
 import java.nio.charset.StandardCharsets;
 

@@ -4,12 +4,12 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.metroon.gateway.facade.TreeWalk;
 import io.metroon.gateway.http.AsyncLoop;
 import io.metroon.gateway.http.Response;
-import io.metroon.namespace.EntryType;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
-import io.metroon.namespace.Stat;
-import io.metroon.namespace.Usage;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.Stat;
+import io.metroon.namespace.model.Usage;
 import io.vertx.core.Future;
 import java.io.IOException;
 

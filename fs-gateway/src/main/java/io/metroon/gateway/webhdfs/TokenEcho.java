@@ -7,7 +7,7 @@ import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.Json;
 import io.metroon.gateway.http.QueryParameters;
 import io.metroon.gateway.http.Response;
-import io.metroon.namespace.ErrorCode;
+import io.metroon.namespace.model.ErrorCode;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;

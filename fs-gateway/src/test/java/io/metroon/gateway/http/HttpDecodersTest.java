@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.metroon.gateway.facade.ContentDigest;
-import io.metroon.namespace.RefusedException;
+import io.metroon.namespace.model.RefusedException;
 import io.metroon.testing.DecoderContract;
 import io.vertx.core.MultiMap;
 import java.time.Duration;

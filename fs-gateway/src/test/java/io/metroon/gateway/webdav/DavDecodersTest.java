@@ -1,8 +1,8 @@
 package io.metroon.gateway.webdav;
 
 import io.metroon.gateway.http.ProblemException;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.RefusedException;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.RefusedException;
 import io.metroon.testing.DecoderContract;
 import io.vertx.core.buffer.Buffer;
 import java.net.URI;

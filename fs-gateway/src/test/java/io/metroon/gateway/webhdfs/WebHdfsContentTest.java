@@ -7,7 +7,7 @@ import io.metroon.gateway.Answer;
 import io.metroon.gateway.DirectoryContentStore;
 import io.metroon.gateway.RawConnection;
 import io.metroon.gateway.RunningGateway;
-import io.metroon.namespace.Chunk;
+import io.metroon.namespace.model.Chunk;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import java.net.URI;

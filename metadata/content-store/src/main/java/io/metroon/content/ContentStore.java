@@ -1,6 +1,6 @@
 package io.metroon.content;
 
-import io.metroon.namespace.Chunk;
+import io.metroon.namespace.model.Chunk;
 import java.io.IOException;
 import java.util.concurrent.CompletionStage;
 

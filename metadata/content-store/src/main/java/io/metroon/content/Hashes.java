@@ -1,6 +1,6 @@
 package io.metroon.content;
 
-import io.metroon.namespace.Chunk;
+import io.metroon.namespace.model.Chunk;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 

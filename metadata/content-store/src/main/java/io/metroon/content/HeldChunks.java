@@ -1,7 +1,7 @@
 package io.metroon.content;
 
 import io.metroon.content.ContentStore.Holdings;
-import io.metroon.namespace.Chunk;
+import io.metroon.namespace.model.Chunk;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.metroon.content.ContentStore.Scrub;
 import io.metroon.content.ContentStore.Sweep;
 import io.metroon.content.ContentStoreException.Kind;
-import io.metroon.namespace.Chunk;
+import io.metroon.namespace.model.Chunk;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Random;

@@ -1,5 +1,8 @@
 package io.metroon.namespace;
 
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Limits;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

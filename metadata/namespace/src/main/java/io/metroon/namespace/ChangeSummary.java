@@ -1,5 +1,7 @@
 package io.metroon.namespace;
 
+import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.FilePath;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;

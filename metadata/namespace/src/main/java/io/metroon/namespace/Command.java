@@ -1,5 +1,11 @@
 package io.metroon.namespace;
 
+import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.UploadId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,6 @@
 package io.metroon.namespace;
 
+import io.metroon.namespace.model.FilePath;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,8 @@
 package io.metroon.namespace;
 
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Name;
 import org.jspecify.annotations.Nullable;
 
 /** A read of the tree, answered from one consistent view. */

@@ -1,5 +1,8 @@
 package io.metroon.namespace;
 
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.RefusedException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,5 +21,9 @@ public record Refusal(
     /** A refusal; a failed precondition only if the code is ECONDITION. */
     public Refusal(ErrorCode code, String detail, @Nullable FilePath path) {
         this(code, detail, path, code == ErrorCode.ECONDITION);
+    }
+
+    public static Refusal of(RefusedException refused) {
+        return new Refusal(refused.code(), refused.detail(), refused.path(), refused.precondition());
     }
 }

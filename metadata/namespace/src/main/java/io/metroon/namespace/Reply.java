@@ -1,5 +1,20 @@
 package io.metroon.namespace;
 
+import io.metroon.namespace.model.Change;
+import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.Difference;
+import io.metroon.namespace.model.DirectorySnapshot;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.LockState;
+import io.metroon.namespace.model.Name;
+import io.metroon.namespace.model.SnapshotSchedule;
+import io.metroon.namespace.model.Stat;
+import io.metroon.namespace.model.Token;
+import io.metroon.namespace.model.TrashItem;
+import io.metroon.namespace.model.TrashLimits;
+import io.metroon.namespace.model.UploadId;
+import io.metroon.namespace.model.Usage;
+import io.metroon.namespace.model.User;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

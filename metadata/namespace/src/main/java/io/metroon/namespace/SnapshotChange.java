@@ -1,5 +1,9 @@
 package io.metroon.namespace;
 
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Name;
+import io.metroon.namespace.model.RefusedException;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,8 @@
 package io.metroon.namespace;
 
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.TrashLimits;
+
 /**
  * A change of the trash, for {@link Command.Trash}. Each user has a trash, with the directories that this user has deleted recursively.
  * Superusers reach those of all users. A token that is limited to a directory reaches none: EPERM.

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.metroon.namespace.machine.Tester;
+import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Limits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

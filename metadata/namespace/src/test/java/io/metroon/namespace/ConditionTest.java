@@ -10,6 +10,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.namespace.Condition.Tag;
 import io.metroon.namespace.machine.Tester;
+import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.Stat;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -17,6 +17,8 @@ import io.metroon.namespace.codec.CommandCodec;
 import io.metroon.namespace.codec.ReplyCodec;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.machine.Tester;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.store.NamespaceStore;
 import java.io.DataInputStream;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.metroon.localcluster.command;
 
 import io.metroon.localcluster.ArchivedState;
 import io.metroon.localcluster.BackupCheck;
-import io.metroon.namespace.Usage;
+import io.metroon.namespace.model.Usage;
 import io.metroon.namespace.store.StateHeader;
 import io.metroon.node.archive.Archive;
 import io.metroon.node.archive.DrillResult;

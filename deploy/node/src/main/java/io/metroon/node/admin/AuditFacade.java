@@ -13,7 +13,7 @@ import io.metroon.gateway.http.Json;
 import io.metroon.gateway.http.PathDecoder;
 import io.metroon.gateway.http.PercentCoding;
 import io.metroon.gateway.http.Response;
-import io.metroon.namespace.FilePath;
+import io.metroon.namespace.model.FilePath;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;

@@ -2,8 +2,8 @@ package io.metroon.node.archive;
 
 import io.metroon.content.Hashes;
 import io.metroon.content.ObjectStore;
-import io.metroon.namespace.Chunk;
 import io.metroon.namespace.machine.Namespace;
+import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.store.NamespaceState;
 import io.metroon.replica.LossOfQuorumRecovery;
 import java.io.ByteArrayOutputStream;

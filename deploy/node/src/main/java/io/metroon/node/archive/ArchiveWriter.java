@@ -1,7 +1,7 @@
 package io.metroon.node.archive;
 
-import io.metroon.namespace.Chunk;
 import io.metroon.namespace.machine.Namespace;
+import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.store.NamespaceState;
 import io.metroon.node.archive.Lineage.Relation;
 import io.metroon.node.config.ArchiveSettings;

@@ -1,9 +1,9 @@
 package io.metroon.node.archive;
 
-import io.metroon.namespace.Chunk;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.codec.CommandCodec;
 import io.metroon.namespace.machine.Namespace;
+import io.metroon.namespace.model.Chunk;
 import java.util.List;
 
 /**

@@ -1,8 +1,8 @@
 package io.metroon.node.archive;
 
 import io.metroon.content.ObjectStore;
-import io.metroon.namespace.Chunk;
 import io.metroon.namespace.machine.Namespace;
+import io.metroon.namespace.model.Chunk;
 import io.metroon.node.config.ArchiveSettings;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.metroon.node.backup;
 
-import io.metroon.namespace.Chunk;
+import io.metroon.namespace.model.Chunk;
 import io.metroon.replica.snapshot.DamagedBackupException;
 import java.io.IOException;
 import java.util.Iterator;

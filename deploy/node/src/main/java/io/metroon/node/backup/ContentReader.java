@@ -1,7 +1,7 @@
 package io.metroon.node.backup;
 
 import io.metroon.content.Hashes;
-import io.metroon.namespace.Chunk;
+import io.metroon.namespace.model.Chunk;
 import io.metroon.replica.snapshot.BackupFile;
 import io.metroon.replica.snapshot.DamagedBackupException;
 import java.io.IOException;

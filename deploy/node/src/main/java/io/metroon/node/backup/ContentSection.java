@@ -1,6 +1,6 @@
 package io.metroon.node.backup;
 
-import io.metroon.namespace.Chunk;
+import io.metroon.namespace.model.Chunk;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 

@@ -1,7 +1,7 @@
 package io.metroon.node.backup;
 
 import io.metroon.content.ContentStore;
-import io.metroon.namespace.Chunk;
+import io.metroon.namespace.model.Chunk;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Iterator;

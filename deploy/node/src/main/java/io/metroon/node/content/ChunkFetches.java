@@ -3,7 +3,7 @@ package io.metroon.node.content;
 import io.metroon.content.ContentStoreException;
 import io.metroon.content.ContentStoreException.Kind;
 import io.metroon.gateway.admission.HeapBudget;
-import io.metroon.namespace.Chunk;
+import io.metroon.namespace.model.Chunk;
 import io.metroon.node.peer.Peer;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -7,7 +7,7 @@ import io.metroon.content.ContentStoreException.Kind;
 import io.metroon.content.HeldChunks;
 import io.metroon.gateway.admission.HeapBudget;
 import io.metroon.gateway.facade.Facade;
-import io.metroon.namespace.Chunk;
+import io.metroon.namespace.model.Chunk;
 import io.metroon.node.peer.Peer;
 import io.metroon.node.peer.PeerClient;
 import io.metroon.node.peer.PeerGuard;

@@ -1,6 +1,6 @@
 package io.metroon.node.content;
 
-import io.metroon.namespace.Chunk;
+import io.metroon.namespace.model.Chunk;
 import io.vertx.core.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 

@@ -2,7 +2,7 @@ package io.metroon.node.content;
 
 import io.metroon.content.ContentStoreException;
 import io.metroon.content.ContentStoreException.Kind;
-import io.metroon.namespace.Chunk;
+import io.metroon.namespace.model.Chunk;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

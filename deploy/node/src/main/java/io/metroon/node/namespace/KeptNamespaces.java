@@ -1,8 +1,8 @@
 package io.metroon.node.namespace;
 
-import io.metroon.namespace.Limits;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.mapdb.MapDbRunFiles;
+import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.store.SavedState;
 import io.metroon.node.config.NodeDirectory;

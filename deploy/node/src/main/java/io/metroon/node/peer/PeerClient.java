@@ -1,6 +1,6 @@
 package io.metroon.node.peer;
 
-import io.metroon.namespace.Chunk;
+import io.metroon.namespace.model.Chunk;
 import io.metroon.node.runtime.Responses;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

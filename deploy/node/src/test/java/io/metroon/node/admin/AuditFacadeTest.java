@@ -3,7 +3,7 @@ package io.metroon.node.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.metroon.namespace.FilePath;
+import io.metroon.namespace.model.FilePath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

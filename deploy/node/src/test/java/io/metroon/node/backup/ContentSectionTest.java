@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.metroon.content.Hashes;
-import io.metroon.namespace.Chunk;
+import io.metroon.namespace.model.Chunk;
 import io.metroon.replica.snapshot.BackupFile;
 import io.metroon.replica.snapshot.DamagedBackupException;
 import java.io.ByteArrayInputStream;

@@ -2,7 +2,7 @@ package io.metroon.node.backup;
 
 import io.metroon.content.ChunkFormat;
 import io.metroon.content.ContentStoreException;
-import io.metroon.namespace.Chunk;
+import io.metroon.namespace.model.Chunk;
 import io.metroon.node.config.ConfigException;
 import io.metroon.node.config.NodeConfigFile;
 import io.metroon.replica.snapshot.BackupFile;

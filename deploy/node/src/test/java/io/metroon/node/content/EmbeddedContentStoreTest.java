@@ -2,7 +2,7 @@ package io.metroon.node.content;
 
 import io.metroon.content.ContentStore;
 import io.metroon.content.ContentStoreContract;
-import io.metroon.namespace.Chunk;
+import io.metroon.namespace.model.Chunk;
 import io.metroon.node.peer.PeerGuard;
 import io.metroon.node.peer.PeerKeys;
 import io.metroon.replica.transport.PeerSecret;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.metroon.content.ContentStoreException;
 import io.metroon.content.ContentStoreException.Kind;
 import io.metroon.content.Hashes;
-import io.metroon.namespace.Chunk;
+import io.metroon.namespace.model.Chunk;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;

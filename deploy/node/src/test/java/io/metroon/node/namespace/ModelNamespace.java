@@ -1,16 +1,16 @@
 package io.metroon.node.namespace;
 
 import io.metroon.namespace.Command;
-import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.IdempotencyKey;
-import io.metroon.namespace.Limits;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.codec.CommandCodec.Request;
 import io.metroon.namespace.machine.ModelTree;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.Limits;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,19 +1,19 @@
 package io.metroon.node.namespace;
 
-import io.metroon.namespace.Attributes;
 import io.metroon.namespace.ChangeSummary;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
-import io.metroon.namespace.EntryType;
 import io.metroon.namespace.FeatureLevel;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.Name;
 import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.machine.ModelComparisonTest;
 import io.metroon.namespace.machine.ModelTree;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.machine.RandomCommands;
 import io.metroon.namespace.machine.Tester;
+import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Name;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;

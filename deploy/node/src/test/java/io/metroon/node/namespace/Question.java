@@ -1,12 +1,12 @@
 package io.metroon.node.namespace;
 
-import io.metroon.namespace.Caller;
-import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.machine.ModelTree;
 import io.metroon.namespace.machine.Namespace;
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.FilePath;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

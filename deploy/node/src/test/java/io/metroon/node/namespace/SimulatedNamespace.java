@@ -1,12 +1,12 @@
 package io.metroon.node.namespace;
 
-import io.metroon.namespace.Caller;
-import io.metroon.namespace.ErrorCode;
-import io.metroon.namespace.Limits;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.codec.CommandCodec.Request;
 import io.metroon.namespace.machine.Namespace;
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.replica.KeptStates;
 import io.metroon.replica.StateMachine;

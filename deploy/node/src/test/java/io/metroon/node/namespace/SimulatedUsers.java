@@ -1,17 +1,17 @@
 package io.metroon.node.namespace;
 
 import io.metroon.namespace.AccountChange;
-import io.metroon.namespace.Attributes;
-import io.metroon.namespace.Caller;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
-import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.FeatureLevel;
-import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.machine.RandomCommands;
+import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

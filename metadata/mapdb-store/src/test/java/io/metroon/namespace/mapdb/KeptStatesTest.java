@@ -2,8 +2,8 @@ package io.metroon.namespace.mapdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.metroon.namespace.Limits;
 import io.metroon.namespace.machine.Namespace;
+import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RunFiles;

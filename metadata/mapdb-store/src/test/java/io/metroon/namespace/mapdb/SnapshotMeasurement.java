@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.namespace.Command;
 import io.metroon.namespace.FeatureLevel;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.Limits;
-import io.metroon.namespace.Name;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.machine.Tester;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Limits;
+import io.metroon.namespace.model.Name;
 import io.metroon.namespace.store.NamespaceStore;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;

@@ -1,17 +1,17 @@
 package io.metroon.namespace.mapdb;
 
-import io.metroon.namespace.Attributes;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
-import io.metroon.namespace.EntryType;
 import io.metroon.namespace.FeatureLevel;
-import io.metroon.namespace.FilePath;
 import io.metroon.namespace.IdempotencyKey;
-import io.metroon.namespace.Limits;
-import io.metroon.namespace.Name;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.codec.CommandCodec;
 import io.metroon.namespace.machine.Namespace;
+import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Limits;
+import io.metroon.namespace.model.Name;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.store.StateDigest;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.metroon.namespace.account;
 
-import io.metroon.namespace.Caller;
 import io.metroon.namespace.Feature;
-import io.metroon.namespace.Token;
-import io.metroon.namespace.User;
 import io.metroon.namespace.dump.SnapshotReader;
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.Token;
+import io.metroon.namespace.model.User;
 import io.metroon.namespace.store.Counters;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RowFormat;

@@ -1,15 +1,15 @@
 package io.metroon.namespace.account;
 
 import io.metroon.namespace.AccountChange;
-import io.metroon.namespace.Caller;
 import io.metroon.namespace.Command;
-import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.Feature;
-import io.metroon.namespace.RefusedException;
 import io.metroon.namespace.Reply;
-import io.metroon.namespace.Token;
 import io.metroon.namespace.TrashChange;
-import io.metroon.namespace.User;
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.RefusedException;
+import io.metroon.namespace.model.Token;
+import io.metroon.namespace.model.User;
 import io.metroon.namespace.store.RowKey;
 import io.metroon.namespace.store.Rows;
 import io.metroon.namespace.tree.Checks;

@@ -1,7 +1,7 @@
 package io.metroon.namespace.account;
 
-import io.metroon.namespace.Token;
-import io.metroon.namespace.User;
+import io.metroon.namespace.model.Token;
+import io.metroon.namespace.model.User;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RowKey;
 import io.metroon.namespace.store.View;

@@ -1,16 +1,16 @@
 package io.metroon.namespace.account;
 
 import io.metroon.namespace.AccountQuery;
-import io.metroon.namespace.Caller;
-import io.metroon.namespace.ErrorCode;
-import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Refusal;
-import io.metroon.namespace.RefusedException;
 import io.metroon.namespace.Reply;
-import io.metroon.namespace.Token;
-import io.metroon.namespace.User;
 import io.metroon.namespace.bytes.ByteReader;
 import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.RefusedException;
+import io.metroon.namespace.model.Token;
+import io.metroon.namespace.model.User;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.RowKey;

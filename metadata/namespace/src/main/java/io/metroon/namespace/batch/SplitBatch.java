@@ -1,9 +1,6 @@
 package io.metroon.namespace.batch;
 
-import io.metroon.namespace.Caller;
 import io.metroon.namespace.Command;
-import io.metroon.namespace.ErrorCode;
-import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Guard;
 import io.metroon.namespace.IdempotencyKey;
 import io.metroon.namespace.NamespaceService;
@@ -14,6 +11,9 @@ import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.ServiceException;
 import io.metroon.namespace.codec.ReplyCodec;
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,9 +1,9 @@
 package io.metroon.namespace.codec;
 
 import com.google.protobuf.ByteString;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.Name;
 import io.metroon.namespace.SnapshotChange;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Name;
 import io.metroon.namespace.wire.AlterSnapshotMessage;
 import io.metroon.namespace.wire.CreateSnapshotMessage;
 import io.metroon.namespace.wire.DeleteSnapshotMessage;

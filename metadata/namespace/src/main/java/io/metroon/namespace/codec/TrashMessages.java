@@ -1,7 +1,7 @@
 package io.metroon.namespace.codec;
 
 import io.metroon.namespace.TrashChange;
-import io.metroon.namespace.TrashLimits;
+import io.metroon.namespace.model.TrashLimits;
 import io.metroon.namespace.wire.MakeRoomMessage;
 import io.metroon.namespace.wire.TrashLimitsMessage;
 import io.metroon.namespace.wire.TrashMessage;

@@ -1,7 +1,7 @@
 package io.metroon.namespace.extent;
 
-import io.metroon.namespace.Chunk;
-import io.metroon.namespace.UploadId;
+import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.UploadId;
 import io.metroon.namespace.store.RowKey;
 import io.metroon.namespace.store.Table;
 

@@ -1,11 +1,11 @@
 package io.metroon.namespace.extent;
 
-import io.metroon.namespace.Chunk;
-import io.metroon.namespace.ErrorCode;
-import io.metroon.namespace.RefusedException;
-import io.metroon.namespace.UploadId;
 import io.metroon.namespace.bytes.ByteReader;
 import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.RefusedException;
+import io.metroon.namespace.model.UploadId;
 import io.metroon.namespace.store.Counters;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RowFormat;

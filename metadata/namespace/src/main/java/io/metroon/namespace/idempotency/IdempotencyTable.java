@@ -1,16 +1,16 @@
 package io.metroon.namespace.idempotency;
 
-import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.IdempotencyKey;
-import io.metroon.namespace.Limits;
 import io.metroon.namespace.Refusal;
-import io.metroon.namespace.RefusedException;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.bytes.ByteReader;
 import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.codec.ReplyCodec;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.Limits;
+import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.RowKey;

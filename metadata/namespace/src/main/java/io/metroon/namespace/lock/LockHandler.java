@@ -1,11 +1,11 @@
 package io.metroon.namespace.lock;
 
 import io.metroon.namespace.Command;
-import io.metroon.namespace.ErrorCode;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.LockState;
-import io.metroon.namespace.RefusedException;
 import io.metroon.namespace.Reply;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.LockState;
+import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.tree.Checks;
 import io.metroon.namespace.tree.Dentry;
 import io.metroon.namespace.tree.Inode;

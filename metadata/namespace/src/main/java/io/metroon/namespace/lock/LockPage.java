@@ -1,7 +1,7 @@
 package io.metroon.namespace.lock;
 
-import io.metroon.namespace.LockState;
 import io.metroon.namespace.Reply;
+import io.metroon.namespace.model.LockState;
 import io.metroon.namespace.tree.Checks;
 import io.metroon.namespace.tree.Dentry;
 import io.metroon.namespace.tree.LookupResult;

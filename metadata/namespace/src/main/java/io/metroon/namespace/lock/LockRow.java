@@ -1,9 +1,9 @@
 package io.metroon.namespace.lock;
 
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.LockState;
 import io.metroon.namespace.bytes.ByteReader;
 import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.LockState;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.RowKey;

@@ -1,7 +1,7 @@
 package io.metroon.namespace.lock;
 
-import io.metroon.namespace.ErrorCode;
-import io.metroon.namespace.RefusedException;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.Rows;
 import io.metroon.namespace.tree.Inode;

@@ -1,15 +1,15 @@
 package io.metroon.namespace.machine;
 
 import io.metroon.namespace.Command;
-import io.metroon.namespace.ErrorCode;
-import io.metroon.namespace.Limits;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
-import io.metroon.namespace.RefusedException;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.batch.SplitBatch;
 import io.metroon.namespace.codec.ReplyCodec;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.Limits;
+import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.query.QueryHandler;
 import io.metroon.namespace.snapshot.VisibleTree;
 import io.metroon.namespace.store.Budget;

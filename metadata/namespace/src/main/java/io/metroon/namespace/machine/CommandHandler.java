@@ -1,13 +1,10 @@
 package io.metroon.namespace.machine;
 
 import io.metroon.namespace.Command;
-import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.IdempotencyKey;
-import io.metroon.namespace.Limits;
 import io.metroon.namespace.Refusal;
-import io.metroon.namespace.RefusedException;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.SnapshotChange;
@@ -18,6 +15,9 @@ import io.metroon.namespace.idempotency.IdempotencyTable;
 import io.metroon.namespace.lock.LockHandler;
 import io.metroon.namespace.lock.LockRules;
 import io.metroon.namespace.lock.LockTable;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.Limits;
+import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.operation.ContentHandler;
 import io.metroon.namespace.operation.CopyHandler;
 import io.metroon.namespace.operation.CreateHandler;
@@ -83,7 +83,7 @@ final class CommandHandler implements Command.Handler<Reply> {
             tree.serve(accounts.admit(command));
             return decide(command instanceof Command.As as ? as.command() : command, key);
         } catch (RefusedException notAdmitted) {
-            return new RevisionedReply(rows.revision(), notAdmitted.refusal(), false);
+            return new RevisionedReply(rows.revision(), Refusal.of(notAdmitted), false);
         } finally {
             tree.serve(Principal.SYSTEM);
         }
@@ -104,7 +104,7 @@ final class CommandHandler implements Command.Handler<Reply> {
             return new Replays(tree)
                     .checked(rows.counted(false, () -> keys.once(ofCaller(key), () -> decide(command))));
         } catch (RefusedException e) {
-            return new RevisionedReply(rows.revision(), e.refusal(), false);
+            return new RevisionedReply(rows.revision(), Refusal.of(e), false);
         }
     }
 
@@ -123,7 +123,7 @@ final class CommandHandler implements Command.Handler<Reply> {
                     : rows.within(Budget.COMMAND, () -> command.dispatch(this));
         } catch (RefusedException e) {
             tree.rollback();
-            return e.refusal();
+            return Refusal.of(e);
         } catch (OverBudgetException e) {
             tree.rollback();
             return overBudget();

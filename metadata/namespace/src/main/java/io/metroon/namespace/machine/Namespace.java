@@ -1,17 +1,11 @@
 package io.metroon.namespace.machine;
 
-import io.metroon.namespace.Caller;
-import io.metroon.namespace.Chunk;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.FeatureLevel;
-import io.metroon.namespace.Limits;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
-import io.metroon.namespace.RefusedException;
-import io.metroon.namespace.Retained;
 import io.metroon.namespace.RevisionedReply;
-import io.metroon.namespace.Usage;
 import io.metroon.namespace.account.Accounts;
 import io.metroon.namespace.bytes.UnknownFormatException;
 import io.metroon.namespace.codec.CommandCodec;
@@ -22,6 +16,12 @@ import io.metroon.namespace.extent.ExtentKey;
 import io.metroon.namespace.extent.Extents;
 import io.metroon.namespace.idempotency.IdempotencyTable;
 import io.metroon.namespace.lock.LockView;
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.Limits;
+import io.metroon.namespace.model.RefusedException;
+import io.metroon.namespace.model.Retained;
+import io.metroon.namespace.model.Usage;
 import io.metroon.namespace.query.Queries;
 import io.metroon.namespace.query.QueryBatch;
 import io.metroon.namespace.restore.Restores;
@@ -164,7 +164,7 @@ public final class Namespace implements AutoCloseable {
             }
         } catch (RefusedException unknown) {
             advance(revision, stampMillis);
-            return new RevisionedReply(revision, unknown.refusal(), false);
+            return new RevisionedReply(revision, Refusal.of(unknown), false);
         }
         // Raising the feature level writes no rows. So an empty cluster needn't reserve space in each table for it.
         if (!(request.command() instanceof Command.RaiseLevel)) {
@@ -262,7 +262,7 @@ public final class Namespace implements AutoCloseable {
         try {
             return reads.answer(query, admit(query, caller, at), at);
         } catch (RefusedException e) {
-            return new RevisionedReply(at.revision(), e.refusal(), false);
+            return new RevisionedReply(at.revision(), Refusal.of(e), false);
         }
     }
 

@@ -1,10 +1,10 @@
 package io.metroon.namespace.machine;
 
 import io.metroon.namespace.Command;
-import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.idempotency.IdempotencyTable;
 import io.metroon.namespace.lock.LockTable;
+import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.restore.RestoreHandler;
 import io.metroon.namespace.restore.Restores;
 import io.metroon.namespace.snapshot.PreimageReclaimer;

@@ -1,12 +1,12 @@
 package io.metroon.namespace.machine;
 
-import io.metroon.namespace.ErrorCode;
-import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Refusal;
-import io.metroon.namespace.RefusedException;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
-import io.metroon.namespace.Stat;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.RefusedException;
+import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.snapshot.VisibleTree;
 import io.metroon.namespace.store.Budget;
 import io.metroon.namespace.store.OverBudgetException;
@@ -83,7 +83,7 @@ record Replays(Tree tree) {
                     || (inode != 0 && found.inode().shownNumber() != inode)
                     || found.tree().permissions().allows(found.inode(), wanted);
         } catch (RefusedException e) {
-            return e.refusal().code() != ErrorCode.EACCES;
+            return e.code() != ErrorCode.EACCES;
         }
     }
 }

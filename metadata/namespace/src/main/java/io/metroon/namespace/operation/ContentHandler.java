@@ -1,14 +1,14 @@
 package io.metroon.namespace.operation;
 
-import io.metroon.namespace.Attributes;
-import io.metroon.namespace.Chunk;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
-import io.metroon.namespace.EntryType;
-import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.extent.Extents;
 import io.metroon.namespace.lock.LockRules;
+import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.tree.AttributeRules;
 import io.metroon.namespace.tree.Checks;
 import io.metroon.namespace.tree.Inode;

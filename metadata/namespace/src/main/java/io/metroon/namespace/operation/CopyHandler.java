@@ -1,12 +1,12 @@
 package io.metroon.namespace.operation;
 
-import io.metroon.namespace.Attributes;
 import io.metroon.namespace.Command;
-import io.metroon.namespace.ErrorCode;
-import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Reply;
-import io.metroon.namespace.Stat.ContentState;
 import io.metroon.namespace.lock.LockRules;
+import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Stat.ContentState;
 import io.metroon.namespace.snapshot.VisibleTree;
 import io.metroon.namespace.tree.AttributeRules;
 import io.metroon.namespace.tree.Checks;

@@ -1,11 +1,11 @@
 package io.metroon.namespace.operation;
 
-import io.metroon.namespace.Attributes;
 import io.metroon.namespace.Command;
-import io.metroon.namespace.EntryType;
-import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.lock.LockRules;
+import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.tree.AttributeRules;
 import io.metroon.namespace.tree.Checks;
 import io.metroon.namespace.tree.Inode;

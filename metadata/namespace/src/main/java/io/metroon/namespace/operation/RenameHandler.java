@@ -1,10 +1,10 @@
 package io.metroon.namespace.operation;
 
 import io.metroon.namespace.Command;
-import io.metroon.namespace.ErrorCode;
-import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.lock.LockRules;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.snapshot.CopyOnWrite;
 import io.metroon.namespace.trash.TrashHandler;
 import io.metroon.namespace.tree.Checks;

@@ -1,9 +1,9 @@
 package io.metroon.namespace.operation;
 
-import io.metroon.namespace.Attributes;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.lock.LockRules;
+import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.tree.AttributeRules;
 import io.metroon.namespace.tree.Checks;
 import io.metroon.namespace.tree.Inode;

@@ -1,8 +1,8 @@
 package io.metroon.namespace.query;
 
-import io.metroon.namespace.RefusedException;
 import io.metroon.namespace.bytes.ByteReader;
 import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.tree.Checks;
 import java.util.Base64;
 

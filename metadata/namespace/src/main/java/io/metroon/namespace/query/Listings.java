@@ -1,15 +1,15 @@
 package io.metroon.namespace.query;
 
-import io.metroon.namespace.DirectorySnapshot;
 import io.metroon.namespace.EntryFormat;
-import io.metroon.namespace.ErrorCode;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.Limits;
-import io.metroon.namespace.Name;
 import io.metroon.namespace.Query;
-import io.metroon.namespace.RefusedException;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
+import io.metroon.namespace.model.DirectorySnapshot;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Limits;
+import io.metroon.namespace.model.Name;
+import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.query.ListingCache.EncodedEntries;
 import io.metroon.namespace.snapshot.Differences;
 import io.metroon.namespace.snapshot.SnapshotTree;
@@ -163,7 +163,7 @@ final class Listings {
             RevisionReads.tree(newest, limits, principal).findListable(path);
         } catch (RefusedException e) {
             // A directory that was moved or deleted since can be listed to the end.
-            if (e.refusal().code() == ErrorCode.EACCES) {
+            if (e.code() == ErrorCode.EACCES) {
                 throw e;
             }
         }

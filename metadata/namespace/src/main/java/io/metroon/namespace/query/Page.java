@@ -1,12 +1,12 @@
 package io.metroon.namespace.query;
 
 import io.metroon.namespace.EntryFormat;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.Glob;
-import io.metroon.namespace.Name;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.codec.ReplyCodec;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Glob;
+import io.metroon.namespace.model.Name;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.tree.Checks;
 import io.metroon.namespace.tree.Dentry;

@@ -1,11 +1,11 @@
 package io.metroon.namespace.query;
 
-import io.metroon.namespace.Limits;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
-import io.metroon.namespace.Usage;
 import io.metroon.namespace.account.Accounts;
+import io.metroon.namespace.model.Limits;
+import io.metroon.namespace.model.Usage;
 import io.metroon.namespace.snapshot.VisibleTree;
 import io.metroon.namespace.store.NamespaceState;
 import io.metroon.namespace.trash.TrashView;

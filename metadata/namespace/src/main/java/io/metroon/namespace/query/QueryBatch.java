@@ -1,11 +1,11 @@
 package io.metroon.namespace.query;
 
-import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.codec.ReplyCodec;
+import io.metroon.namespace.model.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,15 +1,16 @@
 package io.metroon.namespace.query;
 
-import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.Query;
-import io.metroon.namespace.RefusedException;
+import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
-import io.metroon.namespace.Stat;
-import io.metroon.namespace.Stat.ContentState;
-import io.metroon.namespace.Token;
 import io.metroon.namespace.batch.SplitBatch;
 import io.metroon.namespace.lock.LockPage;
 import io.metroon.namespace.lock.LockView;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.RefusedException;
+import io.metroon.namespace.model.Stat;
+import io.metroon.namespace.model.Stat.ContentState;
+import io.metroon.namespace.model.Token;
 import io.metroon.namespace.restore.Restores;
 import io.metroon.namespace.snapshot.Schedules;
 import io.metroon.namespace.snapshot.SnapshotCost;
@@ -34,7 +35,7 @@ public record QueryHandler(VisibleTree tree, long revision, long clockMillis) im
         try {
             return query.dispatch(this);
         } catch (RefusedException e) {
-            return e.refusal();
+            return Refusal.of(e);
         }
     }
 

@@ -1,12 +1,12 @@
 package io.metroon.namespace.query;
 
-import io.metroon.namespace.ErrorCode;
-import io.metroon.namespace.Limits;
 import io.metroon.namespace.Query;
-import io.metroon.namespace.RefusedException;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.extent.Extents;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.Limits;
+import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.restore.Restores;
 import io.metroon.namespace.snapshot.SnapshotKey;
 import io.metroon.namespace.snapshot.SnapshotView;

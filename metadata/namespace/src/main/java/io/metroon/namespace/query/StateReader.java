@@ -1,12 +1,12 @@
 package io.metroon.namespace.query;
 
-import io.metroon.namespace.Chunk;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.Limits;
-import io.metroon.namespace.Name;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
-import io.metroon.namespace.Stat;
+import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Limits;
+import io.metroon.namespace.model.Name;
+import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.snapshot.VisibleTree;
 import io.metroon.namespace.store.NamespaceState;
 import io.metroon.namespace.tree.Inode;
@@ -34,7 +34,7 @@ public final class StateReader {
     /**
      * The attributes of an entry; a symlink at the end of the path is not followed.
      *
-     * @throws io.metroon.namespace.RefusedException if there is no such entry
+     * @throws io.metroon.namespace.model.RefusedException if there is no such entry
      */
     public Stat stat(FilePath path) {
         PathWalk.Found found = find(path);

@@ -1,15 +1,15 @@
 package io.metroon.namespace.restore;
 
 import io.metroon.namespace.Command;
-import io.metroon.namespace.DirectorySnapshot;
-import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.Feature;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.Name;
-import io.metroon.namespace.RefusedException;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.lock.LockRules;
+import io.metroon.namespace.model.DirectorySnapshot;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Name;
+import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.snapshot.CopyOnWrite;
 import io.metroon.namespace.snapshot.SnapshotHandler;
 import io.metroon.namespace.snapshot.SnapshotTree;
@@ -75,7 +75,7 @@ public final class RestoreHandler {
         try {
             return restore.apply(Writing.NOW);
         } catch (RefusedException | OverBudgetException e) {
-            if (e instanceof RefusedException refused && refused.refusal().code() != ErrorCode.E2BIG) {
+            if (e instanceof RefusedException refused && refused.code() != ErrorCode.E2BIG) {
                 throw e;
             }
             tree.rollback();

@@ -1,10 +1,10 @@
 package io.metroon.namespace.restore;
 
-import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.Feature;
-import io.metroon.namespace.FilePath;
 import io.metroon.namespace.bytes.ByteReader;
 import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.snapshot.CopyOnWrite;
 import io.metroon.namespace.snapshot.SnapshotTree;
 import io.metroon.namespace.snapshot.SnapshotView;

@@ -1,10 +1,10 @@
 package io.metroon.namespace.restore;
 
-import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.Feature;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.Limits;
 import io.metroon.namespace.extent.Extents;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.snapshot.SnapshotKey;
 import io.metroon.namespace.snapshot.SnapshotTree;
 import io.metroon.namespace.store.Table;

@@ -1,10 +1,10 @@
 package io.metroon.namespace.restore;
 
-import io.metroon.namespace.ErrorCode;
-import io.metroon.namespace.FilePath;
 import io.metroon.namespace.bytes.ByteReader;
 import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.bytes.UnknownFormatException;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.snapshot.SnapshotView;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.Rows;

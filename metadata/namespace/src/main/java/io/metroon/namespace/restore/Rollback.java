@@ -1,6 +1,6 @@
 package io.metroon.namespace.restore;
 
-import io.metroon.namespace.FilePath;
+import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.snapshot.CopyOnWrite;
 import io.metroon.namespace.snapshot.NewNames;
 import io.metroon.namespace.snapshot.PreimageDirectory;

@@ -1,9 +1,9 @@
 package io.metroon.namespace.snapshot;
 
-import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.Feature;
-import io.metroon.namespace.FilePath;
 import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.RowKey;
 import io.metroon.namespace.store.Rows;

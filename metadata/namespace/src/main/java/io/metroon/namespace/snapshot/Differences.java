@@ -1,11 +1,11 @@
 package io.metroon.namespace.snapshot;
 
-import io.metroon.namespace.Difference;
-import io.metroon.namespace.Difference.Kind;
-import io.metroon.namespace.EntryType;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.Name;
 import io.metroon.namespace.Reply;
+import io.metroon.namespace.model.Difference;
+import io.metroon.namespace.model.Difference.Kind;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Name;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.View;

@@ -1,9 +1,9 @@
 package io.metroon.namespace.snapshot;
 
 import io.metroon.namespace.Feature;
-import io.metroon.namespace.Name;
-import io.metroon.namespace.SnapshotSchedule;
 import io.metroon.namespace.bytes.ByteReader;
+import io.metroon.namespace.model.Name;
+import io.metroon.namespace.model.SnapshotSchedule;
 import io.metroon.namespace.store.Lookahead;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RowFormat;

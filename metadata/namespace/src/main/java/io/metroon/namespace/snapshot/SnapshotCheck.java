@@ -1,9 +1,9 @@
 package io.metroon.namespace.snapshot;
 
 import io.metroon.namespace.Feature;
-import io.metroon.namespace.Name;
 import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.dump.SnapshotReader;
+import io.metroon.namespace.model.Name;
 import io.metroon.namespace.store.Counters;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.Table;

@@ -1,8 +1,8 @@
 package io.metroon.namespace.snapshot;
 
-import io.metroon.namespace.DirectorySnapshot;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.extent.ExtentKey;
+import io.metroon.namespace.model.DirectorySnapshot;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.View;
 import io.metroon.namespace.tree.Holders;

@@ -1,6 +1,6 @@
 package io.metroon.namespace.snapshot;
 
-import io.metroon.namespace.EntryType;
+import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.store.Lookahead;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RowFormat;

@@ -1,14 +1,14 @@
 package io.metroon.namespace.snapshot;
 
-import io.metroon.namespace.DirectorySnapshot;
-import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.Feature;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.Name;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.SnapshotChange;
-import io.metroon.namespace.SnapshotSchedule;
 import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.model.DirectorySnapshot;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Name;
+import io.metroon.namespace.model.SnapshotSchedule;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RowKey;
 import io.metroon.namespace.store.Rows;

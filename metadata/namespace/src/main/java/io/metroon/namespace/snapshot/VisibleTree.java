@@ -1,7 +1,7 @@
 package io.metroon.namespace.snapshot;
 
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.Limits;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.store.View;
 import io.metroon.namespace.tree.Checks;
 import io.metroon.namespace.tree.Overlay;

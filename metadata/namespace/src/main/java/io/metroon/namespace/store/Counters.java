@@ -1,7 +1,7 @@
 package io.metroon.namespace.store;
 
 import io.metroon.namespace.FeatureLevel;
-import io.metroon.namespace.Usage;
+import io.metroon.namespace.model.Usage;
 
 /**
  * Replicated counters that are kept outside the tables.

@@ -1,10 +1,10 @@
 package io.metroon.namespace.store;
 
 import io.metroon.namespace.FeatureLevel;
-import io.metroon.namespace.Usage;
 import io.metroon.namespace.bytes.ByteReader;
 import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.bytes.UnknownFormatException;
+import io.metroon.namespace.model.Usage;
 
 /**
  * Everything about the state but its rows. Immutable: each applied entry publishes a new one, so readers get consistent

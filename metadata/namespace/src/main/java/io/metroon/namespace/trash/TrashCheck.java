@@ -1,7 +1,7 @@
 package io.metroon.namespace.trash;
 
-import io.metroon.namespace.TrashItem;
 import io.metroon.namespace.dump.SnapshotReader;
+import io.metroon.namespace.model.TrashItem;
 import io.metroon.namespace.store.Counters;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.Table;

@@ -1,16 +1,16 @@
 package io.metroon.namespace.trash;
 
-import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.Feature;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.RefusedException;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.TrashChange;
-import io.metroon.namespace.TrashItem;
-import io.metroon.namespace.TrashLimits;
-import io.metroon.namespace.Usage;
 import io.metroon.namespace.dump.RevisionJump;
 import io.metroon.namespace.lock.LockRules;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.RefusedException;
+import io.metroon.namespace.model.TrashItem;
+import io.metroon.namespace.model.TrashLimits;
+import io.metroon.namespace.model.Usage;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.RowKey;

@@ -1,12 +1,12 @@
 package io.metroon.namespace.trash;
 
-import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Reply;
-import io.metroon.namespace.TrashItem;
-import io.metroon.namespace.TrashLimits;
-import io.metroon.namespace.Usage;
 import io.metroon.namespace.bytes.ByteReader;
 import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.TrashItem;
+import io.metroon.namespace.model.TrashLimits;
+import io.metroon.namespace.model.Usage;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.RowKey;

@@ -1,7 +1,7 @@
 package io.metroon.namespace.tree;
 
-import io.metroon.namespace.Caller;
-import io.metroon.namespace.RefusedException;
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.RefusedException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.metroon.namespace.tree;
 
-import io.metroon.namespace.Attributes;
-import io.metroon.namespace.ErrorCode;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.Stat.ContentState;
 import io.metroon.namespace.extent.Extents;
+import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Stat.ContentState;
 import java.util.Arrays;
 import java.util.SortedMap;
 

@@ -1,8 +1,8 @@
 package io.metroon.namespace.tree;
 
-import io.metroon.namespace.EntryType;
 import io.metroon.namespace.bytes.ByteReader;
 import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.Table;
 import java.util.Arrays;

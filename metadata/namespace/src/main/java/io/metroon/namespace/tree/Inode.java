@@ -1,12 +1,12 @@
 package io.metroon.namespace.tree;
 
-import io.metroon.namespace.Caller;
-import io.metroon.namespace.EntryType;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.Stat;
-import io.metroon.namespace.Stat.ContentState;
 import io.metroon.namespace.bytes.ByteReader;
 import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Stat;
+import io.metroon.namespace.model.Stat.ContentState;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.RowKey;
 import io.metroon.namespace.store.Table;

@@ -1,7 +1,7 @@
 package io.metroon.namespace.tree;
 
-import io.metroon.namespace.EntryType;
-import io.metroon.namespace.FilePath;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.FilePath;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,12 +1,12 @@
 package io.metroon.namespace.tree;
 
-import io.metroon.namespace.Attributes;
-import io.metroon.namespace.Attributes.Setting;
-import io.metroon.namespace.Caller;
-import io.metroon.namespace.EntryType;
-import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.Feature;
-import io.metroon.namespace.FilePath;
+import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.Attributes.Setting;
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;

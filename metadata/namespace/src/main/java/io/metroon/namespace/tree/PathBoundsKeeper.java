@@ -1,7 +1,7 @@
 package io.metroon.namespace.tree;
 
-import io.metroon.namespace.EntryType;
 import io.metroon.namespace.Feature;
+import io.metroon.namespace.model.EntryType;
 import org.jspecify.annotations.Nullable;
 
 /** Stores its name in each directory, and widens the {@link PathBounds} above each new name. Refuses a path that gets too long. */

@@ -1,11 +1,11 @@
 package io.metroon.namespace.tree;
 
-import io.metroon.namespace.EntryType;
-import io.metroon.namespace.ErrorCode;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.Limits;
-import io.metroon.namespace.Name;
-import io.metroon.namespace.RefusedException;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Limits;
+import io.metroon.namespace.model.Name;
+import io.metroon.namespace.model.RefusedException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;

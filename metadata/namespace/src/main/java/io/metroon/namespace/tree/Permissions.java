@@ -1,10 +1,10 @@
 package io.metroon.namespace.tree;
 
-import io.metroon.namespace.Caller;
-import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.Feature;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.RefusedException;
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.RefusedException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

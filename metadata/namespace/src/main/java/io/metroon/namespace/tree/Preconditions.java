@@ -1,10 +1,9 @@
 package io.metroon.namespace.tree;
 
 import io.metroon.namespace.Condition;
-import io.metroon.namespace.ErrorCode;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.Refusal;
-import io.metroon.namespace.RefusedException;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.RefusedException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +24,7 @@ public final class Preconditions {
 
     private static void requireNoMatch(TreeView tree, List<Condition.Tag> unwanted, FilePath path, Inode inode) {
         if (unwanted.contains(Condition.Tag.ANY)) {
-            throw new RefusedException(new Refusal(ErrorCode.EEXIST, path + ": exists already", path, true));
+            throw new RefusedException(ErrorCode.EEXIST, path + ": exists already", path, true);
         }
         if (matchesAny(tree, unwanted, inode)) {
             throw Checks.refused(ErrorCode.ECONDITION, path, "the entry is in a state that If-None-Match names");

@@ -1,7 +1,7 @@
 package io.metroon.namespace.tree;
 
-import io.metroon.namespace.Caller;
-import io.metroon.namespace.Token;
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.Token;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,8 +1,8 @@
 package io.metroon.namespace.tree;
 
-import io.metroon.namespace.ErrorCode;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.Name;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Name;
 import io.metroon.namespace.store.Row;
 import java.util.Iterator;
 

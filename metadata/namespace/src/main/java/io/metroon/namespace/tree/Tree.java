@@ -1,11 +1,11 @@
 package io.metroon.namespace.tree;
 
-import io.metroon.namespace.EntryType;
 import io.metroon.namespace.Feature;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.Limits;
 import io.metroon.namespace.dump.RevisionJump;
 import io.metroon.namespace.extent.Extents;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.store.Rows;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

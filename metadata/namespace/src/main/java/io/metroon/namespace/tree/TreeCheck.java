@@ -1,12 +1,12 @@
 package io.metroon.namespace.tree;
 
 import io.metroon.namespace.Feature;
-import io.metroon.namespace.Name;
-import io.metroon.namespace.Usage;
 import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.dump.SnapshotReader;
 import io.metroon.namespace.extent.ExtentKey;
 import io.metroon.namespace.extent.Extents;
+import io.metroon.namespace.model.Name;
+import io.metroon.namespace.model.Usage;
 import io.metroon.namespace.store.Counters;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RowFormat;

@@ -1,14 +1,14 @@
 package io.metroon.namespace.tree;
 
-import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.FeatureLevel;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.RefusedException;
 import io.metroon.namespace.Reply;
-import io.metroon.namespace.Stat;
 import io.metroon.namespace.bytes.ByteReader;
 import io.metroon.namespace.extent.Extents;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.RefusedException;
+import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.store.Counters;
 import io.metroon.namespace.store.Lookahead;
 import io.metroon.namespace.store.Row;

@@ -1,9 +1,9 @@
 package io.metroon.namespace.tree;
 
-import io.metroon.namespace.EntryType;
-import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.Feature;
-import io.metroon.namespace.RefusedException;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.store.Rows;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.metroon.namespace.watch;
 
-import io.metroon.namespace.Change;
-import io.metroon.namespace.EntryType;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.Name;
-import io.metroon.namespace.RefusedException;
+import io.metroon.namespace.model.Change;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Name;
+import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.tree.Inode;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

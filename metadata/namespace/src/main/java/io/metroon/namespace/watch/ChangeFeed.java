@@ -1,9 +1,9 @@
 package io.metroon.namespace.watch;
 
 import io.metroon.namespace.ChangeWatch;
-import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
+import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.tree.Tree;
 import io.metroon.namespace.tree.TreeObserver;
 import io.metroon.namespace.tree.TreeView;

@@ -1,14 +1,14 @@
 package io.metroon.namespace.watch;
 
-import io.metroon.namespace.Caller;
-import io.metroon.namespace.Change;
-import io.metroon.namespace.Change.Kind;
-import io.metroon.namespace.ErrorCode;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.Name;
 import io.metroon.namespace.Query;
-import io.metroon.namespace.RefusedException;
 import io.metroon.namespace.Reply;
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.Change;
+import io.metroon.namespace.model.Change.Kind;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Name;
+import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.tree.Checks;
 import io.metroon.namespace.tree.Dentry;
 import io.metroon.namespace.tree.LookupResult;
@@ -63,7 +63,7 @@ final class ChangeReader {
         try {
             place = PathWalk.find(tree, path, false, linksMax).place();
         } catch (RefusedException e) {
-            ErrorCode code = e.refusal().code();
+            ErrorCode code = e.code();
             if (code == ErrorCode.ENOENT || code == ErrorCode.ENOTDIR) {
                 return;
             }

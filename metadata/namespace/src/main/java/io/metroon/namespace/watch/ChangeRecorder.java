@@ -1,7 +1,7 @@
 package io.metroon.namespace.watch;
 
-import io.metroon.namespace.Change.Kind;
-import io.metroon.namespace.Name;
+import io.metroon.namespace.model.Change.Kind;
+import io.metroon.namespace.model.Name;
 import io.metroon.namespace.tree.Acl;
 import io.metroon.namespace.tree.Checks;
 import io.metroon.namespace.tree.Inode;

@@ -1,7 +1,7 @@
 package io.metroon.namespace.watch;
 
-import io.metroon.namespace.Caller;
-import io.metroon.namespace.Name;
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.Name;
 import io.metroon.namespace.tree.Acl;
 import io.metroon.namespace.tree.Inode;
 import io.metroon.namespace.tree.Permissions;

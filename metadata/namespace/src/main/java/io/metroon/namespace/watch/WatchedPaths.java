@@ -1,9 +1,9 @@
 package io.metroon.namespace.watch;
 
-import io.metroon.namespace.Change;
 import io.metroon.namespace.ChangeWatch;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.Name;
+import io.metroon.namespace.model.Change;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Name;
 import io.metroon.namespace.watch.ChangeEvent.Spot;
 import io.metroon.namespace.watch.ChangeLog.LoggedRevision;
 import java.util.ArrayList;

@@ -1,13 +1,13 @@
 package io.metroon.namespace.codec;
 
-import io.metroon.namespace.Chunk;
-import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Query;
-import io.metroon.namespace.RefusedException;
 import io.metroon.namespace.bytes.UnknownFormatException;
 import io.metroon.namespace.dump.DamagedSnapshotException;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.machine.Tester;
+import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.RefusedException;
 import io.metroon.testing.DecoderContract;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -7,14 +7,14 @@ import static io.metroon.namespace.machine.Tester.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.namespace.Command;
-import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.IdempotencyKey;
-import io.metroon.namespace.Limits;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.machine.Tester;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.store.Digest;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.store.Row;

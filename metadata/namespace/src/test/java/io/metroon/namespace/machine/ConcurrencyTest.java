@@ -7,10 +7,10 @@ import static io.metroon.namespace.machine.Tester.rename;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.namespace.Command;
-import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
+import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.store.NamespaceState;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -11,11 +11,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.metroon.namespace.Command;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.Limits;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.store.Table;
 import java.util.List;

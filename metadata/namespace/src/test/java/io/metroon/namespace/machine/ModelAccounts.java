@@ -1,9 +1,9 @@
 package io.metroon.namespace.machine;
 
 import io.metroon.namespace.AccountChange;
-import io.metroon.namespace.Caller;
-import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.machine.ModelTree.Refused;
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.ErrorCode;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.metroon.namespace.machine;
 
-import io.metroon.namespace.Attributes;
-import io.metroon.namespace.Caller;
-import io.metroon.namespace.EntryType;
-import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.machine.ModelTree.Node;
 import io.metroon.namespace.machine.ModelTree.Refused;
+import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.tree.Acl;
 import java.util.List;
 import java.util.Map;

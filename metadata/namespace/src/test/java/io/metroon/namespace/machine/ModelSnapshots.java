@@ -1,14 +1,14 @@
 package io.metroon.namespace.machine;
 
-import io.metroon.namespace.EntryType;
-import io.metroon.namespace.ErrorCode;
-import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.machine.ModelTree.Node;
 import io.metroon.namespace.machine.ModelTree.Refused;
 import io.metroon.namespace.machine.ModelTree.Spot;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.tree.Dentry;
 import io.metroon.namespace.tree.Inode;
 import io.metroon.namespace.tree.TreeView;

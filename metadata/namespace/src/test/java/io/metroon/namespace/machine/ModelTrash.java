@@ -1,12 +1,12 @@
 package io.metroon.namespace.machine;
 
-import io.metroon.namespace.ErrorCode;
-import io.metroon.namespace.FilePath;
 import io.metroon.namespace.TrashChange;
-import io.metroon.namespace.TrashLimits;
 import io.metroon.namespace.machine.ModelTree.Node;
 import io.metroon.namespace.machine.ModelTree.Refused;
 import io.metroon.namespace.machine.ModelTree.Spot;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.TrashLimits;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,18 +1,18 @@
 package io.metroon.namespace.machine;
 
-import io.metroon.namespace.Attributes;
-import io.metroon.namespace.Caller;
-import io.metroon.namespace.Chunk;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
-import io.metroon.namespace.EntryType;
-import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.Feature;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.Limits;
 import io.metroon.namespace.Reply;
-import io.metroon.namespace.Stat;
 import io.metroon.namespace.TrashChange;
+import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Limits;
+import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.restore.Restores;
 import io.metroon.namespace.store.View;
 import io.metroon.namespace.tree.Acl;

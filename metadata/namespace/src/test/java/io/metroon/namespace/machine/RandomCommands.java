@@ -1,16 +1,16 @@
 package io.metroon.namespace.machine;
 
-import io.metroon.namespace.Attributes;
-import io.metroon.namespace.Caller;
-import io.metroon.namespace.Chunk;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
-import io.metroon.namespace.EntryType;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.Name;
 import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.TrashChange;
-import io.metroon.namespace.TrashLimits;
+import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Name;
+import io.metroon.namespace.model.TrashLimits;
 import io.metroon.namespace.tree.Acl;
 import java.util.ArrayList;
 import java.util.List;

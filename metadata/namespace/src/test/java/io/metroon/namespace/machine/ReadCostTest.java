@@ -7,11 +7,11 @@ import static io.metroon.namespace.machine.Tester.take;
 import static io.metroon.namespace.restore.RollbackTest.back;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.Limits;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.restore.LargeRestoreTest;
 import io.metroon.namespace.store.Lookahead;
 import io.metroon.namespace.store.MemoryRunFiles;

@@ -8,9 +8,9 @@ import static io.metroon.namespace.machine.Tester.file;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.namespace.Command;
-import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.Reply;
-import io.metroon.namespace.Usage;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.Usage;
 import org.junit.jupiter.api.Test;
 
 class ReclaimTest {

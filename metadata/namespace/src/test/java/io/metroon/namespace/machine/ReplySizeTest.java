@@ -8,14 +8,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.namespace.AccountChange;
 import io.metroon.namespace.AccountQuery;
-import io.metroon.namespace.Attributes;
-import io.metroon.namespace.Caller;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
-import io.metroon.namespace.EntryType;
-import io.metroon.namespace.LockState;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
+import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.LockState;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongFunction;

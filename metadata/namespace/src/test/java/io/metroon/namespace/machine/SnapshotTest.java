@@ -11,11 +11,11 @@ import static io.metroon.namespace.machine.Tester.link;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.metroon.namespace.Attributes;
 import io.metroon.namespace.Command;
-import io.metroon.namespace.Limits;
 import io.metroon.namespace.bytes.UnknownFormatException;
 import io.metroon.namespace.dump.DamagedSnapshotException;
+import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.store.DamagedStoreException;
 import io.metroon.namespace.store.NamespaceState;
 import io.metroon.namespace.store.NamespaceStore;

@@ -7,20 +7,20 @@ import static io.metroon.namespace.machine.Tester.link;
 import static io.metroon.namespace.machine.Tester.path;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.metroon.namespace.Attributes;
 import io.metroon.namespace.Command.Create;
 import io.metroon.namespace.Command.IfExists;
 import io.metroon.namespace.Condition;
-import io.metroon.namespace.EntryType;
-import io.metroon.namespace.ErrorCode;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.Name;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
-import io.metroon.namespace.Stat;
-import io.metroon.namespace.Usage;
 import io.metroon.namespace.machine.Tester;
+import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Name;
+import io.metroon.namespace.model.Stat;
+import io.metroon.namespace.model.Usage;
 import org.junit.jupiter.api.Test;
 
 class CreateTest {

@@ -11,9 +11,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
-import io.metroon.namespace.ErrorCode;
-import io.metroon.namespace.Usage;
 import io.metroon.namespace.machine.Tester;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.Usage;
 import org.junit.jupiter.api.Test;
 
 class DeleteTest {

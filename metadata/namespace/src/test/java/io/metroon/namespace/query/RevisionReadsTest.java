@@ -10,12 +10,12 @@ import static io.metroon.namespace.machine.Tester.path;
 import static io.metroon.namespace.machine.Tester.take;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.metroon.namespace.Caller;
 import io.metroon.namespace.Command;
-import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.machine.Tester;
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.ErrorCode;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

@@ -13,14 +13,14 @@ import static io.metroon.namespace.machine.Tester.take;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.namespace.Command;
-import io.metroon.namespace.ErrorCode;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.Name;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
-import io.metroon.namespace.Retained;
 import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.machine.Tester;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Name;
+import io.metroon.namespace.model.Retained;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

@@ -6,14 +6,14 @@ import static io.metroon.namespace.machine.Tester.directory;
 import static io.metroon.namespace.machine.Tester.path;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.metroon.namespace.Caller;
 import io.metroon.namespace.Command;
-import io.metroon.namespace.ErrorCode;
-import io.metroon.namespace.Name;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.codec.CommandCodec;
 import io.metroon.namespace.machine.Tester;
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.Name;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;

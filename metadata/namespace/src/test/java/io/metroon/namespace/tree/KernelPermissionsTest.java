@@ -3,13 +3,13 @@ package io.metroon.namespace.tree;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.metroon.namespace.EntryType;
-import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
-import io.metroon.namespace.Stat;
 import io.metroon.namespace.machine.Tester;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.tree.UserOperations.Step;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

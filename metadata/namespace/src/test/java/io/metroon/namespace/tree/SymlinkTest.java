@@ -7,12 +7,12 @@ import static io.metroon.namespace.machine.Tester.link;
 import static io.metroon.namespace.machine.Tester.path;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.metroon.namespace.EntryType;
-import io.metroon.namespace.ErrorCode;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.machine.Tester;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.ErrorCode;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,17 +1,17 @@
 package io.metroon.namespace.tree;
 
-import io.metroon.namespace.Attributes;
-import io.metroon.namespace.Attributes.Setting;
-import io.metroon.namespace.Caller;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Command.IfExists;
 import io.metroon.namespace.Command.RenameMode;
 import io.metroon.namespace.Condition;
-import io.metroon.namespace.EntryType;
-import io.metroon.namespace.FilePath;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.machine.Tester;
+import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.Attributes.Setting;
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.FilePath;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -8,7 +8,7 @@ import io.metroon.content.ContentStore.Sweep;
 import io.metroon.content.ContentStoreException;
 import io.metroon.content.ContentStoreException.Kind;
 import io.metroon.content.HeldChunks;
-import io.metroon.namespace.Chunk;
+import io.metroon.namespace.model.Chunk;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.s3.model.S3Object;
 

@@ -3,7 +3,7 @@ package io.metroon.content.s3;
 import io.metroon.content.ChunkFormat;
 import io.metroon.content.ContentStoreException;
 import io.metroon.content.ContentStoreException.Kind;
-import io.metroon.namespace.Chunk;
+import io.metroon.namespace.model.Chunk;
 import java.util.Locale;
 import java.util.Optional;
 import software.amazon.awssdk.services.s3.model.S3Object;

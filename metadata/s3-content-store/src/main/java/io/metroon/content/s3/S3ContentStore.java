@@ -4,7 +4,7 @@ import io.metroon.content.ChunkFormat;
 import io.metroon.content.ContentStore;
 import io.metroon.content.ContentStoreException;
 import io.metroon.content.ContentStoreException.Kind;
-import io.metroon.namespace.Chunk;
+import io.metroon.namespace.model.Chunk;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -11,7 +11,7 @@ import io.metroon.content.ContentStoreContract;
 import io.metroon.content.ContentStoreException;
 import io.metroon.content.ContentStoreException.Kind;
 import io.metroon.content.ContentStoreProvider;
-import io.metroon.namespace.Chunk;
+import io.metroon.namespace.model.Chunk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

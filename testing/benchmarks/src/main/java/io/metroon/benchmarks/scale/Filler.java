@@ -1,15 +1,15 @@
 package io.metroon.benchmarks.scale;
 
-import io.metroon.namespace.Attributes;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
-import io.metroon.namespace.EntryType;
 import io.metroon.namespace.FeatureLevel;
-import io.metroon.namespace.FilePath;
-import io.metroon.namespace.Limits;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.mapdb.MapDbRunFiles;
+import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.node.config.NodeDirectory;
 import io.metroon.node.namespace.ReplicatedNamespace;

@@ -1,4 +1,4 @@
-package io.metroon.namespace;
+package io.metroon.namespace.model;
 
 /**
  * A secret that gives a program some of a user's rights: what both the user and the scope may do.

@@ -1,7 +1,7 @@
-package io.metroon.namespace;
+package io.metroon.namespace.model;
 
 /**
- * Identifies an unfinished upload. Each {@link Command.StageChunks} returns a new id, which replaces the old one.
+ * Identifies an unfinished upload. Each command that stages chunks returns a new id, which replaces the old one.
  *
  * @param deadlineMillis log time at which the upload expires
  * @param number of the content that it will become

@@ -1,4 +1,4 @@
-package io.metroon.namespace;
+package io.metroon.namespace.model;
 
 /**
  * What a node keeps of the past.

@@ -1,4 +1,4 @@
-package io.metroon.namespace;
+package io.metroon.namespace.model;
 
 /**
  * Exact counts of the entries and bytes in the namespace. A deleted subtree counts until it is reclaimed.

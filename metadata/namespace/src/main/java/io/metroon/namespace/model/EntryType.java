@@ -1,4 +1,4 @@
-package io.metroon.namespace;
+package io.metroon.namespace.model;
 
 /** The type of an inode. */
 public enum EntryType {

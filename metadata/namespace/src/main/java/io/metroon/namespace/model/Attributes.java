@@ -1,4 +1,4 @@
-package io.metroon.namespace;
+package io.metroon.namespace.model;
 
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,7 @@ public record Attributes(
         @Nullable Long size,
         Map<String, Setting> xattrs,
         @Nullable Setting layout) {
-    /** The time of the log entry, from {@link FeatureLevel#FOURTH} on. Who may write a file may set both times to it. */
+    /** The time of the log entry, after the first feature level. Who may write a file may set both times to it. */
     public static final long NOW = Long.MIN_VALUE;
     /** Sets nothing. */
     public static final Attributes NONE = new Attributes(null, null, null, null, null, null, Map.of(), null);

@@ -1,4 +1,4 @@
-package io.metroon.namespace;
+package io.metroon.namespace.model;
 
 /**
  * Limits of the namespace. They decide which commands are refused, so all replicas of a cluster must have the same.

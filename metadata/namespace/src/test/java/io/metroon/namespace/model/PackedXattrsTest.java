@@ -1,4 +1,4 @@
-package io.metroon.namespace;
+package io.metroon.namespace.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,0 +1,48 @@
+package io.metroon.namespace.model;
+
+import org.jspecify.annotations.Nullable;
+
+/** Ends a command or query that the rules don't allow. It has no stack trace, since a refusal is no error of the program. */
+public final class RefusedException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final ErrorCode code;
+    private final String detail;
+    private final transient @Nullable FilePath path;
+    private final boolean precondition;
+
+    /** A refusal without a path. */
+    public RefusedException(ErrorCode code, String detail) {
+        this(code, detail, null, code == ErrorCode.ECONDITION);
+    }
+
+    /** The parameters become those of the reply, a {@code Refusal}. */
+    public RefusedException(ErrorCode code, String detail, @Nullable FilePath path, boolean precondition) {
+        super(code + ": " + detail, null, false, false);
+        this.code = code;
+        this.detail = detail;
+        this.path = path;
+        this.precondition = precondition;
+    }
+
+    /** A refusal of one path component. */
+    public static RefusedException at(ErrorCode code, @Nullable FilePath path, String detail) {
+        return new RefusedException(code, detail, path, code == ErrorCode.ECONDITION);
+    }
+
+    public ErrorCode code() {
+        return code;
+    }
+
+    public String detail() {
+        return detail;
+    }
+
+    public @Nullable FilePath path() {
+        return path;
+    }
+
+    public boolean precondition() {
+        return precondition;
+    }
+}
