@@ -16,26 +16,22 @@ public sealed interface AccountChange {
      * @param <R> the result
      */
     interface Handler<R> {
-        /** Handles a new or changed user. */
         R handle(PutUser putUser);
 
-        /** Handles the removal of a user. */
         R handle(DeleteUser deleteUser);
 
-        /** Handles a new token. */
         R handle(CreateToken createToken);
 
-        /** Handles the end of a token. */
         R handle(RevokeToken revokeToken);
     }
 
     /**
-     * Creates or changes a user. The first one must be {@link Caller#ROOT}, and from then on every request needs a caller.
+     * Creates or changes a user. The first one must be {@code Caller.ROOT}, and from then on every request needs a caller.
      * Superusers may do it, and users may change their own password, though not with a token.
      *
      * @param create whether to create the user, EEXIST for an existing one; otherwise the user must exist
      * @param groups absent to keep them, or for none
-     * @param password as in {@link User}; absent to keep it. A new user needs one
+     * @param password as in {@code User}; absent to keep it. A new user needs one
      */
     record PutUser(String name, boolean create, @Nullable List<String> groups, byte @Nullable [] password)
             implements AccountChange {
@@ -46,7 +42,7 @@ public sealed interface AccountChange {
     }
 
     /**
-     * Deletes a user with all tokens. The user's entries keep their owner. Only superusers may do it. {@link Caller#ROOT} is refused
+     * Deletes a user with all tokens. The user's entries keep their owner. Only superusers may do it. {@code Caller.ROOT} is refused
      * with EBUSY, since without users everybody could do everything.
      */
     record DeleteUser(String name) implements AccountChange {

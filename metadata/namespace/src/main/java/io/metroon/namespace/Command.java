@@ -41,70 +41,50 @@ public sealed interface Command {
      * @param <R> the result
      */
     interface Handler<R> {
-        /** Handles a creation. */
         R handle(Create create);
 
-        /** Handles a write of content. */
         R handle(PutContent putContent);
 
-        /** Handles a change of attributes. */
         R handle(SetAttributes setAttributes);
 
-        /** Handles a removal. */
         R handle(Delete delete);
 
-        /** Handles a move. */
         R handle(Rename rename);
 
-        /** Handles a batch. */
         R handle(Batch batch);
 
-        /** Handles a reclamation. */
         R handle(Reclaim reclaim);
 
-        /** Handles a new lock. */
         R handle(Lock lock);
 
-        /** Handles the refresh of a lock. */
         R handle(RefreshLock refreshLock);
 
-        /** Handles the release of a lock. */
         R handle(Unlock unlock);
 
-        /** Handles a copy of one entry. */
         R handle(Copy copy);
 
-        /** Handles a command with a guard. */
         R handle(Guarded guarded);
 
-        /** Handles a part of an upload. */
         R handle(StageChunks stageChunks);
 
-        /** Handles the end of an upload. */
         R handle(PutChunks putChunks);
 
-        /** Handles commands that take effect together. */
         R handle(Transaction transaction);
 
-        /** Handles a higher feature level. */
         R handle(RaiseLevel raiseLevel);
 
-        /** Handles a change of users and tokens. */
         R handle(Account account);
 
-        /** Handles a change of snapshots. */
         R handle(Snapshot snapshot);
 
-        /** Handles a change of the trash. */
         R handle(Trash trash);
 
-        /** Handles a command of a user. */
         R handle(As as);
     }
 
     /** What to do if the name exists. */
     enum IfExists {
-        /** Refuse with {@link ErrorCode#EEXIST}. */
+        /** Refuse with {@code ErrorCode.EEXIST}. */
         REFUSE,
         /** Return the existing entry unchanged if it has the same type; otherwise refuse with EEXIST. */
         KEEP
@@ -114,7 +94,7 @@ public sealed interface Command {
     enum RenameMode {
         /** Replace it as POSIX rename does: a file by a non-directory, an empty directory by a directory. */
         REPLACE,
-        /** Refuse with {@link ErrorCode#EEXIST}. */
+        /** Refuse with {@code ErrorCode.EEXIST}. */
         NOREPLACE,
         /** Swap the two; both must exist. */
         EXCHANGE,
@@ -155,7 +135,7 @@ public sealed interface Command {
      * Writes a file's whole content. Creates the file, or replaces its content and keeps its inode and attributes.
      *
      * @param path the file; symlinks are followed
-     * @param content up to {@link Limits#contentBytesMax()} bytes
+     * @param content up to {@code Limits.contentBytesMax()} bytes
      * @param attributes attributes to set in the same step; a size is refused with EINVAL
      * @param condition precondition, usually on content tags
      */
@@ -323,8 +303,8 @@ public sealed interface Command {
      *     random numbers
      * @param exclusive whether it conflicts with every other lock; a shared lock conflicts with exclusive ones only
      * @param infinite whether it covers everything below a directory too
-     * @param owner the owner as the caller describes it, up to {@link LockState#OWNER_BYTES_MAX} bytes of XML or text
-     * @param timeoutMillis in log time, 1 s to {@link LockState#TIMEOUT_MILLIS_MAX}
+     * @param owner the owner as the caller describes it, up to {@code LockState.OWNER_BYTES_MAX} bytes of XML or text
+     * @param timeoutMillis in log time, 1 s to {@code LockState.TIMEOUT_MILLIS_MAX}
      */
     record Lock(FilePath path, String token, boolean exclusive, boolean infinite, byte[] owner, long timeoutMillis)
             implements Command {
@@ -339,7 +319,7 @@ public sealed interface Command {
      *
      * @param path the locked entry, or one that the lock covers
      * @param token the lock's name
-     * @param timeoutMillis new timeout in log time, 1 s to {@link LockState#TIMEOUT_MILLIS_MAX}
+     * @param timeoutMillis new timeout in log time, 1 s to {@code LockState.TIMEOUT_MILLIS_MAX}
      */
     record RefreshLock(FilePath path, String token, long timeoutMillis) implements Command {
         @Override
@@ -382,7 +362,7 @@ public sealed interface Command {
      * Commands that take effect together or not at all. Each sees the changes of those before it. If one is refused,
      * nothing changes and the reply is that refusal; otherwise it is {@link Reply.Results}.
      *
-     * @param commands 1 to {@link Limits#batchItemsMax()} commands: those that a {@link Batch} may hold, and
+     * @param commands 1 to {@code Limits.batchItemsMax()} commands: those that a {@link Batch} may hold, and
      *     {@link PutChunks}
      */
     record Transaction(List<Command> commands) implements Command {
@@ -422,7 +402,7 @@ public sealed interface Command {
         }
     }
 
-    /** Changes users and tokens. Needs {@link FeatureLevel#FOURTH}. */
+    /** Changes users and tokens. */
     record Account(AccountChange change) implements Command {
         @Override
         public <R> R dispatch(Handler<R> handler) {
@@ -430,7 +410,7 @@ public sealed interface Command {
         }
     }
 
-    /** Changes the trash. Needs {@link FeatureLevel#EIGHTH}. */
+    /** Changes the trash. */
     record Trash(TrashChange change) implements Command {
         @Override
         public <R> R dispatch(Handler<R> handler) {
@@ -438,7 +418,7 @@ public sealed interface Command {
         }
     }
 
-    /** Changes the snapshots of a directory. Needs {@link FeatureLevel#FIFTH}. */
+    /** Changes the snapshots of a directory. */
     record Snapshot(SnapshotChange change) implements Command {
         @Override
         public <R> R dispatch(Handler<R> handler) {
@@ -448,7 +428,7 @@ public sealed interface Command {
 
     /**
      * A command with the rights of a user. Any other command is the system's: it may do everything while the cluster has no
-     * users, and then only housekeeping. Needs {@link FeatureLevel#FOURTH}.
+     * users, and then only housekeeping.
      *
      * @param caller who sends it
      * @param command any but housekeeping and another one with a caller

@@ -6,10 +6,10 @@ import java.util.Arrays;
  * Identifies a request, so that retries take effect once: the first reply is stored in replicated state and replayed.
  *
  * @param user the user; keys of different users are independent; empty without authentication. With a
- *     {@link Caller} the caller's name counts instead
+ *     {@code Caller} the caller's name counts instead
  * @param key 1 to 255 visible ASCII characters
  * @param fingerprint a hash of method, path and body; the same key with another fingerprint is
- *     {@link ErrorCode#EKEYREUSED}
+ *     {@code ErrorCode.EKEYREUSED}
  * @param client whose share of the stored keys this one counts towards: an address; empty for none. A retry from
  *     another client is the same request
  */

@@ -56,7 +56,7 @@ public interface NamespaceService {
 
     /**
      * Whether the cluster has users, as far as this node knows. Then every request needs a caller, and others are refused
-     * with {@link ErrorCode#EAUTH}.
+     * with {@code ErrorCode.EAUTH}.
      */
     boolean hasUsers();
 

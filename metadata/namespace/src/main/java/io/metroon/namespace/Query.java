@@ -8,64 +8,6 @@ import org.jspecify.annotations.Nullable;
 /** A read of the tree, answered from one consistent view. */
 public sealed interface Query {
 
-    /** Calls the handler's method for this kind of query. */
-    <R> R dispatch(Handler<R> handler);
-
-    /**
-     * One method for each kind of query: a new kind does not compile until it is handled.
-     *
-     * @param <R> the result
-     */
-    interface Handler<R> {
-        /** Handles a read of attributes. */
-        R handle(GetStat getStat);
-
-        /** Handles a read of a directory page. */
-        R handle(GetPage getPage);
-
-        /** Handles a read of a directory page as bytes. */
-        R handle(GetEncodedPage getPage);
-
-        /** Handles a read of a file. */
-        R handle(GetContent getContent);
-
-        /** Handles a question about permissions. */
-        R handle(CheckAccess checkAccess);
-
-        /** Handles a read of locks. */
-        R handle(GetLocks getLocks);
-
-        /** Handles a read of usage counts. */
-        R handle(GetUsage getUsage);
-
-        /** Handles a read of a list of chunks. */
-        R handle(GetExtent getExtent);
-
-        /** Handles a read of a directory's snapshots. */
-        R handle(GetSnapshots getSnapshots);
-
-        /** Handles a question for what only one snapshot holds. */
-        R handle(GetSnapshotCost getSnapshotCost);
-
-        /** Handles a read of the trash. */
-        R handle(GetTrash getTrash);
-
-        /** Handles a query of an earlier state. */
-        R handle(At at);
-
-        /** Handles a comparison of two states of a directory. */
-        R handle(GetDifferences getDifferences);
-
-        /** Handles a question for changes. */
-        R handle(GetChanges getChanges);
-
-        /** Handles a question about users and tokens. */
-        R handle(Account account);
-
-        /** Handles a query of a user. */
-        R handle(As as);
-    }
-
     /**
      * The attributes of one entry.
      *
@@ -73,12 +15,7 @@ public sealed interface Query {
      * @param follow whether to follow a symlink in the last component
      * @param mustBeDirectory whether to refuse anything but a directory with ENOTDIR
      */
-    record GetStat(FilePath path, boolean follow, boolean mustBeDirectory) implements Query, Operation {
-        @Override
-        public <R> R dispatch(Handler<R> handler) {
-            return handler.handle(this);
-        }
-    }
+    record GetStat(FilePath path, boolean follow, boolean mustBeDirectory) implements Query, Operation {}
 
     /**
      * One page of a directory in byte order of names. All pages of a listing show the same revision.
@@ -100,11 +37,6 @@ public sealed interface Query {
         public GetPage(FilePath path, int limit, @Nullable String cursor, @Nullable String glob) {
             this(path, limit, cursor, glob, null);
         }
-
-        @Override
-        public <R> R dispatch(Handler<R> handler) {
-            return handler.handle(this);
-        }
     }
 
     /**
@@ -113,12 +45,7 @@ public sealed interface Query {
      * @param page which page
      * @param format of its entries
      */
-    record GetEncodedPage(GetPage page, EntryFormat format) implements Query {
-        @Override
-        public <R> R dispatch(Handler<R> handler) {
-            return handler.handle(this);
-        }
-    }
+    record GetEncodedPage(GetPage page, EntryFormat format) implements Query {}
 
     /**
      * A file's attributes, and its bytes or the number of its chunked content. Symlinks are followed. ENODATA if
@@ -126,12 +53,7 @@ public sealed interface Query {
      *
      * @param path the file
      */
-    record GetContent(FilePath path) implements Query, Operation {
-        @Override
-        public <R> R dispatch(Handler<R> handler) {
-            return handler.handle(this);
-        }
-    }
+    record GetContent(FilePath path) implements Query, Operation {}
 
     /**
      * The attributes of an entry if the caller has these rights on it, EACCES otherwise.
@@ -139,12 +61,7 @@ public sealed interface Query {
      * @param path the entry; symlinks are followed
      * @param rights the sum of 4 to read, 2 to write, and 1 to execute a file or search a directory
      */
-    record CheckAccess(FilePath path, int rights) implements Query {
-        @Override
-        public <R> R dispatch(Handler<R> handler) {
-            return handler.handle(this);
-        }
-    }
+    record CheckAccess(FilePath path, int rights) implements Query {}
 
     /**
      * A page of the locks that cover an entry, and of those below it.
@@ -157,11 +74,6 @@ public sealed interface Query {
         public GetLocks(FilePath path) {
             this(path, 0);
         }
-
-        @Override
-        public <R> R dispatch(Handler<R> handler) {
-            return handler.handle(this);
-        }
     }
 
     /**
@@ -169,24 +81,14 @@ public sealed interface Query {
      *
      * @param path its directory; symlinks are followed
      */
-    record GetSnapshotCost(FilePath path, Name name) implements Query {
-        @Override
-        public <R> R dispatch(Handler<R> handler) {
-            return handler.handle(this);
-        }
-    }
+    record GetSnapshotCost(FilePath path, Name name) implements Query {}
 
     /**
      * A page of the caller's trash, oldest first; for superusers that of all users.
      *
      * @param after the last id of the previous page; 0 for the first
      */
-    record GetTrash(long after) implements Query {
-        @Override
-        public <R> R dispatch(Handler<R> handler) {
-            return handler.handle(this);
-        }
-    }
+    record GetTrash(long after) implements Query {}
 
     /**
      * A query of the state at a revision, which this node then holds for ten minutes. ESTALE unless it is the newest one, is held
@@ -205,20 +107,10 @@ public sealed interface Query {
                 throw new IllegalArgumentException("this query can't have a revision");
             }
         }
-
-        @Override
-        public <R> R dispatch(Handler<R> handler) {
-            return handler.handle(this);
-        }
     }
 
     /** The usage of the whole namespace, without the trash. */
-    record GetUsage() implements Query {
-        @Override
-        public <R> R dispatch(Handler<R> handler) {
-            return handler.handle(this);
-        }
-    }
+    record GetUsage() implements Query {}
 
     /**
      * Some of the chunks of a content. ESTALE once it is gone: replaced content stays for the retention of
@@ -227,24 +119,14 @@ public sealed interface Query {
      * @param number of the content, from {@link Reply.Chunked}
      * @param offset a byte offset that the reply covers, in its first or a later chunk
      */
-    record GetExtent(long number, long offset) implements Query {
-        @Override
-        public <R> R dispatch(Handler<R> handler) {
-            return handler.handle(this);
-        }
-    }
+    record GetExtent(long number, long offset) implements Query {}
 
     /**
      * The snapshots of a directory, by name. Their entries are below {@code .snapshot} in the directory, for all other queries.
      *
      * @param path the directory; symlinks are followed
      */
-    record GetSnapshots(FilePath path) implements Query {
-        @Override
-        public <R> R dispatch(Handler<R> handler) {
-            return handler.handle(this);
-        }
-    }
+    record GetSnapshots(FilePath path) implements Query {}
 
     /**
      * A page of what differs between two states of a directory. It takes time in proportion to the directories that have changed. All
@@ -261,12 +143,7 @@ public sealed interface Query {
             Name from,
             @Nullable Name to,
             int limit,
-            @Nullable String cursor) implements Query {
-        @Override
-        public <R> R dispatch(Handler<R> handler) {
-            return handler.handle(this);
-        }
-    }
+            @Nullable String cursor) implements Query {}
 
     /**
      * What has changed at and below a path. Each node remembers the newest changes. EACCES if the caller may not look there.
@@ -277,11 +154,6 @@ public sealed interface Query {
     record GetChanges(FilePath path, long after) implements Query {
         /** Asks only for the newest revision. */
         public static final long NOW = -1;
-
-        @Override
-        public <R> R dispatch(Handler<R> handler) {
-            return handler.handle(this);
-        }
     }
 
     /**
@@ -290,11 +162,6 @@ public sealed interface Query {
      * @param about what is asked
      */
     record Account(AccountQuery about) implements Query {
-        @Override
-        public <R> R dispatch(Handler<R> handler) {
-            return handler.handle(this);
-        }
-
         /** Whether only the system may ask it, also while there are users. */
         public boolean isOfSystem() {
             return about instanceof AccountQuery.Credentials;
@@ -314,11 +181,6 @@ public sealed interface Query {
             if (query instanceof As || (query instanceof Account account && account.isOfSystem())) {
                 throw new IllegalArgumentException("this query can't have a caller");
             }
-        }
-
-        @Override
-        public <R> R dispatch(Handler<R> handler) {
-            return handler.handle(this);
         }
     }
 }

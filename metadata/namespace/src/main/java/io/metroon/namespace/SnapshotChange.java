@@ -28,22 +28,16 @@ public sealed interface SnapshotChange {
      * @param <R> the result
      */
     interface Handler<R> {
-        /** Handles a new snapshot. */
         R handle(Create create);
 
-        /** Handles a new name, or another hold. */
         R handle(Alter alter);
 
-        /** Handles the end of a snapshot. */
         R handle(Delete delete);
 
-        /** Handles the return to a snapshot. */
         R handle(Rollback rollback);
 
-        /** Handles the return of one entry. */
         R handle(Restore restore);
 
-        /** Handles a new or changed schedule, or its end. */
         R handle(Schedule schedule);
     }
 
@@ -143,7 +137,7 @@ public sealed interface SnapshotChange {
     }
 
     /**
-     * Has snapshots taken regularly from now on, or ends that; the snapshots stay. See {@link SnapshotSchedule}.
+     * Has snapshots taken regularly from now on, or ends that; the snapshots stay. See {@code SnapshotSchedule}.
      *
      * @param everyMillis time from one to the next, a minute to a year; 0 to end the schedule
      * @param keep how many are kept, 1 to 1,000

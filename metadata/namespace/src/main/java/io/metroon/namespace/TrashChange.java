@@ -8,7 +8,7 @@ import io.metroon.namespace.model.TrashLimits;
  * Superusers reach those of all users. A token that is limited to a directory reaches none: EPERM.
  */
 public sealed interface TrashChange {
-    /** In place of the id of a {@link TrashItem}. */
+    /** In place of the id of a {@code TrashItem}. */
     long NO_ID = 0;
 
     /** Calls the handler's method for this kind of change. */
@@ -20,16 +20,12 @@ public sealed interface TrashChange {
      * @param <R> the result
      */
     interface Handler<R> {
-        /** Handles the return of a directory. */
         R handle(Undelete undelete);
 
-        /** Handles a final deletion. */
         R handle(Empty empty);
 
-        /** Handles new limits. */
         R handle(SetLimits setLimits);
 
-        /** Handles a lack of disk space. */
         R handle(MakeRoom makeRoom);
     }
 

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Finds some users or tokens without reading all, which it must without {@link Feature#INDEXES}. As thread-safe as its view. */
+/** Finds some users or tokens without reading all, which it must without {@code Feature.INDEXES}. As thread-safe as its view. */
 record AccountIndex(View view) {
     static List<RowKey> keys(User user) {
         return user.groups().stream()

@@ -5,7 +5,7 @@ import io.metroon.namespace.store.RowKey;
 import io.metroon.namespace.store.Table;
 import java.nio.charset.StandardCharsets;
 
-/** The rows of users and tokens. All but the first two are indexes, which need {@link Feature#INDEXES}. */
+/** The rows of users and tokens. All but the first two are indexes, which need {@code Feature.INDEXES}. */
 public interface AccountKey {
     /** The password and groups of a user. */
     record OfUser(String name) implements RowKey {

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  * runs, independently of the nodes' wall clocks: each command carries {@link #nowMillis} of the node that proposed it,
  * and the clock never goes back. So it is correct at every command, even after a long quiet period.
  *
- * <p>Without {@link Feature#LOG_CLOCK} it follows the time stamps of entries instead, by at most {@link #STEP_MILLIS_MAX}
+ * <p>Without {@code Feature.LOG_CLOCK} it follows the time stamps of entries instead, by at most {@link #STEP_MILLIS_MAX}
  * an entry, or {@link #CATCH_UP_MILLIS_MAX} for a {@link Command.Reclaim}.
  */
 final class LogClock {

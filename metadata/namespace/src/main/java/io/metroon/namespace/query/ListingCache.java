@@ -37,7 +37,7 @@ final class ListingCache {
     record Key(long directory, int limit, EntryFormat format) {}
 
     /**
-     * A page.
+     * The entries of a page.
      *
      * @param entries encoded
      * @param end the last name; absent if the directory has no more

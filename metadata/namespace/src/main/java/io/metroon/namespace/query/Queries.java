@@ -21,7 +21,7 @@ public final class Queries {
     private final ToLongFunction<NamespaceState> clockMillis;
     private final PinnedRevisions pinned;
     private final Listings listings;
-    private final RevisionReads past;
+    private final RevisionReads revisions;
 
     /** {@code clockMillis} gives the log clock, by which tokens expire. */
     public Queries(
@@ -31,7 +31,7 @@ public final class Queries {
         this.clockMillis = clockMillis;
         pinned = new PinnedRevisions(nanoTime);
         listings = new Listings(limits, pinned);
-        past = new RevisionReads(pinned, limits, this::answer);
+        revisions = new RevisionReads(pinned, limits, this::answer);
     }
 
     /** The answer from a state. A refusal may also be thrown. */
@@ -46,7 +46,7 @@ public final class Queries {
             return listings.answer(differences, principal, at);
         }
         if (query instanceof Query.At earlier) {
-            return past.answer(earlier, principal, at);
+            return revisions.answer(earlier, principal, at);
         }
         if (query instanceof Query.GetUsage) {
             Usage trash = new TrashView(at.view()).total().usage();

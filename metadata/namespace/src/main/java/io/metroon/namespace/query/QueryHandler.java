@@ -28,19 +28,41 @@ import java.util.List;
  * Answers queries from one view. A listing must fit into one page, otherwise it is refused with E2BIG; {@link Listings}
  * handles listings of several pages.
  */
-public record QueryHandler(VisibleTree tree, long revision, long clockMillis) implements Query.Handler<Reply> {
+public record QueryHandler(VisibleTree tree, long revision, long clockMillis) {
 
     /** The reply, or the refusal. */
     public Reply answer(Query query) {
         try {
-            return query.dispatch(this);
+            return dispatch(query);
         } catch (RefusedException e) {
             return Refusal.of(e);
         }
     }
 
-    @Override
-    public Reply handle(Query.GetStat getStat) {
+    private Reply dispatch(Query query) {
+        if (query instanceof Query.GetStat stat) {
+            return handle(stat);
+        } else if (query instanceof Query.GetContent content) {
+            return handle(content);
+        } else if (query instanceof Query.GetExtent extent) {
+            return tree.extent(extent.number(), extent.offset());
+        } else if (query instanceof Query.GetPage page) {
+            return handle(page);
+        } else if (query instanceof Query.CheckAccess check) {
+            return handle(check);
+        } else if (query instanceof Query.GetLocks locks) {
+            return handle(locks);
+        } else if (query instanceof Query.GetSnapshots snapshots) {
+            return handle(snapshots);
+        } else if (query instanceof Query.GetSnapshotCost cost) {
+            return handle(cost);
+        } else if (query instanceof Query.GetTrash trash) {
+            return new TrashView(tree.view()).page(tree.permissions(), trash.after());
+        }
+        throw new IllegalArgumentException(query + " needs a whole state");
+    }
+
+    private Reply handle(Query.GetStat getStat) {
         PathWalk.Found found = tree.find(getStat.path(), getStat.follow());
         if (getStat.mustBeDirectory()) {
             Checks.requireDirectory(found.place());
@@ -48,8 +70,7 @@ public record QueryHandler(VisibleTree tree, long revision, long clockMillis) im
         return new Reply.Stated(found.tree().stat(getStat.path(), found.inode()), false);
     }
 
-    @Override
-    public Reply handle(Query.GetContent getContent) {
+    private Reply handle(Query.GetContent getContent) {
         PathWalk.Found found = tree.find(getContent.path(), true);
         Checks.requireFile(found.place());
         Inode file = found.inode();
@@ -63,8 +84,7 @@ public record QueryHandler(VisibleTree tree, long revision, long clockMillis) im
                 : new Reply.Content(stat, found.tree().content(file));
     }
 
-    @Override
-    public Reply handle(Query.CheckAccess check) {
+    private Reply handle(Query.CheckAccess check) {
         PathWalk.Found found = tree.find(check.path(), true);
         Inode inode = found.inode();
         Token token = tree.principal().token();
@@ -79,13 +99,7 @@ public record QueryHandler(VisibleTree tree, long revision, long clockMillis) im
         return new Reply.Stated(found.tree().stat(check.path(), inode), false);
     }
 
-    @Override
-    public Reply handle(Query.GetExtent getExtent) {
-        return tree.extent(getExtent.number(), getExtent.offset());
-    }
-
-    @Override
-    public Reply handle(Query.GetPage getPage) {
+    private Reply handle(Query.GetPage getPage) {
         Page.requirePage(getPage);
         if (getPage.cursor() != null) {
             throw Checks.invalid("a listing inside a batch has one page and no cursor");
@@ -99,13 +113,7 @@ public record QueryHandler(VisibleTree tree, long revision, long clockMillis) im
         return new Reply.Listed(getPage.path(), revision, entries, null);
     }
 
-    @Override
-    public Reply handle(Query.GetEncodedPage getPage) {
-        throw new IllegalStateException("listings answer it");
-    }
-
-    @Override
-    public Reply handle(Query.GetLocks getLocks) {
+    private Reply handle(Query.GetLocks getLocks) {
         PathWalk.Found found = tree.find(getLocks.path(), true);
         LookupResult place = found.place();
         Checks.requireDentry(place);
@@ -115,8 +123,7 @@ public record QueryHandler(VisibleTree tree, long revision, long clockMillis) im
         return new LockPage(new LockView(tree, this::clockMillis), getLocks.after()).read(place, tree.permissions());
     }
 
-    @Override
-    public Reply handle(Query.GetSnapshots getSnapshots) {
+    private Reply handle(Query.GetSnapshots getSnapshots) {
         PathWalk.Found found = tree.findListable(getSnapshots.path());
         long directory = found.number();
         Long restoring = Restores.of(tree.view()).progress(directory);
@@ -126,48 +133,12 @@ public record QueryHandler(VisibleTree tree, long revision, long clockMillis) im
                         new Snapshots(tree.view()).of(directory), new Schedules(tree.view()).of(directory), restoring);
     }
 
-    @Override
-    public Reply handle(Query.GetSnapshotCost cost) {
+    private Reply handle(Query.GetSnapshotCost cost) {
         PathWalk.Found found = tree.findListable(cost.path());
         // The sum tells about entries that others may not see.
         found.tree().permissions().requireOwner(cost.path(), found.inode());
         return new SnapshotCost(
                         tree.view(), Snapshots.require(found, cost.name()).revision())
                 .count();
-    }
-
-    @Override
-    public Reply handle(Query.GetTrash getTrash) {
-        return new TrashView(tree.view()).page(tree.permissions(), getTrash.after());
-    }
-
-    @Override
-    public Reply handle(Query.At at) {
-        throw new IllegalStateException("the state is chosen before");
-    }
-
-    @Override
-    public Reply handle(Query.GetDifferences getDifferences) {
-        throw new IllegalStateException("a comparison needs a whole state");
-    }
-
-    @Override
-    public Reply handle(Query.As as) {
-        throw new IllegalStateException("the caller is set before");
-    }
-
-    @Override
-    public Reply handle(Query.Account account) {
-        throw new IllegalStateException("questions about users need a whole state");
-    }
-
-    @Override
-    public Reply handle(Query.GetChanges getChanges) {
-        throw new IllegalStateException("changes aren't part of a state");
-    }
-
-    @Override
-    public Reply handle(Query.GetUsage getUsage) {
-        throw Checks.invalid("the usage of an earlier revision is not available");
     }
 }

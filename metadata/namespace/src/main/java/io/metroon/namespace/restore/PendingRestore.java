@@ -41,7 +41,7 @@ record PendingRestore(
      * What changes while a restore is pending.
      *
      * @param entries how many were changed so far
-     * @param search the {@link SnapshotKey.Directory} at which the search for changed directories goes on; empty once it is over
+     * @param search the {@code SnapshotKey.Directory} at which the search for changed directories goes on; empty once it is over
      * @param scattered whether one of its directories was moved, perhaps out of the target
      */
     record Progress(long entries, byte[] search, boolean scattered) {}

@@ -11,7 +11,7 @@ import java.util.List;
 
 /**
  * The inode numbers that users see for the entries that a large restore copies. They are known from its command on, before any row is
- * written, and stay: the written inode keeps its own as {@link Inode#alias}.
+ * written, and stay: the written inode keeps its own as {@code Inode.alias}.
  *
  * <p>Each restore sets a range aside, above all ordinary numbers. The place of an entry in it is the internal number of its source. These
  * are dense also for restored inodes, so a restore of a restore needs no larger range. A source that was itself unwritten when the restore

@@ -32,7 +32,7 @@ final class RestoredView implements View {
     private final Set<Long> rolledBack = new HashSet<>();
 
     /**
-     * A view.
+     * Lays a restore over other rows.
      *
      * @param below the rows without this restore
      * @param snapshot those that it restores

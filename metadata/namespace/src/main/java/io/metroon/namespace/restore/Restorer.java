@@ -52,7 +52,7 @@ final class Restorer {
     private long bytes;
 
     /**
-     * A restorer.
+     * Restores from one snapshot.
      *
      * @param path for refusals
      * @param inPlace whether the entries get their own paths back

@@ -76,7 +76,7 @@ public final class Differences {
     private record Found(Difference difference, Inode inode) {}
 
     /**
-     * A comparison.
+     * Prepares one page of at most {@code limit} differences.
      *
      * @param current the current tree
      * @param path of the directory, as requested

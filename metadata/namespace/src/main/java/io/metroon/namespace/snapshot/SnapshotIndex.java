@@ -12,7 +12,7 @@ import java.util.List;
 
 /**
  * The directories that lead to snapshots, so that a delete finds those below it in one lookup. There is a {@link SnapshotKey.Branch} for
- * each directory but the root that has a snapshot at or below it. Needs {@link Feature#INDEXES}. Apply thread only.
+ * each directory but the root that has a snapshot at or below it. Needs {@code Feature.INDEXES}. Apply thread only.
  */
 record SnapshotIndex(Tree tree) {
     private Iterator<Row> branches(long directory) {

@@ -12,11 +12,7 @@ public final class SnapshotTree extends TreeView {
     private final long top;
     private final long revision;
 
-    /**
-     * A snapshot.
-     *
-     * @param top the directory
-     */
+    /** The snapshot of directory {@code top} with this revision. */
     public SnapshotTree(TreeView today, long top, long revision) {
         this(today, top, revision, today.overlay().entries(new SnapshotView(today.view(), revision), revision));
     }

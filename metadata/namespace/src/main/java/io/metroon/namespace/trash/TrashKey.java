@@ -21,7 +21,7 @@ interface TrashKey {
         }
     }
 
-    /** The {@link TrashItem}. */
+    /** The {@code TrashItem}. */
     record Item(long id) implements RowKey {
         @Override
         public Encoded encode() {
@@ -29,7 +29,7 @@ interface TrashKey {
         }
     }
 
-    /** The {@link TrashLimits}, unless they were never set. */
+    /** The {@code TrashLimits}, unless they were never set. */
     record Limits() implements RowKey {
         @Override
         public Encoded encode() {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A directory entry: the inode of a name. Most files and symlinks have their inode here, so that a listing reads one
- * range of rows; see {@link Feature#EMBEDDED_INODES}.
+ * range of rows; see {@code Feature.EMBEDDED_INODES}.
  *
  * @param inode the inode's number
  * @param type the inode's type, so that path lookups needn't read the inode

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param contentNumber the key of a CHUNKED file's content in {@link Table#EXTENT}, otherwise 0
  * @param bounds how long the paths below a directory are
  * @param holders whose snapshots need what is below a directory, apart from those at and above it
- * @param name of a directory; absent for the root, and for one that got it without {@link Feature#PATH_BOUNDS}
+ * @param name of a directory; absent for the root, and for one that got it without {@code Feature.PATH_BOUNDS}
  * @param alias the number that users see, if a large restore made the inode ; otherwise 0
  */
 public record Inode(

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The name {@code .snapshot} leads to the snapshots of a directory. There a relative symlink stays in its snapshot, while an absolute
  * one, and {@code ..} at the top, lead to the current tree.
  *
- * <p>Follows at most {@link Limits#linksFollowedMax()} symlinks. Without {@link Feature#PATH_BOUNDS} entries can get
+ * <p>Follows at most {@link Limits#linksFollowedMax()} symlinks. Without {@code Feature.PATH_BOUNDS} entries can get
  * deeper than {@link FilePath#DEPTH_MAX}; such entries are reachable only through a symlink, or after a move.
  */
 public final class PathWalk {

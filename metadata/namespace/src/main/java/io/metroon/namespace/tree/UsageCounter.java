@@ -7,7 +7,7 @@ import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.store.Rows;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the inodes and their bytes in {@link Usage}. A deleted directory and its entries count until they are freed. */
+/** Counts the inodes and their bytes in {@code Usage}. A deleted directory and its entries count until they are freed. */
 public record UsageCounter(Rows rows) implements TreeObserver {
     /** Refuses a sum of sizes above 63 bits with ENOSPC, except for a restore that has taken effect already. */
     static void requireCountable(Tree tree, long growth) {

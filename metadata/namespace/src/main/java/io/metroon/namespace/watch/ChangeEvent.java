@@ -40,7 +40,7 @@ record ChangeEvent(
             return directory == null ? 0 : directory.pathBytes() + name.length + 1;
         }
 
-        /** Its path; null if that exceeds the limits, as it can without {@link Feature#PATH_BOUNDS}. */
+        /** Its path; null if that exceeds the limits, as it can without {@code Feature.PATH_BOUNDS}. */
         @Nullable FilePath path() {
             Name[] names = new Name[depth()];
             if (directory != null) {

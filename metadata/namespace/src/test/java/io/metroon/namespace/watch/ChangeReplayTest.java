@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Random commands, and watchers who keep a copy of a part of the tree with nothing but the changes they are told, as
- * {@code docs/http-api.md} says. They lag behind. When they have caught up, the copy equals the tree. To repeat one seed:
+ * {@code docs/watching.md} says. They lag behind. When they have caught up, the copy equals the tree. To repeat one seed:
  * {@code -Dnamespace.seed=N}.
  */
 class ChangeReplayTest {
