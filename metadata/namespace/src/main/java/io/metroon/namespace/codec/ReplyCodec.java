@@ -170,7 +170,7 @@ public final class ReplyCodec {
     private static void writeLocked(ByteWriter bytes, Reply.Locked locked) {
         writeStat(bytes, locked.stat());
         LockState lock = locked.lock();
-        writePath(bytes, lock.path());
+        lock.path().write(bytes);
         bytes.int64(lock.inode()).string(lock.token()).bool(lock.exclusive()).bool(lock.infinite());
         bytes.bytes(lock.owner()).int64(lock.timeoutMillis()).int64(lock.remainingMillis());
         bytes.int64(lock.fence()).bool(locked.created());
@@ -178,7 +178,7 @@ public final class ReplyCodec {
 
     private static LockState readLock(ByteReader in) {
         return new LockState(
-                readPath(in),
+                FilePath.read(in),
                 in.int64(),
                 in.string(),
                 in.bool(),
@@ -197,7 +197,7 @@ public final class ReplyCodec {
         }
         bytes.bool(refusal.path() != null);
         if (refusal.path() != null) {
-            writePath(bytes, refusal.path());
+            refusal.path().write(bytes);
         }
         bytes.bool(refusal.precondition());
     }
@@ -205,26 +205,12 @@ public final class ReplyCodec {
     private static Refusal readRefusal(ByteReader in, boolean worded) {
         ErrorCode code = ErrorCode.valueOf(in.string());
         String detail = worded ? in.string() : "";
-        FilePath path = in.bool() ? readPath(in) : null;
+        FilePath path = in.bool() ? FilePath.read(in) : null;
         return new Refusal(code, worded ? detail : code.sentence(path), path, in.bool());
     }
 
-    private static void writePath(ByteWriter bytes, FilePath path) {
-        bytes.int16(path.names().size());
-        path.names().forEach(name -> bytes.int8(name.length()).raw(name.bytes()));
-    }
-
-    private static FilePath readPath(ByteReader in) {
-        int count = in.int16();
-        List<Name> names = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            names.add(Name.of(in.raw(in.int8())));
-        }
-        return new FilePath(names);
-    }
-
     private static void writeStat(ByteWriter bytes, Stat stat) {
-        writePath(bytes, stat.path());
+        stat.path().write(bytes);
         bytes.int64(stat.inode()).int8(stat.type().code()).int64(stat.size()).int16(stat.mode());
         bytes.string(stat.owner()).string(stat.group());
         bytes.int64(stat.atimeNanos()).int64(stat.mtimeNanos()).int64(stat.ctimeNanos());
@@ -237,7 +223,7 @@ public final class ReplyCodec {
 
     private static Stat readStat(ByteReader in) {
         return new Stat(
-                readPath(in),
+                FilePath.read(in),
                 in.int64(),
                 EntryType.ofCode(in.int8()),
                 in.int64(),
@@ -277,7 +263,7 @@ public final class ReplyCodec {
     }
 
     private static void writeListed(ByteWriter bytes, Reply.Listed listed) {
-        writePath(bytes, listed.path());
+        listed.path().write(bytes);
         bytes.int64(listed.revision()).int32(listed.entries().size());
         listed.entries().forEach(entry -> {
             bytes.int8(entry.name().length()).raw(entry.name().bytes());
@@ -287,7 +273,7 @@ public final class ReplyCodec {
     }
 
     private static Reply.Listed readListed(ByteReader in) {
-        FilePath path = readPath(in);
+        FilePath path = FilePath.read(in);
         long revision = in.int64();
         int count = in.int32();
         List<Reply.Entry> entries = new ArrayList<>();
