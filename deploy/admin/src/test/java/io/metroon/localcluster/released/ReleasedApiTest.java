@@ -10,6 +10,7 @@ import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
 import japicmp.util.ModifierHelper;
 import java.io.InputStream;
+import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,9 +19,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import javassist.CtMethod;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,13 +65,33 @@ class ReleasedApiTest {
                     .flatMap(List::stream)
                     .filter(member -> ModifierHelper.matchesModifierLevel(member, AccessModifier.PROTECTED))
                     .map(member -> member);
-            Stream.of(members, type.getInterfaces().stream(), Stream.of(type, type.getSuperclass()))
+            // No program can name a superclass that is not public. Its public methods are checked below.
+            Stream<JApiCompatibility> superclass = Stream.of(type.getSuperclass())
+                    .filter(parent -> parent.getOldSuperclass()
+                            .map(old -> Modifier.isPublic(old.getModifiers()))
+                            .orElse(true))
+                    .map(parent -> parent);
+            Stream.of(members, type.getInterfaces().stream(), Stream.of(type), superclass)
                     .<JApiCompatibility>flatMap(parts -> parts)
                     .filter(part -> part.getCompatibilityChanges().stream()
                             .anyMatch(change -> !change.isBinaryCompatible() || !change.isSourceCompatible()))
                     .forEach(part -> broken.add(type.getFullyQualifiedName() + ": " + part));
+            if (type.getOldClass().isPresent() && type.getNewClass().isPresent()) {
+                Set<String> lost = publicMethods(type.getOldClass().get().getDeclaredMethods());
+                lost.removeAll(publicMethods(type.getNewClass().get().getDeclaredMethods()));
+                lost.removeAll(publicMethods(type.getNewClass().get().getMethods()));
+                lost.forEach(method -> broken.add(type.getFullyQualifiedName() + ": " + method));
+            }
         }
         assertThat(broken).isEmpty();
+    }
+
+    /** Also the synthetic ones, which japicmp ignores: javac makes one for each method of a superclass that is not public. */
+    private static Set<String> publicMethods(CtMethod[] methods) {
+        return Stream.of(methods)
+                .filter(method -> Modifier.isPublic(method.getModifiers()))
+                .map(method -> method.getName() + method.getSignature())
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private Map<String, byte[]> sameClassesOfThisBuild(Path recorded) throws Exception {
