@@ -1,5 +1,6 @@
 package io.metroon.client;
 
+import com.google.protobuf.WireFormat;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -7,8 +8,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Reads a message in the format of protobuf, field by field. For a page it takes half the time of {@code CodedInputStream}, which
- * makes a string of each owner and group, although most are those of the entry before. Not thread-safe.
+ * Reads a message in the format of protobuf, field by field. For a page it takes half the time of the generated classes, which
+ * make a string of each owner and group, although most are those of the entry before. It also spares a command that only reads the time
+ * to load them: the callers use only their constants. Not thread-safe.
  *
  * <p>All methods throw an {@link UnavailableException} if the message is malformed.
  */
@@ -111,10 +113,10 @@ final class MessageReader {
     /** Skips the value of a field that this client doesn't know. */
     void skip() {
         switch (type) {
-            case 0 -> number();
-            case 1 -> pass(Long.BYTES);
-            case 2 -> pass(number());
-            case 5 -> pass(Integer.BYTES);
+            case WireFormat.WIRETYPE_VARINT -> number();
+            case WireFormat.WIRETYPE_FIXED64 -> pass(Long.BYTES);
+            case WireFormat.WIRETYPE_LENGTH_DELIMITED -> pass(number());
+            case WireFormat.WIRETYPE_FIXED32 -> pass(Integer.BYTES);
             default -> throw malformed();
         }
     }

@@ -1,209 +1,163 @@
 package io.metroon.client;
 
-import com.google.protobuf.CodedOutputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.metroon.client.wire.AttributesMessage;
+import io.metroon.client.wire.BatchMessage;
+import io.metroon.client.wire.CreateMessage;
+import io.metroon.client.wire.DeleteMessage;
+import io.metroon.client.wire.GetStatMessage;
+import io.metroon.client.wire.OperationMessage;
+import io.metroon.client.wire.PatchMessage;
+import io.metroon.client.wire.RenameMessage;
+import io.metroon.client.wire.TypeMessage;
+import io.metroon.client.wire.WriteMessage;
+import io.metroon.client.wire.XattrMessage;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Renders the operations of a batch as messages of {@code metroon.proto}, whose field numbers are used here. Each method
- * returns the field of the {@code OperationMessage} that contains the operation. Values that are the default are left
- * out.
- */
-final class OperationProtobuf implements Operation.Handler<byte[]> {
-    private static final int BYTES_TYPICAL = 128;
-    private static final long NANOS_PER_SECOND = 1_000_000_000L;
+/** Renders the operations of a batch as messages of {@code metroon.proto}. */
+final class OperationProtobuf implements Operation.Handler<OperationMessage.Builder> {
     private static final OperationProtobuf RENDERER = new OperationProtobuf();
 
     private OperationProtobuf() {}
 
-    /** Writes fields to memory, which can't fail. */
-    private interface Fields {
-        void writeTo(CodedOutputStream out) throws IOException;
-    }
-
-    private static byte[] message(Fields fields) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(BYTES_TYPICAL);
-        CodedOutputStream out = CodedOutputStream.newInstance(bytes, BYTES_TYPICAL);
-        try {
-            fields.writeTo(out);
-            out.flush();
-        } catch (IOException impossibleInMemory) {
-            throw new UncheckedIOException(impossibleInMemory);
-        }
-        return bytes.toByteArray();
-    }
-
-    private static byte[] field(int number, Fields fields) {
-        return message(out -> out.writeByteArray(number, message(fields)));
-    }
-
     /**
-     * The body of {@code POST /v1/batch}, a {@code BatchMessage}.
+     * The body of {@code POST /v1/batch}.
      *
      * @throws ArithmeticException if a time is not between 1677 and 2262, which only JSON can express
      */
     static byte[] batch(List<Operation> operations) {
-        return message(out -> {
-            for (Operation operation : operations) {
-                out.writeByteArray(1, operation.dispatch(RENDERER));
-            }
-        });
+        BatchMessage.Builder batch = BatchMessage.newBuilder();
+        operations.forEach(operation -> batch.addOperations(operation.dispatch(RENDERER)));
+        return batch.build().toByteArray();
     }
 
     @Override
-    public byte[] create(Operation.Create create) {
-        return field(2, out -> {
-            out.writeByteArray(1, create.path().toBytes());
-            word(out, 2, type(create.type()));
-            if (create.type() == EntryType.SYMLINK) {
-                out.writeByteArray(3, create.target().bytes());
-            }
-            flag(out, 4, create.parents());
-            flag(out, 5, create.existsOk());
-            attributes(out, 6, create.attributes());
-            demand(out, 7, create.precondition());
-        });
+    public OperationMessage.Builder create(Operation.Create create) {
+        CreateMessage.Builder message = CreateMessage.newBuilder()
+                .setPath(bytes(create.path()))
+                .setType(type(create.type()))
+                .setParents(create.parents())
+                .setExistsOk(create.existsOk());
+        if (create.type() == EntryType.SYMLINK) {
+            message.setTarget(bytes(create.target()));
+        }
+        set(attributes(create.attributes()), message::setAttributes);
+        set(create.precondition().ifMatch(), message::setIfMatch);
+        set(create.precondition().ifNoneMatch(), message::setIfNoneMatch);
+        return OperationMessage.newBuilder().setCreate(message);
     }
 
     @Override
-    public byte[] putContent(Operation.PutContent put) {
-        return field(3, out -> {
-            out.writeByteArray(1, put.path().toBytes());
-            if (put.content().length() > 0) {
-                out.writeByteArray(2, put.content().bytes());
-            }
-            attributes(out, 3, put.attributes());
-            demand(out, 4, put.precondition());
-        });
+    public OperationMessage.Builder putContent(Operation.PutContent put) {
+        WriteMessage.Builder message =
+                WriteMessage.newBuilder().setPath(bytes(put.path())).setContent(bytes(put.content()));
+        set(attributes(put.attributes()), message::setAttributes);
+        set(put.precondition().ifMatch(), message::setIfMatch);
+        set(put.precondition().ifNoneMatch(), message::setIfNoneMatch);
+        return OperationMessage.newBuilder().setWrite(message);
     }
 
     @Override
-    public byte[] setAttributes(Operation.SetAttributes set) {
-        return field(4, out -> {
-            out.writeByteArray(1, set.path().toBytes());
-            flag(out, 2, !set.follow());
-            attributes(out, 3, set.attributes());
-            demand(out, 4, set.precondition());
-        });
+    public OperationMessage.Builder setAttributes(Operation.SetAttributes patch) {
+        PatchMessage.Builder message =
+                PatchMessage.newBuilder().setPath(bytes(patch.path())).setNoFollow(!patch.follow());
+        set(attributes(patch.attributes()), message::setAttributes);
+        set(patch.precondition().ifMatch(), message::setIfMatch);
+        set(patch.precondition().ifNoneMatch(), message::setIfNoneMatch);
+        return OperationMessage.newBuilder().setPatch(message);
     }
 
     @Override
-    public byte[] delete(Operation.Delete delete) {
-        return field(5, out -> {
-            out.writeByteArray(1, delete.path().toBytes());
-            flag(out, 2, delete.recursive());
-            demand(out, 3, delete.precondition());
-        });
+    public OperationMessage.Builder delete(Operation.Delete delete) {
+        DeleteMessage.Builder message =
+                DeleteMessage.newBuilder().setPath(bytes(delete.path())).setRecursive(delete.recursive());
+        set(delete.precondition().ifMatch(), message::setIfMatch);
+        set(delete.precondition().ifNoneMatch(), message::setIfNoneMatch);
+        return OperationMessage.newBuilder().setDelete(message);
     }
 
     @Override
-    public byte[] rename(Operation.Rename rename) {
-        return field(6, out -> {
-            out.writeByteArray(1, rename.path().toBytes());
-            out.writeByteArray(2, rename.to().toBytes());
-            word(out, 3, mode(rename.mode()));
-            if (rename.fromVersion() >= 0) {
-                out.writeUInt64(4, rename.fromVersion());
-            }
-            if (rename.toVersion() >= 0) {
-                out.writeUInt64(5, rename.toVersion());
-            }
-        });
+    public OperationMessage.Builder rename(Operation.Rename rename) {
+        RenameMessage.Builder message = RenameMessage.newBuilder()
+                .setFrom(bytes(rename.path()))
+                .setTo(bytes(rename.to()))
+                .setMode(mode(rename.mode()));
+        if (rename.fromVersion() >= 0) {
+            message.setFromVersion(rename.fromVersion());
+        }
+        if (rename.toVersion() >= 0) {
+            message.setToVersion(rename.toVersion());
+        }
+        return OperationMessage.newBuilder().setRename(message);
     }
 
     @Override
-    public byte[] getStat(Operation.GetStat get) {
-        return field(7, out -> {
-            out.writeByteArray(1, get.path().toBytes());
-            flag(out, 2, !get.follow());
+    public OperationMessage.Builder getStat(Operation.GetStat get) {
+        return OperationMessage.newBuilder()
+                .setStat(GetStatMessage.newBuilder().setPath(bytes(get.path())).setNoFollow(!get.follow()));
+    }
+
+    /** Absent if there are none. */
+    private static @Nullable AttributesMessage attributes(Attributes attributes) {
+        if (attributes.equals(Attributes.NONE)) {
+            return null;
+        }
+        AttributesMessage.Builder message = AttributesMessage.newBuilder();
+        set(attributes.mode(), message::setMode);
+        set(attributes.owner(), message::setOwner);
+        set(attributes.group(), message::setGroup);
+        set(attributes.atime(), time -> message.setAtime(nanos(time)));
+        set(attributes.mtime(), time -> message.setMtime(nanos(time)));
+        set(attributes.size(), message::setSize);
+        attributes.xattrs().forEach((name, setting) -> {
+            XattrMessage.Builder xattr = XattrMessage.newBuilder().setName(name);
+            set(setting.value(), value -> xattr.setValue(bytes(value)));
+            message.addXattrs(xattr);
         });
-    }
-
-    private static void attributes(CodedOutputStream out, int number, Attributes attributes) throws IOException {
-        if (!attributes.equals(Attributes.NONE)) {
-            out.writeByteArray(number, message(to -> members(to, attributes)));
-        }
-    }
-
-    private static void members(CodedOutputStream out, Attributes attributes) throws IOException {
-        if (attributes.mode() != null) {
-            out.writeUInt32(1, attributes.mode());
-        }
-        text(out, 2, attributes.owner());
-        text(out, 3, attributes.group());
-        time(out, 4, attributes.atime());
-        time(out, 5, attributes.mtime());
-        if (attributes.size() != null) {
-            out.writeUInt64(6, attributes.size());
-        }
-        for (Map.Entry<String, Attributes.Setting> xattr : attributes.xattrs().entrySet()) {
-            out.writeByteArray(7, xattr(xattr.getKey(), xattr.getValue().value()));
-        }
-        Attributes.Setting layout = attributes.layout();
-        if (layout != null && layout.value() != null) {
-            out.writeByteArray(8, layout.value().bytes());
-        } else if (layout != null) {
-            out.writeBool(9, true);
-        }
-    }
-
-    private static byte[] xattr(String name, @Nullable Octets value) {
-        return message(out -> {
-            out.writeString(1, name);
-            if (value != null) {
-                out.writeByteArray(2, value.bytes());
-            }
+        set(attributes.layout(), layout -> {
+            message.setRemoveLayout(layout.value() == null);
+            set(layout.value(), value -> message.setLayout(bytes(value)));
         });
+        return message.build();
     }
 
-    private static void demand(CodedOutputStream out, int number, Precondition precondition) throws IOException {
-        text(out, number, precondition.ifMatch());
-        text(out, number + 1, precondition.ifNoneMatch());
-    }
-
-    private static void flag(CodedOutputStream out, int number, boolean value) throws IOException {
-        if (value) {
-            out.writeBool(number, true);
+    private static <T> void set(@Nullable T value, Consumer<T> field) {
+        if (value != null) {
+            field.accept(value);
         }
     }
 
-    private static void word(CodedOutputStream out, int number, int value) throws IOException {
-        if (value > 0) {
-            out.writeEnum(number, value);
-        }
-    }
-
-    private static int type(EntryType type) {
+    private static TypeMessage type(EntryType type) {
         return switch (type) {
-            case FILE -> 0;
-            case DIRECTORY -> 1;
-            case SYMLINK -> 2;
+            case FILE -> TypeMessage.FILE;
+            case DIRECTORY -> TypeMessage.DIRECTORY;
+            case SYMLINK -> TypeMessage.SYMLINK;
         };
     }
 
-    private static int mode(RenameMode mode) {
+    private static RenameMessage.Mode mode(RenameMode mode) {
         return switch (mode) {
-            case NOREPLACE -> 0;
-            case REPLACE -> 1;
-            case EXCHANGE -> 2;
+            case NOREPLACE -> RenameMessage.Mode.NOREPLACE;
+            case REPLACE -> RenameMessage.Mode.REPLACE;
+            case EXCHANGE -> RenameMessage.Mode.EXCHANGE;
         };
     }
 
-    private static void text(CodedOutputStream out, int number, @Nullable String text) throws IOException {
-        if (text != null) {
-            out.writeString(number, text);
-        }
+    private static long nanos(Instant time) {
+        return Duration.ofSeconds(time.getEpochSecond(), time.getNano()).toNanos();
     }
 
-    private static void time(CodedOutputStream out, int number, @Nullable Instant time) throws IOException {
-        if (time != null) {
-            long seconds = Math.multiplyExact(time.getEpochSecond(), NANOS_PER_SECOND);
-            out.writeSFixed64(number, Math.addExact(seconds, time.getNano()));
-        }
+    private static ByteString bytes(MetroonPath path) {
+        return UnsafeByteOperations.unsafeWrap(path.toBytes());
+    }
+
+    // Without a copy: octets never change.
+    private static ByteString bytes(Octets octets) {
+        return UnsafeByteOperations.unsafeWrap(octets.bytes());
     }
 }

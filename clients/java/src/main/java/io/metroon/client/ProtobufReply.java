@@ -1,11 +1,14 @@
 package io.metroon.client;
 
+import io.metroon.client.wire.ProblemMessage;
+import io.metroon.client.wire.ResultMessage;
+import io.metroon.client.wire.ResultsMessage;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A body in protobuf: one of the messages of {@code metroon.proto}, whose field numbers are used here.
+ * A body in protobuf: one of the messages of {@code metroon.proto}.
  *
  * @param message the encoded message; empty for none
  */
@@ -28,7 +31,7 @@ record ProtobufReply(byte[] message) implements ReplyBody {
         MessageReader in = new MessageReader(message);
         try {
             for (int field = in.next(); field != 0; field = in.next()) {
-                if (field == 2) {
+                if (field == ResultsMessage.RESULTS_FIELD_NUMBER) {
                     results.add(result(in));
                 } else {
                     in.skip();
@@ -47,9 +50,9 @@ record ProtobufReply(byte[] message) implements ReplyBody {
         int outer = in.enter();
         for (int field = in.next(); field != 0; field = in.next()) {
             switch (field) {
-                case 1 -> status = (int) in.number();
-                case 2 -> replayed = in.number() != 0;
-                case 3, 6 -> content = in.bytes(); // a stat or a problem
+                case ResultMessage.STATUS_FIELD_NUMBER -> status = (int) in.number();
+                case ResultMessage.REPLAYED_FIELD_NUMBER -> replayed = in.number() != 0;
+                case ResultMessage.STAT_FIELD_NUMBER, ResultMessage.PROBLEM_FIELD_NUMBER -> content = in.bytes();
                 default -> in.skip();
             }
         }
@@ -65,9 +68,9 @@ record ProtobufReply(byte[] message) implements ReplyBody {
         MessageReader in = new MessageReader(message);
         for (int field = in.next(); field != 0; field = in.next()) {
             switch (field) {
-                case 1 -> code = in.text("");
-                case 2 -> detail = in.text("");
-                case 3 -> path = MetroonPath.ofBytes(in.bytes());
+                case ProblemMessage.CODE_FIELD_NUMBER -> code = in.text("");
+                case ProblemMessage.DETAIL_FIELD_NUMBER -> detail = in.text("");
+                case ProblemMessage.PATH_FIELD_NUMBER -> path = MetroonPath.ofBytes(in.bytes());
                 default -> in.skip();
             }
         }

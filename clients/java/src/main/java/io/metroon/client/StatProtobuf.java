@@ -1,5 +1,9 @@
 package io.metroon.client;
 
+import io.metroon.client.wire.PageMessage;
+import io.metroon.client.wire.StatMessage;
+import io.metroon.client.wire.TypeMessage;
+import io.metroon.client.wire.XattrMessage;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -9,12 +13,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads stats and pages from the messages of {@code metroon.proto}, whose field numbers are used here. Holds the fields
+ * Reads stats and pages from the messages of {@code metroon.proto}. Holds the fields
  * of one entry at a time; entries of a page share equal times and names of owners. Not thread-safe.
  */
 final class StatProtobuf {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
-    private static final EntryType[] TYPES = {EntryType.FILE, EntryType.DIRECTORY, EntryType.SYMLINK};
 
     private final MessageReader in;
     private byte[] name = {};
@@ -59,13 +62,13 @@ final class StatProtobuf {
         String cursor = null;
         for (int field = in.next(); field != 0; field = in.next()) {
             switch (field) {
-                case 1 -> {
+                case PageMessage.PATH_FIELD_NUMBER -> {
                     directory = MetroonPath.ofBytes(in.bytes());
                     beginning = directory.beginningOfEntries();
                 }
-                case 2 -> revision = in.number();
-                case 3 -> entries.add(entry(beginning));
-                case 4 -> cursor = in.text("");
+                case PageMessage.REVISION_FIELD_NUMBER -> revision = in.number();
+                case PageMessage.ENTRIES_FIELD_NUMBER -> entries.add(entry(beginning));
+                case PageMessage.CURSOR_FIELD_NUMBER -> cursor = in.text("");
                 default -> in.skip();
             }
         }
@@ -101,14 +104,21 @@ final class StatProtobuf {
         layout = null;
     }
 
+    private EntryType type() {
+        return switch (type) {
+            case TypeMessage.FILE_VALUE -> EntryType.FILE;
+            case TypeMessage.DIRECTORY_VALUE -> EntryType.DIRECTORY;
+            case TypeMessage.SYMLINK_VALUE -> EntryType.SYMLINK;
+            default ->
+                throw new UnavailableException("the server sent an entry type this client does not know: " + type);
+        };
+    }
+
     private Stat stat(MetroonPath of) {
-        if (type < 0 || type >= TYPES.length) {
-            throw new UnavailableException("the server sent an entry type this client does not know: " + type);
-        }
         return new Stat(
                 of,
                 inode,
-                TYPES[type],
+                type(),
                 size,
                 mode,
                 owner,
@@ -128,24 +138,24 @@ final class StatProtobuf {
     private void readFields() {
         for (int field = in.next(); field != 0; field = in.next()) {
             switch (field) {
-                case 1 -> name = in.bytes();
-                case 2 -> path = in.bytes();
-                case 3 -> inode = in.number();
-                case 4 -> type = (int) in.number();
-                case 5 -> size = in.number();
-                case 6 -> mode = (int) in.number();
-                case 7 -> owner = recentOwner = in.text(recentOwner);
-                case 8 -> group = recentGroup = in.text(recentGroup);
-                case 9 -> atime = time(in.int64());
-                case 10 -> mtime = time(in.int64());
-                case 11 -> ctime = time(in.int64());
-                case 12 -> version = in.number();
-                case 13 -> contentVersion = in.number();
-                case 14 -> nlink = (int) in.number();
-                case 15 -> contentAbsent = in.number() != 0;
-                case 16 -> target = Octets.owned(in.bytes());
-                case 17 -> readXattr();
-                case 18 -> layout = Octets.owned(in.bytes());
+                case StatMessage.NAME_FIELD_NUMBER -> name = in.bytes();
+                case StatMessage.PATH_FIELD_NUMBER -> path = in.bytes();
+                case StatMessage.INODE_FIELD_NUMBER -> inode = in.number();
+                case StatMessage.TYPE_FIELD_NUMBER -> type = (int) in.number();
+                case StatMessage.SIZE_FIELD_NUMBER -> size = in.number();
+                case StatMessage.MODE_FIELD_NUMBER -> mode = (int) in.number();
+                case StatMessage.OWNER_FIELD_NUMBER -> owner = recentOwner = in.text(recentOwner);
+                case StatMessage.GROUP_FIELD_NUMBER -> group = recentGroup = in.text(recentGroup);
+                case StatMessage.ATIME_FIELD_NUMBER -> atime = time(in.int64());
+                case StatMessage.MTIME_FIELD_NUMBER -> mtime = time(in.int64());
+                case StatMessage.CTIME_FIELD_NUMBER -> ctime = time(in.int64());
+                case StatMessage.VERSION_FIELD_NUMBER -> version = in.number();
+                case StatMessage.CONTENT_VERSION_FIELD_NUMBER -> contentVersion = in.number();
+                case StatMessage.NLINK_FIELD_NUMBER -> nlink = (int) in.number();
+                case StatMessage.CONTENT_ABSENT_FIELD_NUMBER -> contentAbsent = in.number() != 0;
+                case StatMessage.TARGET_FIELD_NUMBER -> target = Octets.owned(in.bytes());
+                case StatMessage.XATTRS_FIELD_NUMBER -> readXattr();
+                case StatMessage.LAYOUT_FIELD_NUMBER -> layout = Octets.owned(in.bytes());
                 default -> in.skip();
             }
         }
@@ -166,8 +176,8 @@ final class StatProtobuf {
         int outer = in.enter();
         for (int field = in.next(); field != 0; field = in.next()) {
             switch (field) {
-                case 1 -> key = in.text("");
-                case 2 -> value = Octets.owned(in.bytes());
+                case XattrMessage.NAME_FIELD_NUMBER -> key = in.text("");
+                case XattrMessage.VALUE_FIELD_NUMBER -> value = Octets.owned(in.bytes());
                 default -> in.skip();
             }
         }

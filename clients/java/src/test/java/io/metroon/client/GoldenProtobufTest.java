@@ -4,10 +4,12 @@ import static io.metroon.client.GoldenJsonTest.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.CodedInputStream;
+import io.metroon.client.wire.BatchMessage;
+import io.metroon.client.wire.OperationMessage;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,8 +18,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the gateway says in protobuf is for the client the same as what it says in JSON. */
 class GoldenProtobufTest {
-    private static final int LIST = 8;
-    private static final int READ = 9;
 
     @ParameterizedTest
     @ValueSource(strings = {"directory", "file", "patched", "symlink", "absent", "bytes", "renamed"})
@@ -60,31 +60,27 @@ class GoldenProtobufTest {
 
     @Test
     void batches_areRenderedAsTheGatewayKnowsThem() throws IOException {
-        List<byte[]> known = new ArrayList<>();
-        for (byte[] operation : operations(GoldenJsonTest.golden("batch.request.pb"))) {
-            int kind = operation[0] >>> 3;
-            if (kind != LIST && kind != READ) {
-                known.add(unkeyed(operation));
+        BatchMessage.Builder known = BatchMessage.newBuilder();
+        for (OperationMessage operation : BatchMessage.parseFrom(GoldenJsonTest.golden("batch.request.pb"))
+                .getOperationsList()) {
+            if (!operation.hasList() && !operation.hasRead()) {
+                // The client sends one key for the whole request.
+                known.addOperations(operation.toBuilder().clearKey());
             }
         }
 
-        assertThat(operations(OperationProtobuf.batch(GoldenJsonTest.operations())))
-                .containsExactlyElementsOf(known);
+        assertThat(BatchMessage.parseFrom(OperationProtobuf.batch(GoldenJsonTest.operations())))
+                .isEqualTo(known.build());
     }
 
-    /** Without the key, which the client sends for the whole request. */
-    private static byte[] unkeyed(byte[] operation) {
-        boolean keyed = operation[0] >>> 3 == 1;
-        return keyed ? Arrays.copyOfRange(operation, 2 + operation[1], operation.length) : operation;
-    }
+    /** The client has a copy, since only the file can tell protoc the package, and client and server share no class. */
+    @Test
+    void theMessages_areThoseOfTheGateway() throws IOException {
+        Path file = Path.of("src/main/protobuf/metroon.proto");
 
-    private static List<byte[]> operations(byte[] batch) throws IOException {
-        List<byte[]> operations = new ArrayList<>();
-        CodedInputStream in = CodedInputStream.newInstance(batch);
-        while (in.readTag() != 0) {
-            operations.add(in.readByteArray());
-        }
-        return operations;
+        assertThat(file)
+                .hasContent(Files.readString(Path.of("../../fs-gateway").resolve(file))
+                        .replace("io.metroon.gateway.wire", "io.metroon.client.wire"));
     }
 
     @Test
