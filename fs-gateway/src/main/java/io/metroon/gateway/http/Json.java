@@ -72,7 +72,8 @@ public final class Json {
         }
     }
 
-    private static @Nullable String utf8(byte[] bytes) {
+    /** The text; absent if the bytes are not UTF-8. */
+    static @Nullable String utf8(byte[] bytes) {
         for (byte value : bytes) {
             if (value < 0) {
                 return decoded(bytes);

@@ -1,9 +1,6 @@
 package io.metroon.gateway.http;
 
 import io.metroon.namespace.model.EntryType;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -51,14 +48,11 @@ public final class QueryParameters {
     }
 
     private static String text(byte[] bytes) {
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString();
-        } catch (CharacterCodingException e) {
+        String text = Json.utf8(bytes);
+        if (text == null) {
             throw HttpErrors.invalid("a query parameter is not UTF-8");
         }
+        return text;
     }
 
     /** Returns these parameters if all are known; refuses the first unknown one. */
