@@ -11,8 +11,7 @@ package io.metroon.consensus;
  * @param queueBytes maximum bytes of waiting proposals; more are refused
  * @param backlogBytes maximum bytes of entries that a node has and has not applied, and of records that its disk has
  *     not synced; above it a leader refuses proposals, and a follower accepts no entries until it has caught up
- * @param messageBytes maximum sum of payloads in one message, which always holds at least one entry. One with entries
- *     from the log may hold an eighth of {@code windowBytes}
+ * @param messageBytes maximum sum of payloads in one message, which always holds at least one entry
  * @param cacheBytes applied entries kept in memory for slow peers
  * @param reads settings of bounded-staleness reads and leases
  */
@@ -70,6 +69,14 @@ public record ConsensusSettings(
     /** Ticks between the heartbeats of a leader that rests: two election timeouts. */
     public int restHeartbeatTicks() {
         return 2 * electionTimeoutTicks;
+    }
+
+    /**
+     * Maximum bytes of chosen entries in flight to a node that catches up. At most half of its backlog, so that it can work on one
+     * half while the other arrives.
+     */
+    public int catchUpBytes() {
+        return Math.min(windowBytes, backlogBytes / 2);
     }
 
     /** The same settings with other reads. */

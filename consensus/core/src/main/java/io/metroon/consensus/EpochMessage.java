@@ -36,7 +36,8 @@ public sealed interface EpochMessage extends Message {
     }
 
     /**
-     * Asks any replica for chosen entries.
+     * Asks any replica for chosen entries, and acknowledges those before them. It may get several answers, or none if they are
+     * under way.
      *
      * @param fromSlot first slot wanted
      * @param toSlot last slot wanted

@@ -168,11 +168,20 @@ final class LogWriter {
     void load(Effect.LoadLog wanted, Consumer<List<Entry>> answer) {
         environment.logLane().execute(() -> {
             // Write first: a chosen value may still be queued while the log has an older vote for its slot.
-            writeAndSync();
-            boolean written = !broken && !ended && unfinished == null && isQueueEmpty();
-            boolean readable = written && wanted.fromSlot() <= wanted.toSlot();
+            boolean readable = writeQueued() && wanted.fromSlot() <= wanted.toSlot();
             answer.accept(readable ? log.read(wanted.fromSlot(), wanted.toSlot(), wanted.bytesMax()) : List.of());
         });
+    }
+
+    /** Returns whether all records that were queued before the call are written. Under load, more are queued by then. */
+    private boolean writeQueued() {
+        if (unfinished != null) {
+            writeAndSync();
+        }
+        if (unfinished == null) {
+            writeAndSync();
+        }
+        return !broken && !ended && unfinished == null;
     }
 
     /** The number of segments at the last sync; on any thread. */

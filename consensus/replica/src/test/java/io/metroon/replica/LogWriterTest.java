@@ -2,40 +2,86 @@ package io.metroon.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.metroon.consensus.Ballot;
+import io.metroon.consensus.Effect;
+import io.metroon.consensus.Entry;
+import io.metroon.consensus.EntryKind;
+import io.metroon.consensus.LogRecord;
 import io.metroon.replica.disk.SerialExecutor;
 import io.metroon.replica.log.WriteAheadLog;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.Executors;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 @ExtendWith(VertxExtension.class)
 class LogWriterTest {
-    @Test
-    void ticksAfterTheClose_writeNothing(Vertx vertx, @TempDir Path root) throws IOException {
+    private final List<IOException> failures = new ArrayList<>();
+    private final Queue<Runnable> logLane = new ArrayDeque<>();
+    private Runnable duringSync = () -> {};
+    private LogWriter writer;
+    private long lsn;
+
+    @BeforeEach
+    void open(Vertx vertx, @TempDir Path root) throws IOException {
         LiveCluster cluster = new LiveCluster(vertx, root, 1, LiveCluster.settings(1_000));
         WriteAheadLog log = ReplicaRecovery.run(cluster.disk(1), cluster.settings, new Ledger(), Observer.NONE)
                 .log()
                 .log();
+        lsn = log.lastLsn();
         SerialExecutor atOnce = Runnable::run;
         // Nothing is scheduled, so the clock starts no thread.
         Environment.Clock clock = new LiveCluster.TickingClock(Executors.newSingleThreadScheduledExecutor());
-        Environment environment = new Environment(atOnce, atOnce, atOnce, atOnce, clock, (reason, cause) -> {});
-        List<IOException> failures = new ArrayList<>();
-        LogWriter writer = new LogWriter(log, environment, Observer.NONE, lsn -> {}, failures::add);
+        Environment environment = new Environment(atOnce, logLane::add, atOnce, atOnce, clock, (reason, cause) -> {});
+        writer = new LogWriter(log, environment, Observer.NONE, durable -> duringSync.run(), failures::add);
+    }
 
+    private void runLogLane() {
+        while (!logLane.isEmpty()) {
+            logLane.remove().run();
+        }
+    }
+
+    private Entry queue(long slot, int value) {
+        Entry entry = Entry.of(slot, new Ballot(1, 1), EntryKind.COMMAND, 0, new byte[] {(byte) value});
+        writer.append(new Effect.Append(List.of(new LogRecord.Chosen(1, entry)), ++lsn));
+        return entry;
+    }
+
+    @Test
+    void ticksAfterTheClose_writeNothing() {
         writer.close(() -> {});
         writer.flush(1);
         for (int tick = 0; tick < 10; tick++) {
             writer.tick();
         }
+        runLogLane();
 
         assertThat(failures).isEmpty();
+    }
+
+    @Test
+    void aRead_findsWhatWasQueuedBeforeIt_althoughMoreIsQueuedMeanwhile() {
+        Entry chosen = queue(1, 1);
+        duringSync = () -> {
+            duringSync = () -> {};
+            queue(2, 2);
+        };
+        List<Entry> read = new ArrayList<>();
+
+        writer.load(new Effect.LoadLog(1, 1, 1, 1_000), read::addAll);
+        writer.close(() -> {});
+        runLogLane();
+
+        assertThat(read).extracting(Entry::hash).containsExactly(chosen.hash());
     }
 }

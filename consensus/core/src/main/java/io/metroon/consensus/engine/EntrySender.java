@@ -2,18 +2,21 @@ package io.metroon.consensus.engine;
 
 import io.metroon.consensus.Effect;
 import io.metroon.consensus.Entry;
+import io.metroon.consensus.EntryKind;
 import io.metroon.consensus.EpochMessage;
 import io.metroon.consensus.Hash128;
 import io.metroon.consensus.Message;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
- * Sends chosen entries to peers that ask for them: from memory or from the log. Offers a snapshot if the log no longer
- * has them.
+ * Sends chosen entries to peers that ask for them: from memory or from the log, as fast as the {@link EntryStream} of each allows.
+ * Offers a snapshot if the log no longer has them.
  */
 final class EntrySender {
     /** Limit of concurrent log reads for peers. Further requests are dropped; the peers ask again. */
@@ -22,10 +25,9 @@ final class EntrySender {
     private final CoreContext context;
     private final VoteTable votes;
     private final Learner learner;
+    private final Map<Integer, EntryStream> streams = new TreeMap<>();
     private long loadTicket;
-    private final Map<Long, Load> loads = new LinkedHashMap<>();
-
-    private record Load(int receiver, EpochMessage.LearnRequest request) {}
+    private final Map<Long, EntryStream> loads = new LinkedHashMap<>();
 
     EntrySender(CoreContext context, VoteTable votes, Learner learner) {
         this.context = context;
@@ -38,66 +40,103 @@ final class EntrySender {
             context.send(
                     from,
                     new EpochMessage.LearnResponse(request.fromSlot(), List.of(), List.of(), learner.chosenUpTo()));
-        } else if (request.fromSlot() > votes.floor()) {
-            send(from, request, inMemory(request), context.settings().messageBytes());
-        } else if (request.fromSlot() <= learner.compactedThrough()) {
-            context.send(from, new EpochMessage.SnapshotOffer(learner.compactedThrough()));
+            return;
+        }
+        streams.values().removeIf(stream -> stream.isStale(context.now()));
+        EntryStream stream = streams.get(from);
+        if (stream != null && stream.isContinuedBy(request)) {
+            stream.continueWith(request, context.now());
+        } else {
+            stream = new EntryStream(from, request, context.now(), context.settings());
+            streams.put(from, stream);
+        }
+        proceed(stream);
+    }
+
+    private void proceed(EntryStream stream) {
+        long from = stream.next();
+        long to = Math.min(stream.request().toSlot(), learner.chosenUpTo());
+        if (stream.reading || !stream.hasRoom() || from > to) {
+            return;
+        }
+        if (from > votes.floor()) {
+            send(stream, inMemory(from, to, stream.bytesToSend()));
+        } else if (from <= learner.compactedThrough()) {
+            offerSnapshot(stream);
         } else if (loads.size() < LOADS_MAX) {
-            loads.put(++loadTicket, new Load(from, request));
-            long to = Math.min(request.toSlot(), learner.chosenUpTo());
-            context.emit(new Effect.LoadLog(loadTicket, request.fromSlot(), to, bytesFromLog()));
+            loads.put(++loadTicket, stream);
+            stream.reading = true;
+            context.emit(new Effect.LoadLog(loadTicket, from, to, stream.bytesToSend()));
         }
     }
 
-    /** A peer that needs the log is far behind, and gets one answer for each round trip. It must still be faster than the writes. */
-    private int bytesFromLog() {
-        return Math.max(context.settings().messageBytes(), context.settings().windowBytes() / 8);
+    private void offerSnapshot(EntryStream stream) {
+        context.send(stream.receiver, new EpochMessage.SnapshotOffer(learner.compactedThrough()));
     }
 
-    private List<Entry> inMemory(EpochMessage.LearnRequest request) {
+    private List<Entry> inMemory(long from, long to, int bytesMax) {
         List<Entry> entries = new ArrayList<>();
-        long to = Math.min(request.toSlot(), learner.chosenUpTo());
-        for (long slot = request.fromSlot(); slot <= to; slot++) {
+        int bytes = 0;
+        for (long slot = from; slot <= to && bytes < bytesMax; slot++) {
             Entry entry = votes.entry(slot);
             if (entry == null) {
                 break;
             }
             entries.add(entry);
+            bytes += entry.weight();
         }
         return entries;
     }
 
     void onLogLoaded(long ticket, List<Entry> entries) {
-        Load load = loads.remove(ticket);
-        if (load == null) {
+        EntryStream stream = loads.remove(ticket);
+        if (stream == null) {
             return;
         }
-        boolean wanted =
-                !entries.isEmpty() && entries.get(0).slot() == load.request().fromSlot();
-        if (wanted) {
-            send(load.receiver(), load.request(), entries, bytesFromLog());
-        } else if (load.request().fromSlot() <= learner.compactedThrough()) {
-            context.send(load.receiver(), new EpochMessage.SnapshotOffer(learner.compactedThrough()));
+        stream.reading = false;
+        if (!entries.isEmpty()) {
+            // Also for a stream that was replaced: on a slow disk, every read may outlast the peer's timeout.
+            send(stream, entries);
+            if (streams.get(stream.receiver) == stream) {
+                proceed(stream);
+            }
+        } else if (stream.next() <= learner.compactedThrough()) {
+            offerSnapshot(stream);
         }
     }
 
-    private void send(int receiver, EpochMessage.LearnRequest request, List<Entry> chosen, int bytesMax) {
+    /** Sends consecutive entries in answers of the size of a message, as far as the peer has room. */
+    private void send(EntryStream stream, List<Entry> chosen) {
         Map<Long, Hash128> held = new HashMap<>();
-        request.held().forEach(value -> held.put(value.slot(), value.hash()));
+        stream.request().held().forEach(value -> held.put(value.slot(), value.hash()));
+        Iterator<Entry> rest = chosen.stream()
+                .dropWhile(entry -> entry.slot() < stream.next())
+                .toList()
+                .iterator();
+        while (rest.hasNext() && stream.hasRoom()) {
+            answer(stream, rest, held);
+        }
+    }
+
+    private void answer(EntryStream stream, Iterator<Entry> rest, Map<Long, Hash128> held) {
+        long from = stream.next();
         List<Entry> entries = new ArrayList<>();
         List<Message.ValueId> confirmed = new ArrayList<>();
         int bytes = 0;
-        for (Entry entry : chosen) {
+        while (rest.hasNext() && stream.hasRoom() && bytes < context.settings().messageBytes()) {
+            Entry entry = rest.next();
             if (entry.hash().equals(held.get(entry.slot()))) {
                 confirmed.add(new Message.ValueId(entry.slot(), entry.hash()));
-            } else if (entries.isEmpty() || bytes + entry.weight() <= bytesMax) {
-                entries.add(entry);
-                bytes += entry.weight();
             } else {
-                break;
+                entries.add(entry);
+            }
+            // A confirmed entry counts too: it takes room in the peer's backlog.
+            stream.sent(entry);
+            bytes += entry.weight();
+            if (entry.kind() == EntryKind.SEAL) {
+                break; // The peer would drop the rest of this answer.
             }
         }
-        context.send(
-                receiver, new EpochMessage.LearnResponse(request.fromSlot(), entries, confirmed, learner.chosenUpTo()));
+        context.send(stream.receiver, new EpochMessage.LearnResponse(from, entries, confirmed, learner.chosenUpTo()));
     }
 }

@@ -36,7 +36,7 @@ public final class Learner {
     /** If the leader's last entries came within this many heartbeats, missing ones are assumed to be on their way. */
     private static final int UNDER_WAY_HEARTBEATS = 4;
     /** Ticks before another peer is asked. Grows with each attempt, because the answer may only be slow. */
-    private static final int LEARN_TIMEOUT_TICKS = 30;
+    static final int LEARN_TIMEOUT_TICKS = 30;
 
     private static final int LEARN_TIMEOUT_DOUBLINGS = 2;
     /** Maximum number of slots in a request. */
@@ -76,6 +76,9 @@ public final class Learner {
 
     private long gapSince = -1;
     private long askedAt = -1;
+    /** The first slot of the last request to a peer. */
+    private long askedFrom;
+
     private long arrivedAt = Long.MIN_VALUE / 2;
     private long arrivingFrom;
     private boolean fetchingSnapshot;
@@ -186,6 +189,12 @@ public final class Learner {
         return hasRoom() && !votes.isHeavierThan(most);
     }
 
+    /** Whether there is room for all that a request allows its receiver to send. What doesn't fit would be dropped. */
+    private boolean hasRoomForAnswers() {
+        int most = context.settings().backlogBytes() - context.settings().catchUpBytes();
+        return unapplied.bytes() < most && context.unsyncedBytes() < most;
+    }
+
     // ---- epochs ----
 
     /** The configuration in the seal of this epoch, if the seal is chosen and committed here. */
@@ -230,11 +239,8 @@ public final class Learner {
         // Every node in a newer epoch has, or had, this epoch's seal. The nodes asked so
         // far may have failed permanently.
         sources.merge(peer, chosenUpTo + 1, Math::max);
-        if (isUnanswered() && !fetchingSnapshot && hasRoom()) {
-            askedAt = context.now();
-            long from = chosenUpTo + 1;
-            long to = chosenUpTo + LEARN_SLOTS;
-            context.send(peer, new EpochMessage.LearnRequest(from, to, held(from, to)));
+        if (isUnanswered() && !fetchingSnapshot && hasRoomForAnswers()) {
+            request(peer, chosenUpTo + LEARN_SLOTS);
         }
     }
 
@@ -295,7 +301,7 @@ public final class Learner {
 
     void tick() {
         chooseLogged();
-        if (chosenUpTo >= knownChosenUpTo || fetchingSnapshot || !hasRoom()) {
+        if (chosenUpTo >= knownChosenUpTo || fetchingSnapshot || !hasRoomForAnswers()) {
             gapSince = -1;
             return;
         }
@@ -352,18 +358,22 @@ public final class Learner {
         // Others may be down, which only a timeout tells.
         int source = fruitless == 0 && able.contains(supplier) ? supplier : able.get(sourceTurn / 2 % able.size());
         fruitless++;
-        long from = chosenUpTo + 1;
-        long to = Math.min(knownChosenUpTo, chosenUpTo + LEARN_SLOTS);
+        request(source, Math.min(knownChosenUpTo, chosenUpTo + LEARN_SLOTS));
+    }
+
+    private void request(int peer, long to) {
         askedAt = context.now();
-        context.send(source, new EpochMessage.LearnRequest(from, to, held(from, to)));
+        askedFrom = chosenUpTo + 1;
+        context.send(peer, new EpochMessage.LearnRequest(askedFrom, to, held(askedFrom, to)));
     }
 
     private List<Message.ValueId> held(long from, long to) {
         List<Message.ValueId> held = new ArrayList<>();
-        for (long slot = from; slot <= to; slot++) {
-            Vote vote = votes.get(slot);
-            if (vote != null && vote.hasValue()) {
-                held.add(new Message.ValueId(slot, vote.hash()));
+        for (Vote vote = votes.nextAbove(from - 1);
+                vote != null && vote.slot() <= to;
+                vote = votes.nextAbove(vote.slot())) {
+            if (vote.hasValue()) {
+                held.add(new Message.ValueId(vote.slot(), vote.hash()));
             }
         }
         return held;
@@ -383,10 +393,19 @@ public final class Learner {
         }
         if (chosenUpTo > before) {
             context.trace(TraceEvent.CAUGHT_UP_BY_LOG, chosenUpTo);
+        }
+        // This node's own votes may have taken it past all answers under way. No other comes unless it asks.
+        boolean passed = askedAt >= 0 && chosenUpTo >= askedFrom;
+        boolean dropped = !hasRoom() && (entries.containsKey(chosenUpTo + 1) || confirmed.containsKey(chosenUpTo + 1));
+        if (dropped) {
+            // Asks for no slot. The next request begins at the same one, which makes the peer go back.
+            request(from, chosenUpTo);
+        }
+        if (chosenUpTo > before || passed || dropped) {
             askedAt = -1;
             fruitless = 0;
             supplier = from;
-            if (chosenUpTo < knownChosenUpTo && hasRoom() && sealedBy == null) {
+            if (chosenUpTo < knownChosenUpTo && hasRoomForAnswers() && sealedBy == null) {
                 ask();
             }
         }

@@ -41,6 +41,8 @@ final class Fingerprint {
             "unapplied",
             "unsynced",
             "allowance",
+            "streams",
+            "askedFrom",
             "ballots");
     private static final Map<Class<?>, List<Field>> FIELDS = new ConcurrentHashMap<>();
 

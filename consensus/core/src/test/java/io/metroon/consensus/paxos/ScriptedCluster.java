@@ -100,6 +100,7 @@ public final class ScriptedCluster {
         public final int id;
         public StoreId store;
         public ConsensusCore core;
+        public ConsensusSettings settings = ScriptedCluster.this.settings;
         public EpochRules rules = EpochRules.SEALED;
         public PaxosRules paxos = PaxosRules.PAPER;
         public RaftRules raft = RaftRules.PAPER;
@@ -172,14 +173,20 @@ public final class ScriptedCluster {
             } else if (effect instanceof Effect.Commit commit) {
                 committed.addAll(commit.entries());
             } else if (effect instanceof Effect.LoadLog load) {
-                step(new Input.LogLoaded(load.ticket(), load(load.fromSlot(), load.toSlot())));
+                step(new Input.LogLoaded(load.ticket(), load(load)));
             }
         }
 
-        private List<Entry> load(long fromSlot, long toSlot) {
-            return committed.stream()
-                    .filter(entry -> entry.slot() >= fromSlot && entry.slot() <= toSlot)
-                    .toList();
+        private List<Entry> load(Effect.LoadLog load) {
+            List<Entry> read = new ArrayList<>();
+            int bytes = 0;
+            for (Entry entry : committed) {
+                if (entry.slot() >= load.fromSlot() && entry.slot() <= load.toSlot() && bytes < load.bytesMax()) {
+                    read.add(entry);
+                    bytes += entry.payload().length;
+                }
+            }
+            return read;
         }
 
         /** Loses everything in memory and restarts with what was synced. */
