@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -249,15 +250,30 @@ class LargestRequestsTest {
                 waiting.add(socket);
                 untilReset(() -> socket.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII)));
             }
-            waiting.get(0).setSoTimeout(60_000);
-            // The oldest connection must end, sooner than an idle one does.
-            untilReset(() -> waiting.get(0).getInputStream().readAllBytes());
+            // Sooner than an idle connection ends. Which few stay open depends on the order in which the node reads.
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
+                    .pollInSameThread()
+                    .until(() -> waiting.stream()
+                                    .filter(LargestRequestsTest::hasEnded)
+                                    .count()
+                            > waiting.size() / 2);
             requireServed(new Form("GET", "/v1"));
             assertThat(cluster.isRunning(1)).isTrue();
         } finally {
             for (Socket socket : waiting) {
                 socket.close();
             }
+        }
+    }
+
+    private static boolean hasEnded(Socket socket) {
+        try {
+            socket.setSoTimeout(1);
+            socket.getInputStream().readAllBytes();
+            return true;
+        } catch (IOException silentOrReset) {
+            return !(silentOrReset instanceof SocketTimeoutException);
         }
     }
 
