@@ -54,8 +54,35 @@
   <build>
     <plugins>
       <plugin>
+        <!-- Client and server share no class, and only the file can tell protoc the package. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <phase>initialize</phase>
+            <configuration>
+              <target>
+                <copy encoding="UTF-8" file="${project.basedir}/../../fs-gateway/src/main/protobuf/metroon.proto" todir="${project.build.directory}/protobuf">
+                  <filterchain>
+                    <replacestring from="io.metroon.gateway.wire" to="io.metroon.client.wire"/>
+                  </filterchain>
+                </copy>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
+        <configuration>
+          <sourceDirectories>
+            <sourceDirectory>${project.build.directory}/protobuf</sourceDirectory>
+          </sourceDirectories>
+        </configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

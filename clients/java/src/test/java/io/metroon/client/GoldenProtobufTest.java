@@ -7,8 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.metroon.client.wire.BatchMessage;
 import io.metroon.client.wire.OperationMessage;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -71,16 +69,6 @@ class GoldenProtobufTest {
 
         assertThat(BatchMessage.parseFrom(OperationProtobuf.batch(GoldenJsonTest.operations())))
                 .isEqualTo(known.build());
-    }
-
-    /** The client has a copy, since only the file can tell protoc the package, and client and server share no class. */
-    @Test
-    void theMessages_areThoseOfTheGateway() throws IOException {
-        Path file = Path.of("src/main/protobuf/metroon.proto");
-
-        assertThat(file)
-                .hasContent(Files.readString(Path.of("../../fs-gateway").resolve(file))
-                        .replace("io.metroon.gateway.wire", "io.metroon.client.wire"));
     }
 
     @Test
