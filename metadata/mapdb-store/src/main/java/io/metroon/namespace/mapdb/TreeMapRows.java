@@ -11,7 +11,10 @@ import org.mapdb.BTreeMap;
 import org.mapdb.DB;
 import org.mapdb.Serializer;
 
-/** Rows in a {@link BTreeMap}, with large values in records of their own. A store of the second release may have such runs, until merges replace them. */
+/**
+ * Rows in a {@link BTreeMap}, with large values in records of their own. A store of the second release may have such runs, until merges
+ * replace them.
+ */
 final class TreeMapRows implements StoredRows {
     /** Begins a reference to a large value. No row begins with it, since its first byte is a format. */
     private static final byte REFERENCE = 0;

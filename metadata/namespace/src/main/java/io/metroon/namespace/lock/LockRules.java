@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Enforces locks (RFC 4918, 7). A command must name a lock for every locked entry that it changes; otherwise it is
- * refused with ELOCKED and the path of the lock. The token of another user's lock doesn't count. Of several shared locks one is enough. A lock on a directory, of any
- * depth, also protects the names in it. Without any locks a check costs one read. Apply thread only.
+ * refused with ELOCKED and the path of the lock. The token of another user's lock doesn't count. Of several shared locks one is enough. A
+ * lock on a directory, of any depth, also protects the names in it. Without any locks a check costs one read. Apply thread only.
  */
 public final class LockRules {
     private final Tree tree;

@@ -12,7 +12,8 @@ import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of entries as a snapshot shows them. A row that wasn't written since is the current one; otherwise it has a preimage. Only the rows at and below the snapshot's directory are complete. As thread-safe as the current view.
+ * The rows of entries as a snapshot shows them. A row that wasn't written since is the current one; otherwise it has a preimage. Only the
+ * rows at and below the snapshot's directory are complete. As thread-safe as the current view.
  *
  * @param now the current rows
  * @param revision of the snapshot

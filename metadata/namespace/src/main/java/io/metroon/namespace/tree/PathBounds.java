@@ -2,7 +2,8 @@ package io.metroon.namespace.tree;
 
 /**
  * Upper bounds on the length of the paths below a directory. Each directory stores them, so that a move can check in a
- * few reads, whatever it moves, that no path gets too long. Deletes don't lower them, and they don't cover entries that were linked without {@code Feature.PATH_BOUNDS}.
+ * few reads, whatever it moves, that no path gets too long. Deletes don't lower them, and they don't cover entries that were linked without
+ * {@code Feature.PATH_BOUNDS}.
  *
  * @param nameBytes length of the directory's own name; 0 for the root
  * @param names most names of a path below
