@@ -31,6 +31,7 @@
     <module>metadata/s3-content-store</module>
     <module>fs-gateway</module>
     <module>clients/java</module>
+    <module>clients/fuse</module>
     <module>clients/cli</module>
     <module>deploy/certificates</module>
     <module>deploy/node</module>
@@ -337,6 +338,11 @@
       <dependency>
         <groupId>io.metroon</groupId>
         <artifactId>metroon-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.metroon</groupId>
+        <artifactId>metroon-fuse</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -18,6 +18,10 @@
       <artifactId>metroon-client</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.metroon</groupId>
+      <artifactId>metroon-fuse</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

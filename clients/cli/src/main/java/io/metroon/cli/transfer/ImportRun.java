@@ -14,6 +14,7 @@ import io.metroon.client.Operation;
 import io.metroon.client.Precondition;
 import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
+import io.metroon.fuse.linux.PosixAcl;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;

@@ -1,6 +1,5 @@
 package io.metroon.cli.transfer;
 
-import io.metroon.cli.transfer.PosixAcl.Use;
 import io.metroon.cli.transfer.TransferStats.Count;
 import io.metroon.client.Accounts;
 import io.metroon.client.Attributes;
@@ -8,6 +7,8 @@ import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.Octets;
 import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
+import io.metroon.fuse.linux.PosixAcl;
+import io.metroon.fuse.linux.PosixAcl.Use;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -110,7 +111,7 @@ final class Importer {
     }
 
     private PosixAcl acl(LocalEntry local, Octets name) throws IOException {
-        return PosixAcl.ofLinux(LibC.xattr(local.path(), name), names);
+        return PosixAcl.ofLinux(LibC.xattr(local.path(), name), names::inAcl);
     }
 
     private boolean maySet(String xattr) {

@@ -3,7 +3,6 @@ package io.metroon.cli.transfer;
 import com.sun.jna.Native;
 import com.sun.jna.NativeLong;
 import com.sun.jna.Platform;
-import com.sun.jna.Pointer;
 import io.metroon.cli.console.LocalPaths;
 import io.metroon.client.Octets;
 import java.io.IOException;
@@ -13,12 +12,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What Linux' C library has and Java lacks: extended attributes outside {@code user.}, which hold access control lists,
- * and the names of ids that own no file. Symlinks are not followed. Ask {@link #missing} before anything else. Thread-safe.
+ * What Linux' C library has and Java lacks: extended attributes outside {@code user.}, which hold access control lists.
+ * Symlinks are not followed. Ask {@link #missing} before anything else. Thread-safe.
  */
 final class LibC {
     /** The most that Linux stores in a value, and returns as a list of names. */
@@ -99,26 +97,6 @@ final class LibC {
         return result;
     }
 
-    /** The name of a user or group; the decimal id if it has none. Synchronized: the result is in a static buffer. */
-    static synchronized String name(boolean user, int id) {
-        Pointer found = user ? getpwuid(id) : getgrgid(id);
-        return found == null
-                ? Integer.toUnsignedString(id)
-                : found.getPointer(0).getString(0, "UTF-8");
-    }
-
-    /** The id of a user or group that has this name, or that is written as a decimal id. */
-    static synchronized OptionalInt id(boolean user, String name) {
-        byte[] text = terminated(Octets.of(name));
-        Pointer found = user ? getpwnam(text) : getgrnam(text);
-        if (found != null) {
-            // Both structures begin with the name, the password and the id.
-            return OptionalInt.of(found.getInt(2L * Native.POINTER_SIZE));
-        }
-        boolean decimal = name.matches("[0-9]{1,10}") && Long.parseLong(name) < 0xFFFF_FFFFL;
-        return decimal ? OptionalInt.of(Integer.parseUnsignedInt(name)) : OptionalInt.empty();
-    }
-
     private static byte[] terminated(Octets text) {
         byte[] bytes = text.toBytes();
         return Arrays.copyOf(bytes, bytes.length + 1);
@@ -131,14 +109,6 @@ final class LibC {
     private static native int lsetxattr(byte[] path, byte[] name, byte[] value, NativeLong size, int flags);
 
     private static native int lremovexattr(byte[] path, byte[] name);
-
-    private static native @Nullable Pointer getpwuid(int id);
-
-    private static native @Nullable Pointer getgrgid(int id);
-
-    private static native @Nullable Pointer getpwnam(byte[] name);
-
-    private static native @Nullable Pointer getgrnam(byte[] name);
 
     private static native String strerror(int error);
 }

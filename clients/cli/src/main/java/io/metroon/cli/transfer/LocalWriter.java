@@ -2,11 +2,13 @@ package io.metroon.cli.transfer;
 
 import io.metroon.cli.console.LocalPaths;
 import io.metroon.cli.console.LocalTrees;
-import io.metroon.cli.transfer.PosixAcl.Use;
 import io.metroon.cli.transfer.TransferStats.Count;
 import io.metroon.client.EntryType;
 import io.metroon.client.Octets;
 import io.metroon.client.Stat;
+import io.metroon.fuse.linux.LocalIds;
+import io.metroon.fuse.linux.PosixAcl;
+import io.metroon.fuse.linux.PosixAcl.Use;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -167,7 +169,7 @@ final class LocalWriter {
     }
 
     private boolean set(Path path, Stat stat, Use use, PosixAcl list) {
-        return LibC.missing().isEmpty() && set(path, stat, use.inLinux, list.linux(tally::unknownOwner));
+        return LibC.missing().isEmpty() && set(path, stat, use.inLinux, list.linux(LocalIds::id, tally::unknownOwner));
     }
 
     private static Optional<PosixAcl> acl(Stat stat, Use use) {

@@ -1,5 +1,6 @@
 package io.metroon.cli.transfer;
 
+import io.metroon.fuse.linux.LocalIds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -33,7 +34,7 @@ final class OwnerNames {
 
     /** The name of a user or group that an access control list has. */
     String inAcl(boolean user, int id) {
-        return (user ? users : groups).computeIfAbsent(id, unknown -> LibC.name(user, id));
+        return (user ? users : groups).computeIfAbsent(id, unknown -> LocalIds.name(user, id));
     }
 
     private static PosixFileAttributes posix(Path example) throws IOException {

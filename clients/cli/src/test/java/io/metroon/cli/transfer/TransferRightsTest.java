@@ -3,7 +3,6 @@ package io.metroon.cli.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.cli.CommandLineTester;
-import io.metroon.cli.transfer.PosixAcl.Use;
 import io.metroon.client.Accounts;
 import io.metroon.client.Attributes;
 import io.metroon.client.BlockingMetroonClient;
@@ -11,6 +10,8 @@ import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.client.Stat;
+import io.metroon.fuse.linux.PosixAcl;
+import io.metroon.fuse.linux.PosixAcl.Use;
 import io.metroon.gateway.RunningGateway;
 import io.vertx.core.Vertx;
 import java.io.IOException;

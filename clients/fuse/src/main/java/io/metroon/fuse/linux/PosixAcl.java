@@ -1,4 +1,4 @@
-package io.metroon.cli.transfer;
+package io.metroon.fuse.linux;
 
 import io.metroon.client.Octets;
 import java.io.IOException;
@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -16,18 +18,18 @@ import java.util.function.Predicate;
  * entries. Where a copy can't have all of a list, {@link #forAnotherGroup} and {@link #withoutNames} give one that
  * allows nobody more.
  */
-record PosixAcl(List<Entry> entries) {
+public record PosixAcl(List<Entry> entries) {
     private static final int LINUX_VERSION = 2;
     private static final int LINUX_ENTRY_BYTES = 8;
     private static final String LETTERS = "rwx";
 
     /** The two lists of an entry, with the extended attributes that hold them. */
-    enum Use {
+    public enum Use {
         ACCESS("system.acl", "system.posix_acl_access"),
         DEFAULT("system.acl.default", "system.posix_acl_default");
 
-        final String inNamespace;
-        final String inLinux;
+        public final String inNamespace;
+        public final String inLinux;
 
         Use(String inNamespace, String inLinux) {
             this.inNamespace = inNamespace;
@@ -36,7 +38,7 @@ record PosixAcl(List<Entry> entries) {
     }
 
     /** Whom an entry is for, in the order that Linux requires. */
-    enum Tag {
+    public enum Tag {
         OWNER("user", 0x01),
         USER("user", 0x02),
         OWNING_GROUP("group", 0x04),
@@ -58,9 +60,9 @@ record PosixAcl(List<Entry> entries) {
     }
 
     /** The rights, 0 to 7, of somebody. Only {@code USER} and {@code GROUP} have a name. */
-    record Entry(Tag tag, String name, int rights) {}
+    public record Entry(Tag tag, String name, int rights) {}
 
-    static PosixAcl ofMode(int mode) {
+    public static PosixAcl ofMode(int mode) {
         return new PosixAcl(List.of(
                 new Entry(Tag.OWNER, "", mode >> 6 & 7),
                 new Entry(Tag.OWNING_GROUP, "", mode >> 3 & 7),
@@ -68,7 +70,7 @@ record PosixAcl(List<Entry> entries) {
     }
 
     /** Empty if the text is no list. The namespace ignores such an attribute too. */
-    static Optional<PosixAcl> ofText(Octets text) {
+    public static Optional<PosixAcl> ofText(Octets text) {
         List<Entry> entries = new ArrayList<>();
         for (String line : text.toString().strip().split("\n", -1)) {
             if (!line.matches("((user|group):[^:]*|mask:|other:):[r-][w-][x-]")) {
@@ -85,7 +87,7 @@ record PosixAcl(List<Entry> entries) {
         return Optional.of(new PosixAcl(entries));
     }
 
-    Octets text() {
+    public Octets text() {
         StringBuilder text = new StringBuilder();
         for (Entry entry : entries) {
             text.append(entry.tag.word).append(':').append(entry.name).append(':');
@@ -97,8 +99,12 @@ record PosixAcl(List<Entry> entries) {
         return Octets.of(text.toString());
     }
 
-    /** Reads a version, and for each entry a tag, rights and an id. */
-    static PosixAcl ofLinux(byte[] bytes, OwnerNames names) throws IOException {
+    /**
+     * Reads a version, and for each entry a tag, rights and an id.
+     *
+     * @param names gives the name of a user (true) or a group with an id
+     */
+    public static PosixAcl ofLinux(byte[] bytes, BiFunction<Boolean, Integer, String> names) throws IOException {
         ByteBuffer in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
         if (bytes.length % LINUX_ENTRY_BYTES != Integer.BYTES || in.getInt() != LINUX_VERSION) {
             throw new IOException("an access control list has an unknown format");
@@ -110,7 +116,7 @@ record PosixAcl(List<Entry> entries) {
             int id = in.getInt();
             for (Tag tag : Tag.values()) {
                 if (tag.inLinux == number) {
-                    entries.add(new Entry(tag, tag.isNamed() ? names.inAcl(tag == Tag.USER, id) : "", rights));
+                    entries.add(new Entry(tag, tag.isNamed() ? names.apply(tag == Tag.USER, id) : "", rights));
                 }
             }
         }
@@ -120,14 +126,15 @@ record PosixAcl(List<Entry> entries) {
     /**
      * The bytes for Linux.
      *
+     * @param ids gives the id of a user (true) or a group with a name
      * @param unknown gets each user and group that this machine lacks. Their entries apply to nobody, and are left out
      */
-    byte[] linux(Consumer<String> unknown) {
+    public byte[] linux(BiFunction<Boolean, String, OptionalInt> ids, Consumer<String> unknown) {
         record Numbered(Tag tag, long id, int rights) {}
         List<Numbered> numbered = new ArrayList<>();
         for (Entry entry : entries) {
             if (entry.tag.isNamed()) {
-                LibC.id(entry.tag == Tag.USER, entry.name)
+                ids.apply(entry.tag == Tag.USER, entry.name)
                         .ifPresentOrElse(
                                 id -> numbered.add(new Numbered(entry.tag, Integer.toUnsignedLong(id), entry.rights)),
                                 () -> unknown.accept(entry.tag.word + " " + entry.name));
@@ -148,12 +155,12 @@ record PosixAcl(List<Entry> entries) {
     }
 
     /** Whether a mode says as much. */
-    boolean isMinimal() {
+    public boolean isMinimal() {
         return entries.stream().noneMatch(entry -> entry.tag == Tag.MASK);
     }
 
     /** The permission bits of an entry with this list. Those of the group are the mask. */
-    int mode() {
+    public int mode() {
         return of(Tag.OWNER) << 6 | of(isMinimal() ? Tag.OWNING_GROUP : Tag.MASK) << 3 | of(Tag.OTHER);
     }
 
@@ -161,14 +168,14 @@ record PosixAcl(List<Entry> entries) {
      * The list for a copy that belongs to another group. The members of that group may have been anybody, and those of
      * the original group become others.
      */
-    PosixAcl forAnotherGroup() {
+    public PosixAcl forAnotherGroup() {
         int group = of(Tag.OWNING_GROUP) & of(Tag.GROUP) & of(Tag.OTHER);
         int other = of(Tag.OTHER) & of(Tag.OWNING_GROUP) & of(Tag.MASK);
         return with(Tag.OWNING_GROUP, group).with(Tag.OTHER, other);
     }
 
     /** The list for a place that has only modes. Those who were named become members of the group, or others. */
-    PosixAcl withoutNames() {
+    public PosixAcl withoutNames() {
         int named = common(Tag::isNamed) & of(Tag.MASK);
         return ofMode(of(Tag.OWNER) << 6 | (of(Tag.OWNING_GROUP) & named) << 3 | (of(Tag.OTHER) & named));
     }
