@@ -63,17 +63,37 @@ public final class Accounts {
         }
     }
 
+    /**
+     * Who sends the calls of this client.
+     *
+     * @param user empty in a cluster without users
+     * @param superuser whether permissions don't apply; always in a cluster without users
+     */
+    public record Caller(Optional<User> user, boolean superuser) {}
+
     Accounts(ClientOperations operations) {
         this.operations = operations;
+    }
+
+    /** Who this client is to the cluster. */
+    public Caller caller() {
+        JsonNode json = operations.document("/v1/me");
+        return new Caller(
+                json.has("name") ? Optional.of(user(json)) : Optional.empty(),
+                json.path("superuser").asBoolean());
+    }
+
+    private static User user(JsonNode json) {
+        List<String> groups = new ArrayList<>();
+        json.path("groups").forEach(group -> groups.add(group.asText()));
+        return new User(json.path("name").asText(), groups);
     }
 
     /** The users by name. */
     public List<User> users() {
         List<User> users = new ArrayList<>();
         for (JsonNode user : listed(USERS, "users")) {
-            List<String> groups = new ArrayList<>();
-            user.path("groups").forEach(group -> groups.add(group.asText()));
-            users.add(new User(user.path("name").asText(), groups));
+            users.add(user(user));
         }
         return users;
     }

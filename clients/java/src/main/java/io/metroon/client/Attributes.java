@@ -30,6 +30,9 @@ public record Attributes(
     /** No attributes. */
     public static final Attributes NONE = new Attributes(null, null, null, null, null, null, Map.of(), null);
 
+    /** As a time: that of the change, by the cluster's clock. Who may write a file may set both its times to it. */
+    public static final Instant NOW = Instant.MIN;
+
     /**
      * A value to set or remove.
      *
@@ -68,8 +71,8 @@ public record Attributes(
     }
 
     /**
-     * Sets the size in bytes, 0 to 2^53 - 1. Content in the namespace is truncated or extended with zeros. Content in
-     * chunks, by default above 64 KiB, can only be truncated to 0. For a file without content, only the size is stored.
+     * Sets the size in bytes, 0 to 2^53 - 1. Content is truncated, or extended with a hole. For a new file and for one without
+     * content, only the size is stored.
      */
     public Attributes size(long bytes) {
         return new Attributes(mode, owner, group, atime, mtime, bytes, xattrs, layout);

@@ -1,9 +1,11 @@
 package io.metroon.client;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -502,11 +504,24 @@ public final class BlockingMetroonClient implements AutoCloseable {
     }
 
     /**
-     * Adds bytes at the end of a file. If others append at the same time, all parts are kept, one after the other. Refused with
-     * {@code ENOENT} if there is no file. The servers know no idempotency key for this, so after an
-     * {@link OutcomeUnknownException} look at the file before you append again.
+     * Adds bytes at the end of a file. If others append at the same time, all parts are kept, one after the other. They begin at
+     * the returned size less their number. Refused with {@code ENOENT} if there is no file.
      */
     public Stat append(MetroonPath path, byte[] bytes) {
+        try {
+            return write(path, Operation.Write.APPEND, bytes);
+        } catch (RefusedException refused) {
+            boolean unknownToTheCluster =
+                    refused.code().equals("EINVAL") || refused.status() == 405 || refused.status() == 415;
+            if (!unknownToTheCluster || path.anchor() != null) {
+                throw refused;
+            }
+            return appendByRange(path, bytes);
+        }
+    }
+
+    /** For a cluster below feature level 11. */
+    private Stat appendByRange(MetroonPath path, byte[] bytes) {
         for (int tries = 1; ; tries++) {
             Stat file = operations
                     .reading(ReadMode.LINEARIZABLE)
@@ -527,6 +542,71 @@ public final class BlockingMetroonClient implements AutoCloseable {
     /** Same as {@link #append(MetroonPath, byte[])}. */
     public Stat append(String path, byte[] bytes) {
         return append(MetroonPath.of(path), bytes);
+    }
+
+    /** Writes into a file that exists; see {@link Operation.Write}. */
+    public Stat write(MetroonPath path, long offset, byte[] bytes) {
+        return operations
+                .stated(new Operation.Write(path, offset, ByteBuffer.wrap(bytes)))
+                .await();
+    }
+
+    /** Same as {@link #write(MetroonPath, long, byte[])}. */
+    public Stat write(String path, long offset, byte[] bytes) {
+        return write(MetroonPath.of(path), offset, bytes);
+    }
+
+    /** Cuts a file, or extends it with a hole. */
+    public Stat truncate(MetroonPath path, long size) {
+        return setAttributes(path, Attributes.NONE.size(size));
+    }
+
+    /** Same as {@link #truncate(MetroonPath, long)}. */
+    public Stat truncate(String path, long size) {
+        return truncate(MetroonPath.of(path), size);
+    }
+
+    /** Turns bytes of a file into a hole; see {@link Operation.PunchHole}. */
+    public Stat punchHole(MetroonPath path, long offset, long length) {
+        return operations.stated(new Operation.PunchHole(path, offset, length)).await();
+    }
+
+    /** Same as {@link #punchHole(MetroonPath, long, long)}. */
+    public Stat punchHole(String path, long offset, long length) {
+        return punchHole(MetroonPath.of(path), offset, length);
+    }
+
+    /** Reads up to 16 MiB of a file, with its attributes; see {@link Operation.Read}. */
+    public Bytes read(MetroonPath path, long offset, int length) {
+        return operations
+                .execute(new Operation.Read(path, offset, length))
+                .await()
+                .bytes();
+    }
+
+    /** Same as {@link #read(MetroonPath, long, int)}. */
+    public Bytes read(String path, long offset, int length) {
+        return read(MetroonPath.of(path), offset, length);
+    }
+
+    /** Tells where a file has data, from an offset on. */
+    public DataRanges dataRanges(MetroonPath path, long offset) {
+        return operations.execute(new Operation.GetRanges(path, offset)).await().ranges();
+    }
+
+    /** Same as {@link #dataRanges(MetroonPath, long)}. */
+    public DataRanges dataRanges(String path, long offset) {
+        return dataRanges(MetroonPath.of(path), offset);
+    }
+
+    /** Gives a file another name; see {@link Operation.Link}. */
+    public Stat link(MetroonPath from, MetroonPath to) {
+        return operations.stated(new Operation.Link(from, to)).await();
+    }
+
+    /** Same as {@link #link(MetroonPath, MetroonPath)}. */
+    public Stat link(String from, String to) {
+        return link(MetroonPath.of(from), MetroonPath.of(to));
     }
 
     /** As {@link MetroonClient#getContent(MetroonPath)}. */
@@ -711,6 +791,20 @@ public final class BlockingMetroonClient implements AutoCloseable {
     /** As {@link MetroonClient#change(ClusterChange)}. */
     public ClusterChange.Done change(ClusterChange change) {
         return operations.change(change).await();
+    }
+
+    /** The leases of the clients that have files open. */
+    public Leases leases() {
+        return new Leases(operations);
+    }
+
+    /** How much the whole namespace holds, and how much room there is. */
+    public Usage usage() {
+        JsonNode json = operations.document("/v1/usage");
+        return new Usage(
+                json.path("entries").asLong(),
+                json.path("bytes").asLong(),
+                json.path("freeBytes").asLong());
     }
 
     /** The users and tokens of the cluster. */

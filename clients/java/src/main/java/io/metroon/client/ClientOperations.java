@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * wait for them. Thread-safe.
  */
 final class ClientOperations {
-    private static final int BATCHED_CONTENT_MAX = 64 << 10;
 
     private final RetryingSender sender;
     private final Requests calls;
@@ -71,6 +70,10 @@ final class ClientOperations {
 
     ClientOperations reading(ReadMode mode) {
         return new ClientOperations(sender, calls, batchers, timeout, inFlight, executor, mode, watching);
+    }
+
+    ClientOperations within(Duration limit) {
+        return new ClientOperations(sender, calls, batchers, limit, inFlight, executor, readMode, watching);
     }
 
     /** The same operations with the token of a lock, each in its own request. */
@@ -148,14 +151,25 @@ final class ClientOperations {
         boolean changes = keyed.operation().changes();
         Optional<RequestBatcher> batcher = changes ? batchers.changes() : batchers.reads();
         ReadMode mode = changes ? ReadMode.LINEARIZABLE : readMode;
-        return batcher.isPresent() && isBatched(keyed.operation())
-                ? batcher.get().submit(keyed, mode, deadline())
-                : calls.alone(keyed, mode, deadline());
+        long deadline = deadline();
+        if (batcher.isEmpty() || !RequestBatcher.fits(keyed.operation())) {
+            return calls.alone(keyed, mode, deadline);
+        }
+        CompletableFuture<OperationReply> answer = batcher.get().submit(keyed, mode, deadline);
+        return keyed.operation() instanceof Operation.Read read
+                ? answer.thenCompose(reply -> isCutShort(read, reply)
+                        ? calls.alone(keyed, mode, deadline)
+                        : CompletableFuture.completedFuture(reply))
+                : answer;
     }
 
-    /** Whether an operation may share a request: the server refuses larger content in a batch. */
-    private static boolean isBatched(Operation operation) {
-        return !(operation instanceof Operation.PutContent put) || put.content().length() <= BATCHED_CONTENT_MAX;
+    /** In a batch, a read ends after 1,024 pieces. */
+    private static boolean isCutShort(Operation.Read read, OperationReply reply) {
+        if (reply.isRefusal()) {
+            return false;
+        }
+        Bytes part = done(reply).bytes();
+        return part.buffer().remaining() < Math.min(read.length(), part.stat().size() - read.offset());
     }
 
     Pending<List<Outcome>> batch(List<Operation> operations) {
@@ -183,8 +197,8 @@ final class ClientOperations {
         return Pending.ofChange(
                 inFlight.track(() -> calls.transaction(keyed, deadline())),
                 () -> keyed.isEmpty() ? "" : keyed.get(0).key(),
-                reply -> reply.orThrow().body().results().stream()
-                        .map(result -> done(reply.replayed() ? result.again() : result))
+                reply -> reply.orThrow().results().stream()
+                        .map(ClientOperations::done)
                         .toList());
     }
 
@@ -198,13 +212,19 @@ final class ClientOperations {
     }
 
     private static Outcome.Done done(OperationReply answer) {
+        Stat stat = answer.orThrow().body().stat();
         return new Outcome.Done(
-                Optional.ofNullable(answer.orThrow().body().stat()), answer.status() == 201, answer.replayed());
+                Optional.ofNullable(stat),
+                answer.status() == 201,
+                answer.replayed(),
+                answer.revision(),
+                Optional.ofNullable(answer.body().result(stat)));
     }
 
     Pending<Page> list(MetroonPath path, Listing listing) {
-        String target = OperationHttp.fs(path) + "?list&limit=" + listing.limit()
-                + parameter("cursor", listing.cursor()) + parameter("glob", listing.glob());
+        String target =
+                OperationHttp.fs(path) + "?list&limit=" + listing.limit() + parameter("cursor", listing.cursor())
+                        + parameter("glob", listing.glob()) + OperationHttp.anchor('&', path);
         return Pending.ofRead(
                 inFlight.track(() -> calls.list(target, readMode, deadline())),
                 reply -> reply.orThrow().body().page());
@@ -366,10 +386,14 @@ final class ClientOperations {
 
     /** Each subscriber gets its own streams, and its events on the given executor. */
     Flow.Publisher<WatchEvent> watch(MetroonPath path, long after, Executor receiver) {
+        return watch(path, after, receiver, () -> {});
+    }
+
+    Flow.Publisher<WatchEvent> watch(MetroonPath path, long after, Executor receiver, Runnable broken) {
         return subscriber -> {
             EventDelivery delivery = new EventDelivery(subscriber, receiver);
             subscriber.onSubscribe(delivery);
-            new Watching(watching, path, after, delivery).start();
+            new Watching(watching, path, after, delivery, broken).start();
         };
     }
 

@@ -7,7 +7,15 @@ public enum EntryType {
     /** A directory. */
     DIRECTORY("directory"),
     /** A symbolic link. */
-    SYMLINK("symlink");
+    SYMLINK("symlink"),
+    /** A named pipe. */
+    FIFO("fifo"),
+    /** The name of a Unix domain socket. */
+    SOCKET("socket"),
+    /** A block device; see {@link Stat#device()}. */
+    BLOCK_DEVICE("block-device"),
+    /** A character device; see {@link Stat#device()}. */
+    CHARACTER_DEVICE("character-device");
 
     private final String word;
 
@@ -15,9 +23,14 @@ public enum EntryType {
         this.word = word;
     }
 
-    /** The type as in the HTTP API: {@code file}, {@code directory} or {@code symlink}. */
+    /** The type as in the HTTP API, such as {@code file} or {@code block-device}. */
     public String word() {
         return word;
+    }
+
+    /** Whether it is a FIFO, a socket or a device. */
+    public boolean isSpecial() {
+        return this != FILE && this != DIRECTORY && this != SYMLINK;
     }
 
     static EntryType ofWord(String word) {

@@ -44,12 +44,15 @@ record JsonReply(Supplier<JsonNode> document) implements ReplyBody {
     }
 
     @Override
-    public List<OperationReply> results() {
+    public List<OperationReply> results(long revision) {
         List<OperationReply> results = new ArrayList<>();
         for (JsonNode item : document.get().path("results")) {
             JsonNode content = item.has("stat") ? item.get("stat") : item.path("problem");
             results.add(new OperationReply(
-                    item.path("status").asInt(), item.path("replayed").asBoolean(), new JsonReply(() -> content)));
+                    item.path("status").asInt(),
+                    item.path("replayed").asBoolean(),
+                    revision,
+                    new JsonReply(() -> content)));
         }
         return results;
     }

@@ -3,6 +3,7 @@ package io.metroon.client;
 import com.google.protobuf.WireFormat;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -23,11 +24,17 @@ final class MessageReader {
     private int type;
 
     MessageReader(byte[] message) {
-        bytes = message;
-        end = message.length;
+        this(ByteBuffer.wrap(message));
     }
 
-    private static UnavailableException malformed() {
+    /** Reads from the position of a buffer to its limit, and leaves both as they are. */
+    MessageReader(ByteBuffer message) {
+        bytes = message.array();
+        at = message.arrayOffset() + message.position();
+        end = at + message.remaining();
+    }
+
+    static UnavailableException malformed() {
         return new UnavailableException("the server sent a malformed reply");
     }
 
@@ -75,6 +82,12 @@ final class MessageReader {
     byte[] bytes() {
         int start = pass(number());
         return Arrays.copyOfRange(bytes, start, at);
+    }
+
+    /** Some bytes, without a copy. */
+    ByteBuffer slice() {
+        int start = pass(number());
+        return ByteBuffer.wrap(bytes, start, at - start).slice();
     }
 
     /** Text. Returns {@code recent} if that is the same. */

@@ -62,6 +62,11 @@ public final class MetroonClient implements AutoCloseable {
         return new MetroonClient(transport, inFlight, executor, operations.reading(mode));
     }
 
+    /** A view of this client with another {@linkplain Builder#timeout time limit} for a call. Closing either closes both. */
+    public MetroonClient within(Duration timeout) {
+        return new MetroonClient(transport, inFlight, executor, operations.within(Transport.positive(timeout)));
+    }
+
     /** A view of this client with blocking methods. Closing either closes both. */
     public BlockingMetroonClient blocking() {
         return new BlockingMetroonClient(this, operations);
@@ -316,6 +321,21 @@ public final class MetroonClient implements AutoCloseable {
     /** Same as {@link #watch(MetroonPath, long)}. */
     public Flow.Publisher<WatchEvent> watch(String path, long after) {
         return watch(MetroonPath.of(path), after);
+    }
+
+    /**
+     * As {@link #watch(MetroonPath, long)}, for caches, which must know when they may be behind.
+     *
+     * @param broken runs when the stream from a node has ended, on a thread that it must not block. The next
+     *     {@link WatchEvent.Progress} from another stream tells that the watch has caught up
+     */
+    public Flow.Publisher<WatchEvent> watch(MetroonPath path, long after, Runnable broken) {
+        return operations.watch(path, after, executor, broken);
+    }
+
+    /** Same as {@link #watch(MetroonPath, long, Runnable)}. */
+    public Flow.Publisher<WatchEvent> watch(String path, long after, Runnable broken) {
+        return watch(MetroonPath.of(path), after, broken);
     }
 
     /** Reads the state of the cluster, as the answering node sees it. */

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * An absolute path in the namespace. Names are bytes and need not be UTF-8. They are never empty, {@code .} or
  * {@code ..}, and never contain {@code /} or NUL; the server limits their length. Paths are sorted name by name, by
  * unsigned bytes. Immutable.
+ *
+ * <p>A path may have an {@link Anchor}. It counts in every {@link Operation}, in listings, and when content is read or written.
+ * Comparisons and text show only the names.
  */
 public final class MetroonPath implements Comparable<MetroonPath> {
     /** The path {@code /}. */
@@ -23,8 +26,15 @@ public final class MetroonPath implements Comparable<MetroonPath> {
     /** The whole path, joined when it is first needed: programs ask few entries of a page for theirs. */
     private @Nullable String encoded;
 
+    private final @Nullable Anchor anchor;
+
     private MetroonPath(String encoded) {
+        this(encoded, (Anchor) null);
+    }
+
+    private MetroonPath(String encoded, @Nullable Anchor anchor) {
         this.encoded = encoded;
+        this.anchor = anchor;
         beginning = encoded;
         last = null;
     }
@@ -32,6 +42,7 @@ public final class MetroonPath implements Comparable<MetroonPath> {
     private MetroonPath(String beginning, Octets last) {
         this.beginning = beginning;
         this.last = last;
+        anchor = null;
     }
 
     /**
@@ -109,12 +120,34 @@ public final class MetroonPath implements Comparable<MetroonPath> {
     }
 
     /**
-     * The path of an entry in this directory.
+     * The path of an entry in this directory. It keeps an {@link Anchor.Inode}.
      *
      * @throws RefusedException {@code EINVAL} if the name is invalid
      */
     public MetroonPath resolve(Octets name) {
-        return entry(beginningOfEntries(), name);
+        MetroonPath entry = entry(beginningOfEntries(), name);
+        return anchor instanceof Anchor.Inode ? entry.anchored(anchor) : entry;
+    }
+
+    /** The anchor; null if there is none. */
+    public @Nullable Anchor anchor() {
+        return anchor;
+    }
+
+    /** The same names with another anchor, or with none. */
+    public MetroonPath anchored(@Nullable Anchor other) {
+        return new MetroonPath(encoded(), other);
+    }
+
+    /** The same names, which must lead to this inode. {@link #resolve(Octets)} then gives names in exactly this directory. */
+    public MetroonPath ofInode(long inode) {
+        int depth = isRoot() ? 0 : (int) encoded().chars().filter(c -> c == '/').count();
+        return anchored(new Anchor.Inode(depth, inode));
+    }
+
+    /** The file of a handle, with these names for messages. */
+    public MetroonPath through(Handle handle) {
+        return anchored(new Anchor.Opened(handle));
     }
 
     /** What the paths of all entries of this directory begin with, for {@link #entry}. */
@@ -137,7 +170,7 @@ public final class MetroonPath implements Comparable<MetroonPath> {
         return encoded().length() == 1;
     }
 
-    /** The parent directory. The parent of the root is the root. */
+    /** The parent directory, without an anchor. The parent of the root is the root. */
     public MetroonPath parent() {
         int slash = encoded().lastIndexOf('/');
         return slash <= 0 ? ROOT : new MetroonPath(encoded().substring(0, slash));

@@ -1,9 +1,24 @@
 package io.metroon.client;
 
-/** An operation on the namespace, for {@link MetroonClient#execute} or {@link MetroonClient#batch}. Immutable. */
-public sealed interface Operation {
+import java.nio.ByteBuffer;
 
-    /** The path of the entry; for a rename, the old path. */
+/** An operation on the namespace, for {@link MetroonClient#execute} or {@link MetroonClient#batch}. Immutable. */
+public sealed interface Operation
+        permits Operation.Create,
+                Operation.PutContent,
+                Operation.SetAttributes,
+                Operation.Delete,
+                Operation.Rename,
+                Operation.GetStat,
+                Operation.Link,
+                Operation.Write,
+                Operation.PunchHole,
+                Operation.Read,
+                Operation.GetRanges,
+                Operation.GetPage,
+                LeaseOperation {
+
+    /** The path of the entry; for a rename or a link, the old path. */
     MetroonPath path();
 
     /** Whether the operation can change the namespace. */
@@ -15,7 +30,7 @@ public sealed interface Operation {
     <R> R dispatch(Handler<R> handler);
 
     /**
-     * A visitor with one method for each type of operation, so that the compiler finds handlers that miss a new type.
+     * A visitor with one method for each type of operation. Those with a default go to {@link #other}.
      *
      * @param <R> result of the methods
      */
@@ -37,10 +52,51 @@ public sealed interface Operation {
 
         /** Handles a {@link GetStat}. */
         R getStat(GetStat get);
+
+        /** Handles a {@link Link}. */
+        default R link(Link operation) {
+            return other(operation);
+        }
+
+        /** Handles a {@link Write}. */
+        default R write(Write operation) {
+            return other(operation);
+        }
+
+        /** Handles a {@link PunchHole}. */
+        default R punchHole(PunchHole operation) {
+            return other(operation);
+        }
+
+        /** Handles a {@link Read}. */
+        default R read(Read operation) {
+            return other(operation);
+        }
+
+        /** Handles a {@link GetRanges}. */
+        default R getRanges(GetRanges operation) {
+            return other(operation);
+        }
+
+        /** Handles a {@link GetPage}. */
+        default R getPage(GetPage operation) {
+            return other(operation);
+        }
+
+        /** Handles a {@link LeaseOperation}. */
+        default R lease(LeaseOperation operation) {
+            return other(operation);
+        }
+
+        /** Handles what no other method does. By default it throws an {@link UnsupportedOperationException}. */
+        default R other(Operation operation) {
+            throw new UnsupportedOperationException(
+                    "no handler for " + operation.getClass().getSimpleName());
+        }
     }
 
     /**
-     * Creates an empty file, an empty directory or a symlink.
+     * Creates an empty file, an empty directory, a symlink or a special file.
      *
      * @param path path of the new entry
      * @param type type of the new entry
@@ -50,6 +106,7 @@ public sealed interface Operation {
      *     {@code EEXIST}
      * @param attributes initial attributes
      * @param precondition condition for the entry that has this path now
+     * @param device as {@link Stat#device()}
      */
     record Create(
             MetroonPath path,
@@ -58,9 +115,27 @@ public sealed interface Operation {
             boolean parents,
             boolean existsOk,
             Attributes attributes,
-            Precondition precondition)
+            Precondition precondition,
+            long device)
             implements Operation {
         private static final Octets NO_TARGET = Octets.of("");
+
+        /** Creates anything but a device. */
+        public Create(
+                MetroonPath path,
+                EntryType type,
+                Octets target,
+                boolean parents,
+                boolean existsOk,
+                Attributes attributes,
+                Precondition precondition) {
+            this(path, type, target, parents, existsOk, attributes, precondition, 0);
+        }
+
+        /** A new FIFO or socket, with {@code device} 0, or a new device, which only superusers may create. */
+        public static Create special(MetroonPath path, EntryType type, long device) {
+            return new Create(path, type, NO_TARGET, false, false, Attributes.NONE, Precondition.NONE, device);
+        }
 
         /** A new empty file. */
         public static Create file(MetroonPath path) {
@@ -94,17 +169,17 @@ public sealed interface Operation {
 
         /** Creates missing parent directories too. */
         public Create withParents() {
-            return new Create(path, type, target, true, existsOk, attributes, precondition);
+            return new Create(path, type, target, true, existsOk, attributes, precondition, device);
         }
 
         /** Accepts an existing entry of the same type. */
         public Create orExisting() {
-            return new Create(path, type, target, parents, true, attributes, precondition);
+            return new Create(path, type, target, parents, true, attributes, precondition, device);
         }
 
         /** Sets initial attributes. */
         public Create with(Attributes initial) {
-            return new Create(path, type, target, parents, existsOk, initial, precondition);
+            return new Create(path, type, target, parents, existsOk, initial, precondition, device);
         }
 
         @Override
@@ -237,6 +312,107 @@ public sealed interface Operation {
         @Override
         public <R> R dispatch(Handler<R> handler) {
             return handler.getStat(this);
+        }
+    }
+
+    /**
+     * Gives anything but a directory another name: a hard link. Does not follow a symlink at the end of either path.
+     *
+     * @param path a name that the entry has
+     * @param to the new name
+     */
+    record Link(MetroonPath path, MetroonPath to) implements Operation {
+        @Override
+        public <R> R dispatch(Handler<R> handler) {
+            return handler.link(this);
+        }
+    }
+
+    /**
+     * Writes into a file that exists, in one step. Writing after its end leaves a hole.
+     *
+     * @param offset of the first byte, or {@link #APPEND}
+     * @param content the bytes from its position to its limit; in a batch or transaction at most 64 KiB. They must not change
+     *     until the call has ended. If they are all of the buffer's array, they are sent without a copy
+     * @param attributes attributes to set at the same time, except the size
+     * @param precondition condition for the file, such as {@link Precondition#contentUnchanged}
+     */
+    record Write(MetroonPath path, long offset, ByteBuffer content, Attributes attributes, Precondition precondition)
+            implements Operation {
+        /** The offset of the end of the file. The bytes then begin at the returned size less their number. */
+        public static final long APPEND = -1;
+
+        /** Remembers the buffer's position and limit, which it leaves as they are. */
+        public Write {
+            content = content.slice();
+        }
+
+        /** A write without further options. */
+        public Write(MetroonPath path, long offset, ByteBuffer content) {
+            this(path, offset, content, Attributes.NONE, Precondition.NONE);
+        }
+
+        @Override
+        public <R> R dispatch(Handler<R> handler) {
+            return handler.write(this);
+        }
+    }
+
+    /** Turns bytes of a file into a hole, which reads as zeros and takes no space. The size stays. */
+    record PunchHole(MetroonPath path, long offset, long length) implements Operation {
+        @Override
+        public <R> R dispatch(Handler<R> handler) {
+            return handler.punchHole(this);
+        }
+    }
+
+    /**
+     * Reads a part of a file, with its attributes of the same revision. Returns {@link Outcome.Done#bytes()}: fewer than were asked
+     * for at the end of the file, and in {@link MetroonClient#batch} also if the part has more than 1,024 pieces.
+     *
+     * @param length at most {@link #LENGTH_MAX}; in a batch at most 64 KiB
+     */
+    record Read(MetroonPath path, long offset, int length) implements Operation {
+        /** The most bytes of one read. */
+        public static final int LENGTH_MAX = 16 << 20;
+
+        @Override
+        public boolean changes() {
+            return false;
+        }
+
+        @Override
+        public <R> R dispatch(Handler<R> handler) {
+            return handler.read(this);
+        }
+    }
+
+    /** Asks where a file has data, from an offset on. Returns {@link Outcome.Done#ranges()}. */
+    record GetRanges(MetroonPath path, long offset) implements Operation {
+        @Override
+        public boolean changes() {
+            return false;
+        }
+
+        @Override
+        public <R> R dispatch(Handler<R> handler) {
+            return handler.getRanges(this);
+        }
+    }
+
+    /**
+     * Reads a page of a directory, for batches: {@link MetroonClient#list(MetroonPath, Listing)} is faster alone. Returns
+     * {@link Outcome.Done#page()}.
+     */
+    record GetPage(MetroonPath path, Listing listing) implements Operation {
+        @Override
+        public boolean changes() {
+            return false;
+        }
+
+        @Override
+        public <R> R dispatch(Handler<R> handler) {
+            return handler.getPage(this);
         }
     }
 }

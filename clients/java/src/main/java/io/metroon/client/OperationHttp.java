@@ -1,5 +1,6 @@
 package io.metroon.client;
 
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -27,7 +28,22 @@ final class OperationHttp implements Operation.Handler<HttpCall> {
     }
 
     static String content(MetroonPath path) {
-        return "/v1/content" + path.encoded();
+        return "/v1/content" + path.encoded() + anchor('?', path);
+    }
+
+    private static String content(MetroonPath path, String query) {
+        return "/v1/content" + path.encoded() + '?' + query + anchor('&', path);
+    }
+
+    /** The anchor of a path as a parameter of a query, after a separator; empty if it has none. */
+    static String anchor(char separator, MetroonPath path) {
+        if (path.anchor() instanceof Anchor.Inode inode) {
+            return separator + "anchor=inode:" + inode.depth() + ':' + inode.number();
+        }
+        return path.anchor() instanceof Anchor.Opened opened
+                ? separator + "anchor=handle:" + opened.handle().lease() + ':'
+                        + opened.handle().id()
+                : "";
     }
 
     private HttpCall call(String method, String target, byte[] body, String contentType) {
@@ -92,5 +108,31 @@ final class OperationHttp implements Operation.Handler<HttpCall> {
     @Override
     public HttpCall getStat(Operation.GetStat get) {
         return call("GET", fs(get.path()) + (get.follow() ? "" : "?follow=false"), HttpCall.NO_BODY, JSON);
+    }
+
+    @Override
+    public HttpCall write(Operation.Write write) {
+        demand(write.precondition());
+        String query = write.offset() == Operation.Write.APPEND ? "append" : "offset=" + write.offset();
+        if (!write.attributes().equals(Attributes.NONE)) {
+            query += "&attributes=" + PercentCode.encode(OperationJson.attributes(write.attributes()));
+        }
+        return call("PATCH", content(write.path(), query), array(write.content()), "application/octet-stream");
+    }
+
+    private static byte[] array(ByteBuffer content) {
+        if (content.hasArray() && content.arrayOffset() == 0 && content.array().length == content.remaining()) {
+            return content.array();
+        }
+        byte[] copy = new byte[content.remaining()];
+        content.get(content.position(), copy);
+        return copy;
+    }
+
+    @Override
+    public HttpCall read(Operation.Read read) {
+        headers.remove("Accept");
+        String query = "stat&offset=" + read.offset() + "&length=" + read.length();
+        return call("GET", content(read.path(), query), HttpCall.NO_BODY, JSON);
     }
 }

@@ -5,13 +5,14 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Renders operations of a batch, attributes and renames as JSON. */
+/** Renders attributes, renames and those operations of a batch as JSON that nodes without protobuf know. */
 final class OperationJson implements Operation.Handler<OperationJson> {
     private static final JsonFactory FACTORY = new JsonFactory();
 
@@ -182,8 +183,8 @@ final class OperationJson implements Operation.Handler<OperationJson> {
         text("mode", mode == null ? null : String.format(Locale.ROOT, "%04o", mode));
         text("owner", attributes.owner());
         text("group", attributes.group());
-        text("atime", attributes.atime() == null ? null : attributes.atime().toString());
-        text("mtime", attributes.mtime() == null ? null : attributes.mtime().toString());
+        time("atime", attributes.atime());
+        time("mtime", attributes.mtime());
         number("size", attributes.size());
         if (!attributes.xattrs().isEmpty()) {
             json.writeObjectFieldStart("xattrs");
@@ -232,6 +233,12 @@ final class OperationJson implements Operation.Handler<OperationJson> {
     private void text(String field, @Nullable String value) throws IOException {
         if (value != null) {
             json.writeStringField(field, value);
+        }
+    }
+
+    private void time(String field, @Nullable Instant time) throws IOException {
+        if (time != null) {
+            json.writeStringField(field, time.equals(Attributes.NOW) ? "now" : time.toString());
         }
     }
 

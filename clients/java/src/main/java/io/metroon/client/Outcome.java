@@ -11,8 +11,47 @@ public sealed interface Outcome {
      * @param stat attributes of the entry after the operation; empty for a delete
      * @param created whether the operation created the entry
      * @param replayed whether the server had already executed the operation and repeated its first reply
+     * @param revision at which it took effect, or whose state it read; in a batch that of the last operation. -1 if it is not known
+     * @param result what else it returned
      */
-    record Done(Optional<Stat> stat, boolean created, boolean replayed) implements Outcome {}
+    record Done(Optional<Stat> stat, boolean created, boolean replayed, long revision, Optional<Result> result)
+            implements Outcome {
+        /** A success at an unknown revision, without another result. */
+        public Done(Optional<Stat> stat, boolean created, boolean replayed) {
+            this(stat, created, replayed, -1, Optional.empty());
+        }
+
+        /** The result of {@link Operation.GetPage}. */
+        public Page page() {
+            return result(Page.class);
+        }
+
+        /** The result of {@link Operation.Read}. */
+        public Bytes bytes() {
+            return result(Bytes.class);
+        }
+
+        /** The result of {@link Operation.GetRanges}. */
+        public DataRanges ranges() {
+            return result(DataRanges.class);
+        }
+
+        /** The result of {@link LeaseOperation.Acquire} and {@link LeaseOperation.Renew}. */
+        public Lease lease() {
+            return result(Lease.class);
+        }
+
+        /** The result of {@link LeaseOperation.GetConflict}: a lock that is in the way. */
+        public Optional<RangeLock> conflict() {
+            return result.map(unused -> result(RangeLock.class));
+        }
+
+        private <T extends Result> T result(Class<T> type) {
+            return result.filter(type::isInstance)
+                    .map(type::cast)
+                    .orElseThrow(() -> new IllegalStateException("the operation returned no " + type.getSimpleName()));
+        }
+    }
 
     /**
      * The operation failed, or it is not known whether it took effect.

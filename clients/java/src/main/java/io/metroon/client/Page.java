@@ -15,4 +15,4 @@ public record Page(
         MetroonPath path,
         long revision,
         List<Entry> entries,
-        @Nullable String cursor) {}
+        @Nullable String cursor) implements Result {}

@@ -8,6 +8,7 @@ public final class RefusedException extends MetroonException {
 
     private final String code;
     private final int status;
+    private final long revision;
     private final transient @Nullable MetroonPath path;
 
     /**
@@ -19,7 +20,12 @@ public final class RefusedException extends MetroonException {
      * @param message description of the failure, one sentence
      */
     public RefusedException(String code, int status, @Nullable MetroonPath path, String message) {
+        this(code, status, path, message, -1);
+    }
+
+    RefusedException(String code, int status, @Nullable MetroonPath path, String message, long revision) {
         super(message);
+        this.revision = revision;
         this.code = code;
         this.status = status;
         this.path = path;
@@ -37,6 +43,11 @@ public final class RefusedException extends MetroonException {
     /** The HTTP status of the reply. */
     public int status() {
         return status;
+    }
+
+    /** The revision at which the cluster refused; -1 if it is not known. */
+    public long revision() {
+        return revision;
     }
 
     /** The path that caused the error; null if there is none. */
@@ -71,6 +82,6 @@ public final class RefusedException extends MetroonException {
 
     @Override
     RefusedException copy() {
-        return new RefusedException(code, status, path, String.valueOf(getMessage()));
+        return new RefusedException(code, status, path, String.valueOf(getMessage()), revision);
     }
 }

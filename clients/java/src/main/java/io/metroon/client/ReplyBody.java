@@ -14,8 +14,13 @@ interface ReplyBody {
     /** A page of a directory. */
     Page page();
 
-    /** The results of a batch, in order. */
-    List<OperationReply> results();
+    /** The results of a batch that was answered at this revision, in order. */
+    List<OperationReply> results(long revision);
+
+    /** What the result of an operation has besides its stat; null for nothing. */
+    default @Nullable Result result(@Nullable Stat stat) {
+        return null;
+    }
 
     /** The reason for a refusal. */
     Problem problem();

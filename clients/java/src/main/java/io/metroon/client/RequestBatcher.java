@@ -26,6 +26,7 @@ final class RequestBatcher {
     /** Half of the server's limit for the body of a metadata request, in bytes. */
     private static final long WEIGHT_MAX = 4L << 20;
 
+    private static final int CONTENT_MAX = 64 << 10;
     private static final int WAITING_MAX = 100_000;
 
     private final Requests sender;
@@ -44,10 +45,26 @@ final class RequestBatcher {
             KeyedOperation keyed, ReadMode mode, long deadlineNanos, CompletableFuture<OperationReply> answer) {
         /** The approximate size in JSON, in bytes. */
         long weight() {
-            return keyed.operation() instanceof Operation.PutContent put
-                    ? 400 + put.content().length() * 4L / 3
-                    : 400;
+            // However little a read asks for, a batch may have only 100 of them.
+            return keyed.operation() instanceof Operation.Read
+                    ? CONTENT_MAX
+                    : 400 + contentBytes(keyed.operation()) * 4L / 3;
         }
+    }
+
+    private static int contentBytes(Operation operation) {
+        if (operation instanceof Operation.PutContent put) {
+            return put.content().length();
+        } else if (operation instanceof Operation.Write write) {
+            return write.content().remaining();
+        }
+        return operation instanceof Operation.Read read ? read.length() : 0;
+    }
+
+    /** Whether an operation may share a request: the server limits the content and the pages of a batch. */
+    static boolean fits(Operation operation) {
+        return contentBytes(operation) <= CONTENT_MAX
+                && !(operation instanceof Operation.GetPage || operation instanceof Operation.GetRanges);
     }
 
     /**

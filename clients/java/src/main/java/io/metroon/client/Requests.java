@@ -1,5 +1,6 @@
 package io.metroon.client;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ final class Requests {
     private static final Map<String, String> SENDS_PROTOBUF =
             Map.of("Accept", EITHER, "Content-Type", HttpReply.PROTOBUF);
 
+    private static final String TRANSACTIONS = "/v1/transactions";
     private static final String AT = "Metroon-At";
     private static final String LOCK_TOKEN = "Metroon-Lock-Token";
 
@@ -54,14 +56,24 @@ final class Requests {
 
     /** Sends one operation in its own request. A change ignores the read mode. */
     CompletableFuture<OperationReply> alone(KeyedOperation keyed, ReadMode mode, long deadlineNanos) {
-        boolean needsBatch = keyed.operation() instanceof Operation.PutContent put
-                && !put.attributes().equals(Attributes.NONE);
-        if (needsBatch) {
+        Operation operation = keyed.operation();
+        if (needsBatch(operation)) {
             return together(List.of(keyed), mode, deadlineNanos).get(0);
         }
-        Map<String, String> more = keyed.operation().changes() ? Map.of() : readHeaders(mode);
-        return send(OperationHttp.render(keyed.operation(), with(ACCEPT, more)), List.of(keyed), deadlineNanos)
-                .thenApply(OperationReply::of);
+        Map<String, String> more = operation.changes() ? Map.of() : readHeaders(mode);
+        return send(OperationHttp.render(operation, with(ACCEPT, more)), List.of(keyed), deadlineNanos)
+                .thenApply(reply -> operation instanceof Operation.Read && reply.protobuf()
+                        ? ProtobufReply.readResult(ByteBuffer.wrap(reply.body()), reply.revision())
+                        : OperationReply.of(reply));
+    }
+
+    private static boolean needsBatch(Operation operation) {
+        if (operation instanceof Operation.PutContent put) {
+            return !put.attributes().equals(Attributes.NONE);
+        } else if (operation instanceof Operation.Write) {
+            return RequestBatcher.fits(operation);
+        }
+        return !(operation instanceof Operation.Read) && OperationProtobuf.isRequiredFor(operation);
     }
 
     private CompletableFuture<HttpReply> send(HttpCall call, List<KeyedOperation> operations, long deadlineNanos) {
@@ -161,7 +173,7 @@ final class Requests {
     }
 
     /**
-     * Writes behind the end of a file, if its content is unchanged. The server takes no idempotency key for that, so the request
+     * Writes behind the end of a file, if its content is unchanged, in a cluster below feature level 11. It takes no idempotency key for that, so the request
      * is not repeated when it may have taken effect.
      *
      * @param key identifies it in errors
@@ -266,7 +278,13 @@ final class Requests {
         operations.forEach(each -> answers.add(new CompletableFuture<>()));
         // With the caller's key, a repetition by another process must have the same bytes.
         boolean onlyJson = operations.stream().anyMatch(KeyedOperation::hasCallersKey) || !sender.knowsProtobuf();
-        HttpCall call = batch(operations.stream().map(KeyedOperation::operation).toList(), mode, onlyJson);
+        HttpCall call;
+        try {
+            call = batch(operations.stream().map(KeyedOperation::operation).toList(), mode, onlyJson);
+        } catch (ArithmeticException timeOutOfRange) {
+            failAll(timeOutOfRange(), operations, answers);
+            return answers;
+        }
         Pending.whenDone(send(call, operations, deadlineNanos), (reply, failure) -> {
             if (failure == null) {
                 distribute(OperationReply.of(reply), operations, answers);
@@ -279,14 +297,34 @@ final class Requests {
 
     /** Sends changes as one transaction. */
     CompletableFuture<OperationReply> transaction(List<KeyedOperation> changes, long deadlineNanos) {
-        byte[] body = OperationJson.transaction(
-                changes.stream().map(KeyedOperation::operation).toList());
-        HttpCall call = new HttpCall("POST", "/v1/transactions", with(SENDS_JSON, Map.of()), body, "");
+        List<Operation> operations =
+                changes.stream().map(KeyedOperation::operation).toList();
+        boolean protobuf = needProtobuf(operations);
+        byte[] body;
+        try {
+            body = protobuf ? OperationProtobuf.batch(operations) : OperationJson.transaction(operations);
+        } catch (ArithmeticException timeOutOfRange) {
+            return CompletableFuture.failedFuture(timeOutOfRange());
+        }
+        HttpCall call =
+                new HttpCall("POST", TRANSACTIONS, with(protobuf ? SENDS_PROTOBUF : SENDS_JSON, Map.of()), body, "");
         return send(call, changes, deadlineNanos).thenApply(OperationReply::of);
+    }
+
+    private static RefusedException timeOutOfRange() {
+        return RefusedException.invalid("a time must be between 1677 and 2262");
+    }
+
+    private static boolean needProtobuf(List<Operation> operations) {
+        return operations.stream().anyMatch(OperationProtobuf::isRequiredFor);
     }
 
     private HttpCall batch(List<Operation> operations, ReadMode mode, boolean onlyJson) {
         Map<String, String> more = readHeaders(mode);
+        if (needProtobuf(operations)) {
+            return new HttpCall(
+                    "POST", HttpCall.BATCH, with(SENDS_PROTOBUF, more), OperationProtobuf.batch(operations), "");
+        }
         Supplier<HttpCall> inJson =
                 () -> new HttpCall("POST", HttpCall.BATCH, with(SENDS_JSON, more), OperationJson.batch(operations), "");
         if (onlyJson) {
@@ -307,10 +345,10 @@ final class Requests {
             failAll(batch.refusal(), operations, answers);
             return;
         }
-        List<OperationReply> items = batch.body().results();
+        List<OperationReply> items = batch.results();
         for (int i = 0; i < answers.size(); i++) {
             if (i < items.size()) {
-                answers.get(i).complete(batch.replayed() ? items.get(i).again() : items.get(i));
+                answers.get(i).complete(items.get(i));
             } else {
                 answers.get(i).completeExceptionally(missing(operations.get(i)));
             }

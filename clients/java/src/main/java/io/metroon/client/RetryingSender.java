@@ -160,9 +160,9 @@ final class RetryingSender {
             } else {
                 // A request that can't be repeated gets all the remaining time.
                 boolean once = call.repeat() == HttpCall.Repeat.ONCE;
-                attempt(
-                        choice.uri(),
-                        Duration.ofNanos(once ? remaining : Math.min(remaining, attemptTimeout.toNanos())));
+                // A long body needs time to travel: a second for each MiB.
+                Duration one = attemptTimeout.plusSeconds(call.body().length >> 20);
+                attempt(choice.uri(), Duration.ofNanos(once ? remaining : Math.min(remaining, one.toNanos())));
             }
         }
 

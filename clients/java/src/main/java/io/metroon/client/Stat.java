@@ -19,11 +19,13 @@ import org.jspecify.annotations.Nullable;
  * @param ctime time of the last change of any attribute or of the content
  * @param version increases with every change, for a directory also with every change of its names
  * @param contentVersion increases only when the content changes
- * @param nlink number of names (hard links)
+ * @param nlink number of names (hard links); for a directory 2 and its subdirectories, or 1 if they are not counted
  * @param contentAbsent whether the namespace holds only the size of this file, not its content
  * @param target target of a symlink; null for other types
  * @param xattrs extended attributes by name
  * @param layout opaque block map of an external storage system; null if there is none
+ * @param device of a device: the major number in the upper 32 bits, the minor number in the lower; otherwise 0
+ * @param holeBytes how many bytes of the size are holes, which read as zeros and take no space
  */
 public record Stat(
         MetroonPath path,
@@ -42,7 +44,49 @@ public record Stat(
         boolean contentAbsent,
         @Nullable Octets target,
         Map<String, Octets> xattrs,
-        @Nullable Octets layout) {
+        @Nullable Octets layout,
+        long device,
+        long holeBytes) {
+    /** The attributes of an entry that is no device and has no holes. */
+    public Stat(
+            MetroonPath path,
+            long inode,
+            EntryType type,
+            long size,
+            int mode,
+            String owner,
+            String group,
+            Instant atime,
+            Instant mtime,
+            Instant ctime,
+            long version,
+            long contentVersion,
+            int nlink,
+            boolean contentAbsent,
+            @Nullable Octets target,
+            Map<String, Octets> xattrs,
+            @Nullable Octets layout) {
+        this(
+                path,
+                inode,
+                type,
+                size,
+                mode,
+                owner,
+                group,
+                atime,
+                mtime,
+                ctime,
+                version,
+                contentVersion,
+                nlink,
+                contentAbsent,
+                target,
+                xattrs,
+                layout,
+                0,
+                0);
+    }
 
     /** Whether it is a directory. */
     public boolean isDirectory() {

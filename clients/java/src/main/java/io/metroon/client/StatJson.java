@@ -39,7 +39,8 @@ final class StatJson {
         return new Stat(
                 path,
                 json.path("inode").asLong(),
-                EntryType.ofWord(json.path("type").asText()),
+                EntryType.ofWord(
+                        json.path(json.has("special") ? "special" : "type").asText()),
                 json.path("size").asLong(),
                 Integer.parseInt(json.path("mode").asText("0"), 8),
                 json.path("owner").asText(),
@@ -53,7 +54,9 @@ final class StatJson {
                 "absent".equals(json.path("content").asText()),
                 json.has("target") || json.has("targetBytes") ? bytes(json, "target") : null,
                 xattrs(json.path("xattrs")),
-                base64(json.path("layout")));
+                base64(json.path("layout")),
+                json.path("major").asLong() << Integer.SIZE | json.path("minor").asLong(),
+                json.path("holeBytes").asLong());
     }
 
     /** The time in a field; the epoch if it is missing. */

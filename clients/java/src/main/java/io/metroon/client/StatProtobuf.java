@@ -1,6 +1,7 @@
 package io.metroon.client;
 
 import io.metroon.client.wire.PageMessage;
+import io.metroon.client.wire.SpecialMessage;
 import io.metroon.client.wire.StatMessage;
 import io.metroon.client.wire.TypeMessage;
 import io.metroon.client.wire.XattrMessage;
@@ -24,6 +25,9 @@ final class StatProtobuf {
     private byte[] path = {'/'};
     private long inode;
     private int type;
+    private int special;
+    private long device;
+    private long holeBytes;
     private long size;
     private int mode;
     private String owner = "";
@@ -93,6 +97,9 @@ final class StatProtobuf {
         ctime = Instant.EPOCH;
         inode = 0;
         type = 0;
+        special = 0;
+        device = 0;
+        holeBytes = 0;
         size = 0;
         mode = 0;
         version = 0;
@@ -106,11 +113,21 @@ final class StatProtobuf {
 
     private EntryType type() {
         return switch (type) {
-            case TypeMessage.FILE_VALUE -> EntryType.FILE;
+            case TypeMessage.FILE_VALUE -> fileType();
             case TypeMessage.DIRECTORY_VALUE -> EntryType.DIRECTORY;
             case TypeMessage.SYMLINK_VALUE -> EntryType.SYMLINK;
             default ->
                 throw new UnavailableException("the server sent an entry type this client does not know: " + type);
+        };
+    }
+
+    private EntryType fileType() {
+        return switch (special) {
+            case SpecialMessage.FIFO_VALUE -> EntryType.FIFO;
+            case SpecialMessage.SOCKET_VALUE -> EntryType.SOCKET;
+            case SpecialMessage.BLOCK_DEVICE_VALUE -> EntryType.BLOCK_DEVICE;
+            case SpecialMessage.CHARACTER_DEVICE_VALUE -> EntryType.CHARACTER_DEVICE;
+            default -> EntryType.FILE;
         };
     }
 
@@ -132,7 +149,9 @@ final class StatProtobuf {
                 contentAbsent,
                 target,
                 xattrs.isEmpty() ? xattrs : Map.copyOf(xattrs),
-                layout);
+                layout,
+                device,
+                holeBytes);
     }
 
     private void readFields() {
@@ -142,6 +161,9 @@ final class StatProtobuf {
                 case StatMessage.PATH_FIELD_NUMBER -> path = in.bytes();
                 case StatMessage.INODE_FIELD_NUMBER -> inode = in.number();
                 case StatMessage.TYPE_FIELD_NUMBER -> type = (int) in.number();
+                case StatMessage.SPECIAL_FIELD_NUMBER -> special = (int) in.number();
+                case StatMessage.DEVICE_FIELD_NUMBER -> device = in.number();
+                case StatMessage.HOLE_BYTES_FIELD_NUMBER -> holeBytes = in.number();
                 case StatMessage.SIZE_FIELD_NUMBER -> size = in.number();
                 case StatMessage.MODE_FIELD_NUMBER -> mode = (int) in.number();
                 case StatMessage.OWNER_FIELD_NUMBER -> owner = recentOwner = in.text(recentOwner);

@@ -1,5 +1,6 @@
 package io.metroon.client;
 
+import io.netty.buffer.Unpooled;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -15,6 +16,7 @@ import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
+import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.core.net.ClientSSLOptions;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
@@ -50,7 +52,7 @@ final class VertxTransport implements Transport {
     /** The largest piece that is read from a connection at once. */
     private static final int CHUNK_BYTES = 64 << 10;
 
-    private static final int ONE_ARRAY_BYTES_MAX = 1 << 20;
+    private static final int ONE_ARRAY_BYTES_MAX = Operation.Read.LENGTH_MAX + (1 << 20);
 
     private final Vertx vertx;
     private final Context context;
@@ -164,7 +166,9 @@ final class VertxTransport implements Transport {
     }
 
     private static Future<HttpClientResponse> write(HttpClientRequest request, HttpCall call) {
-        return call.body().length == 0 ? request.send() : request.send(Buffer.buffer(call.body()));
+        return call.body().length == 0
+                ? request.send()
+                : request.send(BufferInternal.buffer(Unpooled.wrappedBuffer(call.body())));
     }
 
     private static Future<HttpReply> whole(HttpClientResponse response) {

@@ -25,6 +25,7 @@ final class Watching {
     private final Connection connection;
     private final String target;
     private final EventDelivery delivery;
+    private final Runnable broken;
     private final long deadlineNanos;
     private int turn = ThreadLocalRandom.current().nextInt(1 << 16);
     private int failures;
@@ -48,8 +49,9 @@ final class Watching {
             Duration timeout,
             InFlightCalls inFlight) {}
 
-    /** Watches a path after a revision, once it is started. */
-    Watching(Connection connection, MetroonPath path, long after, EventDelivery delivery) {
+    /** Watches a path after a revision, once it is started. Runs {@code broken} whenever a stream has ended. */
+    Watching(Connection connection, MetroonPath path, long after, EventDelivery delivery, Runnable broken) {
+        this.broken = broken;
         this.connection = connection;
         this.delivery = delivery;
         target = "/v1/watch" + path.encoded();
@@ -120,6 +122,9 @@ final class Watching {
         if (reply != null && reply.status() >= 300 && !reply.nothingHappened() && !reply.unknown()) {
             end(OperationReply.of(reply).refusal());
             return;
+        }
+        if (events.begun) {
+            broken.run();
         }
         failures = events.begun ? 0 : failures + 1;
         connection.discovery().trouble();

@@ -93,7 +93,7 @@ class GoldenJsonTest {
 
     @Test
     void batchResults_areParsed() {
-        List<OperationReply> items = answer(200, "batch.json").body().results();
+        List<OperationReply> items = answer(200, "batch.json").results();
         assertThat(items).extracting(OperationReply::status).contains(201, 412, 404, 204);
         assertThat(items.get(1).body().stat())
                 .extracting(Stat::path)

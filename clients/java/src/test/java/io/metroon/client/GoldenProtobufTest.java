@@ -37,8 +37,8 @@ class GoldenProtobufTest {
 
     @Test
     void resultsOfABatch_areThoseOfTheJson() {
-        List<OperationReply> binary = answer(200, "batch.pb").body().results();
-        List<OperationReply> json = answer(200, "batch.json").body().results();
+        List<OperationReply> binary = answer(200, "batch.pb").results();
+        List<OperationReply> json = answer(200, "batch.json").results();
 
         assertThat(binary).hasSameSizeAs(json).hasSize(10);
         for (int i = 0; i < json.size(); i++) {
@@ -79,7 +79,7 @@ class GoldenProtobufTest {
         assertThatThrownBy(() -> new ProtobufReply(Arrays.copyOf(stat, stat.length - 3)).stat())
                 .isInstanceOf(UnavailableException.class)
                 .hasMessageContaining("malformed reply");
-        assertThat(new ProtobufReply(Arrays.copyOf(batch, batch.length - 3)).results())
+        assertThat(new ProtobufReply(Arrays.copyOf(batch, batch.length - 3)).results(1))
                 .hasSize(9);
     }
 

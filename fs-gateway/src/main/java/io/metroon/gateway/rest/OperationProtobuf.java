@@ -122,7 +122,7 @@ final class OperationProtobuf {
                 requireKnown(message.getRead(), index);
                 yield new Query.GetContent(path(message.getRead().getPath()));
             }
-            case OPERATION_NOT_SET ->
+            default ->
                 throw HttpErrors.invalid("operation " + index
                         + " must have one of create, write, patch, delete, rename, stat, list and read");
         };

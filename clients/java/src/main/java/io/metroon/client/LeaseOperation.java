@@ -1,0 +1,78 @@
+package io.metroon.client;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An operation on a {@link Lease}, its open files and their locks. Refused with {@code EFENCED} once the lease has ended. Where
+ * there is no path, {@link #path()} is the root.
+ */
+public sealed interface LeaseOperation extends Operation {
+    @Override
+    default MetroonPath path() {
+        return MetroonPath.ROOT;
+    }
+
+    @Override
+    default <R> R dispatch(Handler<R> handler) {
+        return handler.lease(this);
+    }
+
+    /**
+     * Begins a lease, which lasts 20 seconds. Returns {@link Outcome.Done#lease()}.
+     *
+     * @param label tells operators which client it is
+     */
+    record Acquire(String label) implements LeaseOperation {}
+
+    /** Lets a lease last 20 seconds from now. Returns {@link Outcome.Done#lease()}. */
+    record Renew(long lease) implements LeaseOperation {}
+
+    /** Ends a lease of this user, or as a superuser any: its files are closed and its locks released. */
+    record End(long lease) implements LeaseOperation {}
+
+    /** What a handle may do. */
+    enum Access {
+        /** Only read. */
+        READ,
+        /** Only write. */
+        WRITE,
+        /** Both. */
+        READ_WRITE
+    }
+
+    /**
+     * Opens a file, and returns its attributes. {@link MetroonPath#through} then names the file, also after it was moved or
+     * deleted.
+     *
+     * @param create the attributes of the file if it has to be created; null if it must exist
+     * @param exclusive whether to refuse an existing entry with {@code EEXIST}
+     * @param truncate whether to empty an existing file
+     */
+    record Open(
+            Handle handle,
+            MetroonPath path,
+            Access access,
+            @Nullable Attributes create,
+            boolean exclusive,
+            boolean truncate)
+            implements LeaseOperation {
+        /** Opens a file that exists. */
+        public Open(Handle handle, MetroonPath path, Access access) {
+            this(handle, path, access, null, false, false);
+        }
+    }
+
+    /** Closes a handle. With the last one that its lease has of the file, the lease's locks of that file end. */
+    record Close(Handle handle) implements LeaseOperation {}
+
+    /** Locks or unlocks bytes. Refused at once with {@code ELOCKED} if another lock conflicts. */
+    record Lock(Handle handle, RangeLock lock) implements LeaseOperation {}
+
+    /** Asks whether a lock would be refused. Returns {@link Outcome.Done#conflict()}. */
+    record GetConflict(Handle handle, RangeLock lock) implements LeaseOperation {
+        @Override
+        public boolean changes() {
+            return false;
+        }
+    }
+}
