@@ -31,6 +31,7 @@
     <module>metadata/s3-content-store</module>
     <module>fs-gateway</module>
     <module>clients/java</module>
+    <module>clients/files</module>
     <module>clients/fuse</module>
     <module>clients/cli</module>
     <module>deploy/certificates</module>
@@ -338,6 +339,16 @@
       <dependency>
         <groupId>io.metroon</groupId>
         <artifactId>metroon-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.metroon</groupId>
+        <artifactId>metroon-embedded</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.metroon</groupId>
+        <artifactId>metroon-files</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

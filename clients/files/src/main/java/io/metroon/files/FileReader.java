@@ -1,0 +1,157 @@
+package io.metroon.files;
+
+import io.metroon.client.Bytes;
+import io.metroon.client.MetroonClient;
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Operation;
+import io.metroon.client.Outcome;
+import io.metroon.client.ReadMode;
+import io.metroon.client.RefusedException;
+import io.metroon.files.ReadCache.Block;
+import io.metroon.files.WriteBuffer.Range;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** The reads of one open. Each chooses its blocks and copies the unstored bytes in one step, and then waits without the monitor. */
+final class FileReader {
+    private static final int FETCH_BYTES_MAX = 4 << 20;
+    private static final byte[] ZEROS = new byte[16 << 10];
+
+    private final Calls calls;
+    private final ReadCache cache;
+    private final SharedFile file;
+    private final ReadAhead ahead;
+    private long emptied;
+
+    /** What a read is made of. */
+    private record Plan(
+            long offset, long end, List<Block> blocks, List<Range> unstored, long unstoredEnd, boolean borrows) {}
+
+    FileReader(Calls calls, ReadCache cache, SharedFile file) {
+        this.calls = calls;
+        this.cache = cache;
+        this.file = file;
+        this.ahead = new ReadAhead(cache.limit());
+        this.emptied = file.emptied();
+    }
+
+    /** Call it without the monitor. */
+    int read(MetroonPath path, long offset, ByteBuffer into) {
+        Plan plan = plan(path, offset, into.remaining());
+        try {
+            return assemble(plan, into);
+        } catch (RefusedException refused) {
+            if (!plan.borrows()) {
+                throw refused;
+            }
+            // The block was asked for by an older path, or through an open that has been closed.
+            synchronized (calls.monitor) {
+                file.cache.clear();
+            }
+            return assemble(plan(path, offset, into.remaining()), into);
+        }
+    }
+
+    private Plan plan(MetroonPath path, long offset, int length) {
+        synchronized (calls.monitor) {
+            long unstoredEnd = file.queue.end();
+            long end = Math.max(offset, Math.min(offset + length, Math.max(file.storedEnd(), unstoredEnd)));
+            List<Range> unstored = file.queue.unstored(offset, end);
+            boolean covered = unstored.stream().anyMatch(range -> range.length == end - offset);
+            long fetchEnd = covered ? offset : Math.min(end, file.storedEnd());
+            List<Block> blocks = new ArrayList<>();
+            List<Block> missing = new ArrayList<>();
+            for (long at = offset;
+                    at < fetchEnd;
+                    at = blocks.get(blocks.size() - 1).end()) {
+                Block block = file.cache.at(at);
+                if (block == null) {
+                    long last = Math.min(fetchEnd, file.cache.gapEnd(at));
+                    block = new Block(at, (int) Math.min(FETCH_BYTES_MAX, last - at));
+                    missing.add(block);
+                } else {
+                    file.cache.read(block, Math.min(end, block.end()) - at);
+                }
+                blocks.add(block);
+            }
+            missing.forEach(block -> fetch(path, block));
+            readAhead(path, offset, length);
+            return new Plan(offset, end, blocks, unstored, unstoredEnd, blocks.size() > missing.size());
+        }
+    }
+
+    private void readAhead(MetroonPath path, long offset, int length) {
+        if (emptied != file.emptied()) {
+            emptied = file.emptied();
+            ahead.restart();
+        }
+        ahead.saw(offset, length);
+        long size = file.known().size();
+        long windowEnd = Math.min(size, ahead.next() + ahead.window());
+        for (long at = ahead.next(); at < windowEnd; ) {
+            Block block = file.cache.at(at);
+            if (block == null) {
+                block = new Block(at, (int) Math.min(ahead.blockBytes(), Math.min(size, file.cache.gapEnd(at)) - at));
+                if (!file.cache.add(block)) {
+                    return;
+                }
+                fetch(path, block);
+            }
+            at = block.end();
+        }
+    }
+
+    private void fetch(MetroonPath path, Block block) {
+        long invalidations = file.invalidations();
+        MetroonClient client = file.isWritten() ? calls.client.reading(ReadMode.LINEARIZABLE) : calls.client;
+        calls.start(() -> fetch(client, path, block.start, block.length), (fetched, failure) -> {
+            if (fetched == null) {
+                cache.remove(block);
+                block.fetched.completeExceptionally(failure);
+            } else {
+                file.learn(fetched.stat(), invalidations);
+                if (fetched.stat().contentVersion() != file.known().contentVersion()) {
+                    cache.remove(block);
+                }
+                block.fetched.complete(fetched);
+            }
+        });
+    }
+
+    static CompletableFuture<Bytes> fetch(MetroonClient client, MetroonPath path, long offset, int length) {
+        return client.execute(new Operation.Read(path, offset, length)).thenApply(Outcome.Done::bytes);
+    }
+
+    private static int assemble(Plan plan, ByteBuffer into) {
+        int base = into.position();
+        long end = plan.end();
+        long filled = plan.offset();
+        for (Block block : plan.blocks()) {
+            ByteBuffer bytes = Waits.repeatable(block.fetched).buffer();
+            long last = Math.min(end, block.start + bytes.remaining());
+            if (last > filled) {
+                into.put(
+                        base + (int) (filled - plan.offset()),
+                        bytes,
+                        bytes.position() + (int) (filled - block.start),
+                        (int) (last - filled));
+                filled = last;
+            }
+            if (bytes.remaining() < block.length) {
+                end = Math.min(end, Math.max(filled, plan.unstoredEnd()));
+                break;
+            }
+        }
+        for (; filled < end; filled += ZEROS.length) {
+            into.put(base + (int) (filled - plan.offset()), ZEROS, 0, (int) Math.min(ZEROS.length, end - filled));
+        }
+        for (Range range : plan.unstored()) {
+            into.put(base + (int) (range.start - plan.offset()), range.bytes, 0, range.length);
+        }
+        int length = (int) (end - plan.offset());
+        into.position(base + length);
+        return length;
+    }
+}

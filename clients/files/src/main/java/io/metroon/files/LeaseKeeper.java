@@ -1,0 +1,213 @@
+package io.metroon.files;
+
+import io.metroon.client.Handle;
+import io.metroon.client.LeaseOperation;
+import io.metroon.client.MetroonException;
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Operation;
+import io.metroon.client.Outcome;
+import io.metroon.client.OutcomeUnknownException;
+import io.metroon.client.RefusedException;
+import io.metroon.client.UnavailableException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The lease of this client, and the opening and closing of its handles. The first open takes a lease. It is renewed while it
+ * has handles, and ended soon after the last, so that an idle client causes no log entries. When the cluster says that it has
+ * ended, its handles are useless, and the next open takes another.
+ *
+ * <p>Nobody waits for a close without data or locks. It joins the request of the next open, or goes out at the next tick.
+ */
+final class LeaseKeeper {
+    static final long RENEW_NANOS = TimeUnit.SECONDS.toNanos(5);
+    static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final int CLOSES_MAX = 200;
+
+    private final Calls calls;
+    private final String label;
+    private final LongSupplier nanoClock;
+    private @Nullable Held current;
+
+    /** One lease, from the request for it to its end. */
+    static final class Held {
+        private final CompletableFuture<Long> id = new CompletableFuture<>();
+        private final List<OpenHandle> unclosed = new ArrayList<>();
+        /** Counts each from the start of its open until the cluster has closed it. */
+        private int handles;
+
+        private long lastHandle;
+        private long renewedNanos;
+        private long usedNanos;
+        private boolean renewing;
+        private @Nullable MetroonException fenced;
+
+        /** Why the lease has ended; null while it may be alive. */
+        @Nullable MetroonException fenced() {
+            return fenced;
+        }
+
+        /** Takes note of the answer to a request under this lease. */
+        void saw(@Nullable MetroonException failure) {
+            if (Waits.isRefusal(failure, "EFENCED")) {
+                fenced = failure;
+            }
+        }
+    }
+
+    /** A new handle, and the answer to its open. */
+    record Opened(OpenHandle handle, Outcome.Done answer) {}
+
+    LeaseKeeper(Calls calls, String label, LongSupplier nanoClock) {
+        this.calls = calls;
+        this.label = label;
+        this.nanoClock = nanoClock;
+    }
+
+    /** Opens a handle. The future completes under the monitor. */
+    CompletableFuture<Opened> open(MetroonPath path, OpenOptions options) {
+        return attempt(path, options)
+                .exceptionallyCompose(failure -> Waits.isRefusal(Waits.cause(failure), "EFENCED")
+                        ? attempt(path, options)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private CompletableFuture<Opened> attempt(MetroonPath path, OpenOptions options) {
+        Held lease = current == null || current.fenced != null ? acquire() : current;
+        lease.handles++;
+        CompletableFuture<Opened> opened = new CompletableFuture<>();
+        calls.start(() -> lease.id, (id, failure) -> {
+            if (id == null) {
+                opened.completeExceptionally(failure);
+            } else {
+                send(lease, id, path, options, opened);
+            }
+        });
+        return opened;
+    }
+
+    private Held acquire() {
+        Held lease = new Held();
+        lease.renewedNanos = nanoClock.getAsLong();
+        current = lease;
+        calls.start(() -> calls.client.execute(new LeaseOperation.Acquire(label)), (granted, failure) -> {
+            if (granted != null) {
+                lease.id.complete(granted.lease().id());
+                return;
+            }
+            current = null;
+            // A lease that nobody knows expires, and no file was touched.
+            lease.id.completeExceptionally(
+                    failure instanceof OutcomeUnknownException
+                            ? new UnavailableException("no lease: " + failure.getMessage())
+                            : failure);
+        });
+        return lease;
+    }
+
+    private void send(Held lease, long id, MetroonPath path, OpenOptions options, CompletableFuture<Opened> opened) {
+        Handle number = new Handle(id, ++lease.lastHandle);
+        OpenHandle handle = new OpenHandle(lease, number, path.through(number));
+        Operation open = new LeaseOperation.Open(
+                number, path, options.access(), options.initial(), options.mustBeNew(), options.truncates());
+        sendCloses(lease, List.of(open), outcome -> {
+            MetroonException failure = Calls.failure(outcome);
+            lease.saw(failure);
+            if (failure == null) {
+                opened.complete(new Opened(handle, outcome.done()));
+                return;
+            }
+            if (failure instanceof OutcomeUnknownException) {
+                closeSoon(handle);
+            } else {
+                released(lease);
+            }
+            opened.completeExceptionally(failure);
+        });
+    }
+
+    /** Sends the closes that wait, and behind them at most one more operation, whose outcome the handler gets. */
+    private void sendCloses(Held lease, List<Operation> behind, Consumer<Outcome> handler) {
+        List<OpenHandle> first = lease.unclosed.subList(0, Math.min(CLOSES_MAX, lease.unclosed.size()));
+        List<OpenHandle> closing = List.copyOf(first);
+        first.clear();
+        List<Operation> operations = new ArrayList<>();
+        closing.forEach(handle -> operations.add(handle.close()));
+        operations.addAll(behind);
+        calls.send(operations, outcomes -> {
+            for (int i = 0; i < closing.size(); i++) {
+                closed(closing.get(i), outcomes.get(i));
+            }
+            outcomes.subList(closing.size(), outcomes.size()).forEach(handler);
+        });
+    }
+
+    void closeSoon(OpenHandle handle) {
+        handle.lease().unclosed.add(handle);
+    }
+
+    /** Takes the answer to a close. One that may not have arrived is sent again. */
+    void closed(OpenHandle handle, Outcome outcome) {
+        MetroonException failure = Calls.failure(outcome);
+        handle.lease().saw(failure);
+        if (failure == null || failure instanceof RefusedException) {
+            released(handle.lease());
+        } else {
+            closeSoon(handle);
+        }
+    }
+
+    private void released(Held lease) {
+        lease.handles--;
+        lease.usedNanos = nanoClock.getAsLong();
+    }
+
+    /** Whether {@link #tick} has anything to look after. */
+    boolean isActive() {
+        return current != null;
+    }
+
+    /** Closes, renews and ends what is due. */
+    void tick() {
+        Held lease = current;
+        if (lease == null || !lease.id.isDone()) {
+            return;
+        }
+        for (int waiting = lease.unclosed.size(); waiting > 0; waiting -= CLOSES_MAX) {
+            sendCloses(lease, List.of(), none -> {});
+        }
+        long now = nanoClock.getAsLong();
+        if (lease.fenced != null) {
+            current = null;
+        } else if (lease.handles == 0 && now - lease.usedNanos >= IDLE_NANOS) {
+            CompletableFuture<?> unused = end();
+        } else if (!lease.renewing && now - lease.renewedNanos >= RENEW_NANOS) {
+            renew(lease, now);
+        }
+    }
+
+    private void renew(Held lease, long now) {
+        lease.renewing = true;
+        calls.start(() -> calls.client.execute(new LeaseOperation.Renew(lease.id.join())), (renewed, failure) -> {
+            lease.renewing = false;
+            lease.saw(failure);
+            if (failure == null || failure instanceof RefusedException) {
+                lease.renewedNanos = now;
+            }
+        });
+    }
+
+    /** Ends the lease with all its handles. If the cluster doesn't hear of it, the lease expires. */
+    CompletableFuture<?> end() {
+        Held lease = current;
+        current = null;
+        return lease == null || lease.fenced != null
+                ? CompletableFuture.completedFuture(null)
+                : lease.id.thenCompose(id -> calls.client.execute(new LeaseOperation.End(id)));
+    }
+}

@@ -1,0 +1,495 @@
+package io.metroon.files;
+
+import io.metroon.client.Attributes;
+import io.metroon.client.DataRanges;
+import io.metroon.client.LeaseOperation;
+import io.metroon.client.MetroonException;
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Operation;
+import io.metroon.client.Outcome;
+import io.metroon.client.Precondition;
+import io.metroon.client.RangeLock;
+import io.metroon.client.ReadMode;
+import io.metroon.client.RefusedException;
+import io.metroon.client.Stat;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One open of a regular file. Thread-safe. Calls block and fail as {@link OpenFiles} describes.
+ *
+ * <p>An open for writing has a handle: it follows the file through moves and deletion, and keeps the rights of the open. An open for
+ * reading has none until it takes a lock or {@link OpenFiles#keep} is called. Until then it reads by its path, and is refused with
+ * {@code ESTALE} when that leads to another file or to none.
+ */
+public final class OpenFile implements AutoCloseable {
+    private static final long SIZE_MAX = (1L << 53) - 1;
+    private static final long POLL_MILLIS_MAX = 50;
+
+    private final OpenFiles files;
+    private final Calls calls;
+    private final SharedFile file;
+    private final FileReader reader;
+    private final OpenOptions options;
+    private final boolean created;
+    private final long inode;
+    private volatile Supplier<MetroonPath> location;
+    private volatile @Nullable OpenHandle handle;
+    private @Nullable CompletableFuture<OpenHandle> opening;
+    private @Nullable MetroonException lostWrite;
+    private boolean closed;
+
+    OpenFile(
+            OpenFiles files,
+            SharedFile file,
+            MetroonPath path,
+            OpenOptions options,
+            LeaseKeeper.@Nullable Opened opened) {
+        this.files = files;
+        this.calls = files.calls;
+        this.file = file;
+        this.reader = new FileReader(calls, files.cache, file);
+        this.options = options;
+        this.created = opened != null && opened.answer().created();
+        this.inode = file.known().inode();
+        this.location = () -> path;
+        this.handle = opened == null ? null : opened.handle();
+    }
+
+    /** Whether this open created the file. */
+    public boolean created() {
+        return created;
+    }
+
+    /** A path that leads to this file or to none. */
+    public MetroonPath path() {
+        OpenHandle held = handle;
+        return held != null ? held.path() : location.get().ofInode(inode);
+    }
+
+    /** Tells where the file is now. */
+    public void movedTo(MetroonPath path) {
+        follow(() -> path);
+    }
+
+    /** Asks {@code current} where the file is before each read without a handle, in the reading thread and without any lock. */
+    public void follow(Supplier<MetroonPath> current) {
+        location = current;
+    }
+
+    /** The last known attributes, with the effect of unstored writes. They are fresh after the open and after a lock was granted. */
+    public Stat stat() {
+        synchronized (calls.monitor) {
+            return file.stat(file.known().path());
+        }
+    }
+
+    /** Asks the cluster for the attributes, and returns them as {@link #stat} does. */
+    public Stat refresh() {
+        long invalidations;
+        synchronized (calls.monitor) {
+            invalidations = file.invalidations();
+        }
+        Stat stat = ask(new Operation.GetStat(path(), false)).entry();
+        synchronized (calls.monitor) {
+            file.learn(stat, invalidations);
+            return stat();
+        }
+    }
+
+    /** Fills the buffer from an offset, also with unstored writes of this client. Returns fewer bytes only at the end of the file. */
+    public int read(long offset, ByteBuffer into) {
+        requireRange(offset, 0);
+        CompletableFuture<?> barrier;
+        synchronized (calls.monitor) {
+            requireUsable();
+            require(options.reads(), "not open for reading");
+            barrier = file.queue.lastBarrier();
+        }
+        if (barrier != null) {
+            Waits.repeatable(barrier);
+        }
+        return offset >= SIZE_MAX ? 0 : reader.read(path(), offset, into);
+    }
+
+    /**
+     * Writes all remaining bytes at an offset. Returns when they are buffered, and waits only if the buffers are full. If an earlier
+     * write could not be stored, this and all further writes fail with the reason.
+     */
+    public void write(long offset, ByteBuffer from) {
+        requireRange(offset, from.remaining());
+        long at = offset;
+        synchronized (calls.monitor) {
+            OpenHandle writer = writer();
+            requireNoLoss();
+            while (from.hasRemaining()) {
+                files.awaitRoom(at > offset);
+                requireUsable();
+                requireNoLoss();
+                int length = Math.min(from.remaining(), files.budget.runBytes);
+                file.write(writer, at, from, length);
+                at += length;
+            }
+            files.buffered(file);
+        }
+    }
+
+    /**
+     * Writes all remaining bytes at the end, in one step for all clients, and waits until a majority has them.
+     *
+     * @return the offset of the first byte
+     */
+    public long append(ByteBuffer from) {
+        byte[] bytes = new byte[from.remaining()];
+        from.get(bytes);
+        CompletableFuture<List<Outcome>> appended;
+        synchronized (calls.monitor) {
+            OpenHandle writer = writer();
+            requireNoLoss();
+            if (bytes.length > WriteQueue.SMALL_BYTES_MAX) {
+                file.queue.seal(); // it can't share a request
+            }
+            appended = file.queue.barrier(
+                    List.of(new Operation.Write(writer.path(), Operation.Write.APPEND, ByteBuffer.wrap(bytes))));
+        }
+        return result(appended).entry().size() - bytes.length;
+    }
+
+    /** Cuts the file, or extends it with a hole. */
+    public Stat truncate(long size) {
+        return resize(size, Precondition.NONE);
+    }
+
+    /** Extends the file with a hole if it is smaller. Never cuts it, whatever other clients do meanwhile. */
+    public Stat extend(long size) {
+        while (true) {
+            flush();
+            Stat seen = refresh();
+            try {
+                return seen.size() >= size ? seen : resize(size, Precondition.unchanged(seen));
+            } catch (RefusedException refused) {
+                if (!refused.isConditionFailed()) {
+                    throw refused;
+                }
+            }
+        }
+    }
+
+    private Stat resize(long size, Precondition condition) {
+        requireRange(size, 0);
+        return change(new Operation.SetAttributes(path(), false, Attributes.NONE.size(size), condition));
+    }
+
+    /** Replaces a range by a hole, which reads as zeros. The size stays. */
+    public Stat punchHole(long offset, long length) {
+        requireRange(offset, length);
+        return change(new Operation.PunchHole(path(), offset, length));
+    }
+
+    private Stat change(Operation operation) {
+        CompletableFuture<List<Outcome>> changed;
+        synchronized (calls.monitor) {
+            OpenHandle unused = writer();
+            changed = file.queue.barrier(List.of(operation));
+        }
+        Outcome.Done unused = result(changed);
+        return stat();
+    }
+
+    /** Waits for a barrier, and returns the outcome of its first operation. */
+    private Outcome.Done result(CompletableFuture<List<Outcome>> barrier) {
+        Outcome outcome = Waits.change(barrier).get(0);
+        MetroonException failure = Calls.failure(outcome);
+        if (failure == null) {
+            return outcome.done();
+        }
+        synchronized (calls.monitor) {
+            Optional.ofNullable(handle).ifPresent(held -> held.lease().saw(failure));
+            if (!(failure instanceof RefusedException)) {
+                file.invalidate();
+            }
+        }
+        throw Waits.copy(failure);
+    }
+
+    /** The first offset from this one on that is not in a hole; empty if there is none before the end. */
+    public OptionalLong nextData(long offset) {
+        return seek(offset, true);
+    }
+
+    /** The first offset from this one on that is in a hole or is the end; empty if this one is not before the end. */
+    public OptionalLong nextHole(long offset) {
+        return seek(offset, false);
+    }
+
+    private OptionalLong seek(long offset, boolean data) {
+        requireRange(offset, 0);
+        files.flush(file);
+        for (long at = offset; ; ) {
+            DataRanges found = ask(new Operation.GetRanges(path(), at)).ranges();
+            long size = found.stat().size();
+            if (at >= size) {
+                return data || at == offset ? OptionalLong.empty() : OptionalLong.of(size);
+            }
+            DataRanges.Range first =
+                    found.ranges().isEmpty() ? null : found.ranges().get(0);
+            if (data && first != null) {
+                return OptionalLong.of(Math.max(at, first.offset()));
+            } else if (!data && (first == null || first.offset() > at)) {
+                return OptionalLong.of(at);
+            }
+            at = first == null ? found.end() : first.offset() + first.length();
+            if (!data && (at < found.end() || at == size)) {
+                return OptionalLong.of(at);
+            } else if (data && at >= size) {
+                return OptionalLong.empty();
+            }
+        }
+    }
+
+    private Outcome.Done ask(Operation query) {
+        synchronized (calls.monitor) {
+            requireUsable();
+        }
+        return Waits.repeatable(calls.client.reading(ReadMode.LINEARIZABLE).execute(query));
+    }
+
+    /** Returns when a majority has all writes of this client to the file so far. Fails if one could not be stored. */
+    public void flush() {
+        CompletableFuture<Void> stored;
+        synchronized (calls.monitor) {
+            require(!closed, "closed");
+            requireNoLoss();
+            if (!file.queue.holdsWrites()) {
+                return;
+            }
+            stored = file.queue.flush();
+        }
+        Waits.change(stored);
+        synchronized (calls.monitor) {
+            requireNoLoss();
+        }
+    }
+
+    /**
+     * Takes, changes or releases a lock, after all writes so far. Returns false if another owner's lock is in the way. After a grant,
+     * reads see all that was written before it.
+     */
+    public boolean tryLock(RangeLock lock) {
+        FileLocks.Owner owner = new FileLocks.Owner(lock.owner(), lock.flock());
+        if (lock.type() == RangeLock.Type.NONE) {
+            unlock(owner, lock);
+            return true;
+        }
+        OpenHandle held = Waits.repeatable(hold());
+        CompletableFuture<List<Outcome>> asked;
+        synchronized (calls.monitor) {
+            requireUsable();
+            // Noted first: a lock whose outcome is unknown must be released too.
+            OpenFile unused = file.locks.asks(owner, this);
+            asked = sendLock(List.of(held.lock(lock), new Operation.GetStat(held.path(), false)));
+        }
+        try {
+            Outcome.Done unused = result(asked);
+        } catch (RefusedException refused) {
+            if (refused.isLocked()) {
+                return false;
+            }
+            throw refused;
+        }
+        if (Calls.failure(asked.join().get(1)) != null) {
+            synchronized (calls.monitor) {
+                file.invalidate();
+            }
+        }
+        return true;
+    }
+
+    private CompletableFuture<List<Outcome>> sendLock(List<Operation> operations) {
+        return file.queue.barrier(operations).thenApply(outcomes -> {
+            if (Calls.failure(outcomes.get(0)) == null) {
+                file.locks.wakeWaiters();
+            }
+            return outcomes;
+        });
+    }
+
+    /**
+     * The same as {@link #tryLock}, but waits until the lock is free. A waiter causes no log entries. Waiters are not served in order,
+     * and deadlocks are not detected.
+     */
+    public void lock(RangeLock lock) {
+        while (!tryLock(lock)) {
+            for (long pause = 1; ; pause = Math.min(2 * pause, POLL_MILLIS_MAX)) {
+                CompletableFuture<Void> changed;
+                synchronized (calls.monitor) {
+                    changed = file.locks.nextChange();
+                }
+                if (conflict(lock).isEmpty()) {
+                    break;
+                }
+                Waits.atMost(changed, pause);
+            }
+        }
+    }
+
+    /** A lock of another owner that is in the way of this one. */
+    public Optional<RangeLock> conflict(RangeLock lock) {
+        return ask(new LeaseOperation.GetConflict(Waits.repeatable(hold()).id(), lock))
+                .conflict();
+    }
+
+    /** Releases all locks of one kind that an owner holds on the file. Costs nothing if the owner has asked for none. */
+    public void unlockAll(long owner, boolean flock) {
+        FileLocks.Owner who = new FileLocks.Owner(owner, flock);
+        unlock(who, everything(who));
+    }
+
+    private static RangeLock everything(FileLocks.Owner owner) {
+        return new RangeLock(owner.id(), owner.flock(), RangeLock.Type.NONE, 0, RangeLock.TO_THE_END, 0);
+    }
+
+    private void unlock(FileLocks.Owner owner, RangeLock range) {
+        CompletableFuture<List<Outcome>> released;
+        synchronized (calls.monitor) {
+            OpenFile through = file.locks.openOf(owner);
+            if (through == null) {
+                return;
+            }
+            boolean whole = range.start() == 0 && range.end() == RangeLock.TO_THE_END;
+            if (whole) {
+                file.locks.forget(owner);
+            }
+            released = sendLock(List.of(Objects.requireNonNull(through.handle).lock(range)))
+                    .thenApply(outcomes -> {
+                        if (whole && Calls.failure(outcomes.get(0)) != null && !through.closed) {
+                            OpenFile unused = file.locks.asks(owner, through);
+                        }
+                        return outcomes;
+                    });
+        }
+        Outcome.Done unused = result(released);
+    }
+
+    /** The handle, which is opened if there is none. Call it without the monitor. */
+    CompletableFuture<OpenHandle> hold() {
+        MetroonPath path = path();
+        synchronized (calls.monitor) {
+            requireUsable();
+            if (handle != null) {
+                return CompletableFuture.completedFuture(handle);
+            }
+            if (opening == null || opening.isCompletedExceptionally()) {
+                opening = files.openHandle(path, OpenOptions.READ).thenApply(opened -> {
+                    if (closed) {
+                        files.leases.closeSoon(opened.handle());
+                    } else {
+                        handle = opened.handle();
+                    }
+                    return opened.handle();
+                });
+            }
+            return opening;
+        }
+    }
+
+    /** The handle, unless there is none or its lease has ended. */
+    Optional<OpenHandle> liveHandle() {
+        return Optional.ofNullable(handle).filter(held -> held.lease().fenced() == null);
+    }
+
+    void writeFailed(LeaseKeeper.Held lease, MetroonException failure) {
+        OpenHandle held = handle;
+        if (options.writes()
+                && lostWrite == null
+                && held != null
+                && held.lease().equals(lease)) {
+            lostWrite = failure;
+        }
+    }
+
+    /**
+     * Flushes, releases the locks that were last taken through this open, and closes. Waits only if there are writes or locks. The
+     * file is closed also if this fails. Idempotent.
+     */
+    @Override
+    public void close() {
+        Waits.change(startClose());
+        synchronized (calls.monitor) {
+            MetroonException failure = lostWrite;
+            lostWrite = null;
+            if (failure != null) {
+                throw Waits.copy(failure);
+            }
+        }
+    }
+
+    CompletableFuture<?> startClose() {
+        synchronized (calls.monitor) {
+            OpenHandle held = handle;
+            if (closed) {
+                return CompletableFuture.completedFuture(null);
+            }
+            closed = true;
+            List<Operation> last = new ArrayList<>();
+            for (FileLocks.Owner owner : file.locks.ownersThrough(this)) {
+                file.locks.forget(owner);
+                last.add(Objects.requireNonNull(held).lock(everything(owner)));
+            }
+            if (held == null || (last.isEmpty() && (file.queue.isIdle() || !options.writes()))) {
+                Optional.ofNullable(held).ifPresent(files.leases::closeSoon);
+                files.closed(file, this);
+                return CompletableFuture.completedFuture(null);
+            }
+            last.add(held.close());
+            return sendLock(last).thenAccept(outcomes -> {
+                files.leases.closed(held, outcomes.get(outcomes.size() - 1));
+                files.closed(file, this);
+            });
+        }
+    }
+
+    private OpenHandle writer() {
+        requireUsable();
+        require(options.writes(), "not open for writing");
+        return Objects.requireNonNull(handle);
+    }
+
+    private void requireUsable() {
+        require(!closed, "closed");
+        OpenHandle held = handle;
+        MetroonException fenced = held == null ? null : held.lease().fenced();
+        if (fenced != null) {
+            throw Waits.copy(fenced);
+        }
+    }
+
+    private void requireNoLoss() {
+        if (lostWrite != null) {
+            throw Waits.copy(lostWrite);
+        }
+    }
+
+    private void require(boolean condition, String otherwise) {
+        if (!condition) {
+            MetroonPath path = file.known().path();
+            throw new RefusedException("EBADF", 400, path, path + " is " + otherwise);
+        }
+    }
+
+    private static void requireRange(long offset, long length) {
+        if (offset < 0 || length < 0) {
+            throw new RefusedException("EINVAL", 400, null, "an offset or a length is negative");
+        }
+        if (length > 0 && offset > SIZE_MAX - length) {
+            throw new RefusedException("EFBIG", 413, null, "a file has at most 2^53 - 1 bytes");
+        }
+    }
+}

@@ -1,0 +1,403 @@
+package io.metroon.files;
+
+import io.metroon.client.Attributes;
+import io.metroon.client.Bytes;
+import io.metroon.client.MetroonClient;
+import io.metroon.client.MetroonException;
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
+import io.metroon.client.Operation;
+import io.metroon.client.Outcome;
+import io.metroon.client.OutcomeUnknownException;
+import io.metroon.client.Precondition;
+import io.metroon.client.RefusedException;
+import io.metroon.client.Stat;
+import io.metroon.client.UnavailableException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The open files of one client, with write buffers, read-ahead and locks. Thread-safe.
+ *
+ * <pre>{@code
+ * try (var files = OpenFiles.over(client, OpenFiles.Settings.of("reports"));
+ *         var file = files.open(MetroonPath.of("/log"), OpenOptions.WRITE.create(Attributes.NONE))) {
+ *     file.write(0, ByteBuffer.wrap(bytes));
+ * }
+ * }</pre>
+ *
+ * <p>Calls block, and fail with the client's exceptions. They wait through a failover, and without a majority for the client's
+ * {@linkplain MetroonClient.Builder#timeout timeout}. An interrupt ends the wait and leaves the interrupt status set: with an
+ * {@link UnavailableException} if nothing has changed, and with an {@link OutcomeUnknownException} if a change has no answer a
+ * second later. When the cluster has ended the lease, files with a handle are refused with {@code EFENCED}; new opens work.
+ *
+ * <p>An open sees what other clients flushed before it. While a file is open, this class sees their changes only by chance, after a
+ * lock was granted, and after {@link #invalidate}.
+ */
+public final class OpenFiles implements AutoCloseable {
+    /** How long bytes stay in a buffer without a flush. */
+    static final long BUFFERED_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long TICK_MILLIS = 100;
+    /** How long closing waits for the end of the lease, which otherwise expires. */
+    private static final long END_MILLIS = 2_000;
+
+    private static final Octets SNAPSHOTS = Octets.of(".snapshot");
+
+    final Calls calls;
+    final LeaseKeeper leases;
+    final WriteBuffer.Budget budget;
+    final ReadCache cache;
+
+    private final LongSupplier nanoClock;
+    private final @Nullable ScheduledExecutorService timer;
+    private final Map<Long, SharedFile> byInode = new HashMap<>();
+    /** The files that may have buffered bytes, and since when. */
+    private final Map<SharedFile, Long> buffering = new LinkedHashMap<>();
+
+    /**
+     * The last invalidation of the inodes with each hash, by its number. It may have come between the answer to an open and the moment
+     * when the file is known here.
+     */
+    private final long[] lastInvalidation = new long[256];
+
+    private long invalidations;
+    private boolean ticking;
+    private boolean closed;
+
+    /**
+     * The settings of all open files together.
+     *
+     * @param label tells operators whose lease this is
+     * @param writeBytes bounds the memory for writes that the cluster has not acknowledged
+     * @param readBytes bounds the memory for bytes that were read ahead
+     */
+    public record Settings(String label, long writeBytes, long readBytes) {
+        private static final long BYTES_MIN = 1 << 20;
+
+        /** Checks that each bound is at least 1 MiB. */
+        public Settings {
+            if (writeBytes < BYTES_MIN || readBytes < BYTES_MIN) {
+                throw new IllegalArgumentException("the buffers for writing and for reading need at least 1 MiB each");
+            }
+        }
+
+        /** 64 MiB for writing and 32 MiB for reading. */
+        public static Settings of(String label) {
+            return new Settings(label, 64 << 20, 32 << 20);
+        }
+    }
+
+    /** Without a timer, the caller must call {@link #tick}. */
+    OpenFiles(
+            MetroonClient client, Settings settings, LongSupplier nanoClock, @Nullable ScheduledExecutorService timer) {
+        this.calls = new Calls(client);
+        this.leases = new LeaseKeeper(calls, settings.label(), nanoClock);
+        this.budget = new WriteBuffer.Budget(settings.writeBytes());
+        this.cache = new ReadCache(settings.readBytes());
+        this.nanoClock = nanoClock;
+        this.timer = timer;
+    }
+
+    /** Sends nothing yet. {@link #close} leaves the client open. */
+    public static OpenFiles over(MetroonClient client, Settings settings) {
+        return new OpenFiles(client, settings, System::nanoTime, new ScheduledThreadPoolExecutor(1, task -> {
+            Thread thread = new Thread(task, "metroon-files");
+            thread.setDaemon(true);
+            return thread;
+        }));
+    }
+
+    /** Opens a regular file, in one round trip. An open for reading causes no log entry, and brings the first 64 KiB along. */
+    public OpenFile open(MetroonPath path, OpenOptions options) {
+        if (options.onlyReads()) {
+            return openByPath(path, options);
+        }
+        boolean overtakes;
+        synchronized (calls.monitor) {
+            overtakes = options.truncates() && options.writes() && budget.used() > 0;
+        }
+        return overtakes ? openThenTruncate(path, options) : openWithHandle(path, options);
+    }
+
+    /** Unstored writes must not land behind the truncation, and only the open tells whether this file has any. */
+    private OpenFile openThenTruncate(MetroonPath path, OpenOptions options) {
+        OpenFile open = openWithHandle(
+                path, new OpenOptions(options.reads(), true, options.initial(), options.mustBeNew(), false));
+        try {
+            if (!open.created()) {
+                Stat unused = open.truncate(0);
+            }
+            return open;
+        } catch (MetroonException failed) {
+            CompletableFuture<?> unused = open.startClose();
+            throw failed;
+        }
+    }
+
+    private OpenFile openByPath(MetroonPath path, OpenOptions options) {
+        long before;
+        synchronized (calls.monitor) {
+            requireOpen();
+            before = invalidations;
+        }
+        Bytes first = Waits.repeatable(FileReader.fetch(calls.client, path, 0, WriteQueue.SMALL_BYTES_MAX));
+        synchronized (calls.monitor) {
+            SharedFile file = shared(path, first.stat());
+            int length = first.buffer().remaining();
+            boolean current = file.known().contentVersion() == first.stat().contentVersion();
+            if (current && length > 0 && file.cache.gapEnd(-1) >= length) {
+                ReadCache.Block block = new ReadCache.Block(0, length);
+                block.fetched.complete(first);
+                boolean unused = file.cache.add(block);
+            }
+            return add(file, path, options, null, before);
+        }
+    }
+
+    private OpenFile openWithHandle(MetroonPath path, OpenOptions options) {
+        CompletableFuture<OpenFile> opened;
+        synchronized (calls.monitor) {
+            requireOpen();
+            long before = invalidations;
+            opened = openHandle(path, options)
+                    .thenApply(answer -> add(shared(path, answer.answer().entry()), path, options, answer, before));
+        }
+        try {
+            return Waits.change(opened);
+        } catch (OutcomeUnknownException abandoned) {
+            CompletableFuture<?> unused = opened.thenCompose(OpenFile::startClose);
+            throw abandoned;
+        }
+    }
+
+    CompletableFuture<LeaseKeeper.Opened> openHandle(MetroonPath path, OpenOptions options) {
+        CompletableFuture<LeaseKeeper.Opened> opened = leases.open(path, options);
+        tickSoon();
+        return opened;
+    }
+
+    private SharedFile shared(MetroonPath path, Stat stat) {
+        // A file in a snapshot shows the number of the live one.
+        if (path.names().contains(SNAPSHOTS)) {
+            return new SharedFile(stat, calls, budget, cache);
+        }
+        SharedFile file = byInode.computeIfAbsent(stat.inode(), inode -> new SharedFile(stat, calls, budget, cache));
+        file.learn(stat);
+        return file;
+    }
+
+    private OpenFile add(
+            SharedFile file,
+            MetroonPath path,
+            OpenOptions options,
+            LeaseKeeper.@Nullable Opened opened,
+            long invalidationsBefore) {
+        if (lastInvalidation[slot(file.known().inode())] > invalidationsBefore) {
+            file.invalidate();
+        }
+        OpenFile open = new OpenFile(this, file, path, options, opened);
+        file.opens.add(open);
+        return open;
+    }
+
+    void closed(SharedFile file, OpenFile open) {
+        file.opens.remove(open);
+        if (file.opens.isEmpty()) {
+            byInode.remove(file.known().inode(), file);
+            buffering.remove(file);
+            file.cache.clear();
+        }
+    }
+
+    /**
+     * Adds the effect of unstored writes to attributes from the cluster, or replaces them by newer ones. Also tells the open file of
+     * changes by others. Don't pass entries of snapshots.
+     */
+    public Stat merge(Stat stat) {
+        synchronized (calls.monitor) {
+            SharedFile file = byInode.get(stat.inode());
+            if (file == null) {
+                return stat;
+            }
+            file.learn(stat);
+            return file.stat(stat.path());
+        }
+    }
+
+    /**
+     * Changes attributes of a file, open or not, behind its buffered writes and in one round trip with them. The times and permission
+     * bits of a new file with buffered writes wait for these.
+     *
+     * @param path leads to the inode; a symlink at its end is not followed
+     */
+    public Stat setAttributes(long inode, MetroonPath path, Attributes attributes) {
+        Operation set = new Operation.SetAttributes(path, false, attributes, Precondition.NONE);
+        CompletableFuture<Outcome> answer;
+        synchronized (calls.monitor) {
+            SharedFile file = byInode.get(inode);
+            if (file != null && file.defer(attributes)) {
+                return file.stat(path);
+            }
+            answer = file == null
+                    ? calls.client.execute(set).thenApply(done -> done)
+                    : file.queue.barrier(List.of(set)).thenApply(outcomes -> outcomes.get(0));
+        }
+        return merge(Waits.change(answer.thenApply(Outcome::entry)));
+    }
+
+    /**
+     * Gives each open of a file a handle, so that it can still be read after it has lost its name or its permissions. An open that
+     * the cluster refuses a handle stays as it is.
+     */
+    public void keep(long inode) {
+        for (OpenFile open : opensOf(inode)) {
+            try {
+                Waits.repeatable(open.hold());
+            } catch (RefusedException closedOrStale) {
+                // It could not be read anyway.
+            }
+        }
+    }
+
+    private List<OpenFile> opensOf(long inode) {
+        synchronized (calls.monitor) {
+            SharedFile file = byInode.get(inode);
+            return file == null ? List.of() : List.copyOf(file.opens);
+        }
+    }
+
+    /** A path through a handle of this file, which leads to it also without a name; empty if no open has a handle. */
+    public Optional<MetroonPath> handlePath(long inode) {
+        synchronized (calls.monitor) {
+            return opensOf(inode).stream()
+                    .flatMap(open -> open.liveHandle().stream())
+                    .map(OpenHandle::path)
+                    .findFirst();
+        }
+    }
+
+    /** Waits until the writes to a file have been answered. Its opens report those that failed. */
+    public void flush(long inode) {
+        SharedFile file;
+        synchronized (calls.monitor) {
+            file = byInode.get(inode);
+        }
+        if (file != null) {
+            flush(file);
+        }
+    }
+
+    void flush(SharedFile file) {
+        CompletableFuture<Void> stored;
+        synchronized (calls.monitor) {
+            if (!file.queue.holdsWrites()) {
+                return;
+            }
+            stored = file.queue.flush();
+        }
+        Waits.repeatable(stored);
+    }
+
+    /** Forgets what was read of a file, and its size. Doesn't wait. */
+    public void invalidate(long inode) {
+        synchronized (calls.monitor) {
+            lastInvalidation[slot(inode)] = ++invalidations;
+            Optional.ofNullable(byInode.get(inode)).ifPresent(SharedFile::invalidate);
+        }
+    }
+
+    private int slot(long inode) {
+        return Math.floorMod(inode, lastInvalidation.length);
+    }
+
+    /** The same for all files. */
+    public void invalidateAll() {
+        synchronized (calls.monitor) {
+            Arrays.fill(lastInvalidation, ++invalidations);
+            byInode.values().forEach(SharedFile::invalidate);
+        }
+    }
+
+    /** Waits until the buffers have room for one run of bytes. */
+    void awaitRoom(boolean begun) {
+        while (!budget.hasRoom()) {
+            List.copyOf(byInode.values()).forEach(file -> file.queue.seal());
+            try {
+                if (!budget.hasRoom()) {
+                    calls.monitor.wait();
+                }
+            } catch (InterruptedException stopped) {
+                MetroonException nothing = Waits.interrupted();
+                throw begun ? new OutcomeUnknownException("", "interrupted after a part of the write") : nothing;
+            }
+        }
+    }
+
+    void buffered(SharedFile file) {
+        buffering.computeIfAbsent(file, first -> nanoClock.getAsLong());
+    }
+
+    private void tickSoon() {
+        if (timer != null && !ticking && !closed && leases.isActive()) {
+            ticking = true;
+            var unused = timer.schedule(this::tick, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** Sends old buffers, and looks after the lease. */
+    void tick() {
+        synchronized (calls.monitor) {
+            ticking = false;
+            tickSoon();
+            long now = nanoClock.getAsLong();
+            for (Map.Entry<SharedFile, Long> since : Map.copyOf(buffering).entrySet()) {
+                if (!since.getKey().queue.isBuffering() || now - since.getValue() >= BUFFERED_NANOS) {
+                    buffering.remove(since.getKey());
+                    since.getKey().queue.seal();
+                }
+            }
+            leases.tick();
+        }
+    }
+
+    private void requireOpen() {
+        if (closed) {
+            throw new UnavailableException("the open files are closed");
+        }
+    }
+
+    /** Closes all files and ends the lease. Throws the first failure to store a write. Idempotent. */
+    @Override
+    public void close() {
+        List<OpenFile> opens = new ArrayList<>();
+        List<CompletableFuture<?>> closes = new ArrayList<>();
+        synchronized (calls.monitor) {
+            byInode.values().forEach(file -> opens.addAll(file.opens));
+            opens.forEach(open -> closes.add(open.startClose()));
+        }
+        try {
+            closes.forEach(Waits::change);
+            opens.forEach(OpenFile::close);
+        } finally {
+            CompletableFuture<?> ended;
+            synchronized (calls.monitor) {
+                closed = true;
+                ended = leases.end();
+            }
+            Optional.ofNullable(timer).ifPresent(ScheduledExecutorService::shutdownNow);
+            Waits.atMost(ended, END_MILLIS);
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.metroon.files;
+
+/**
+ * Decides how far one open reads ahead: twice as far as it has read in sequence, up to a limit. A jump ends the sequence, so random
+ * reads fetch only their own bytes. A kernel sends the reads of a sequence from several threads, so they may come a little out of
+ * order.
+ */
+final class ReadAhead {
+    private static final int WINDOW_BYTES_MAX = 16 << 20;
+    private static final int BLOCKS_IN_WINDOW = 4;
+    private static final int BLOCK_BYTES_MIN = 128 << 10;
+    private static final int READS_OUT_OF_ORDER = 4;
+
+    private final int windowMax;
+    private long next;
+    /** The bytes of the sequence, without its first read. */
+    private long sequence;
+
+    ReadAhead(long cacheBytes) {
+        windowMax = (int) Math.min(WINDOW_BYTES_MAX, cacheBytes / 2);
+    }
+
+    void saw(long offset, int length) {
+        long slack = sequence == 0 ? 0 : Math.min(sequence, (long) READS_OUT_OF_ORDER * length);
+        if (Math.abs(offset - next) <= slack) {
+            sequence += length;
+            next = Math.max(next, offset + length);
+        } else {
+            sequence = 0;
+            next = offset + length;
+        }
+    }
+
+    /** Forgets the sequence, because what was fetched for it is lost. */
+    void restart() {
+        sequence = 0;
+    }
+
+    /** Where the window starts. */
+    long next() {
+        return next;
+    }
+
+    /** The length of the window; 0 for none. */
+    int window() {
+        return sequence < WriteQueue.SMALL_BYTES_MAX / 2 ? 0 : (int) Math.min(windowMax, 2 * sequence);
+    }
+
+    /** How much to fetch with one request. */
+    int blockBytes() {
+        return Math.min(windowMax, Math.max(BLOCK_BYTES_MIN, window() / BLOCKS_IN_WINDOW));
+    }
+}

@@ -1,0 +1,120 @@
+package io.metroon.files;
+
+import io.metroon.client.Bytes;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The bytes that were fetched before anybody read them, for all files under one bound. A block leaves when it has been read, since
+ * the caller has a cache of its own, and otherwise when its room is needed, the oldest first. A block in flight keeps its room
+ * until it has arrived.
+ */
+final class ReadCache {
+    private static final int BLOCK_OVERHEAD = 256;
+
+    private final long limit;
+    private final Set<Block> byAge = new LinkedHashSet<>();
+    private long used;
+
+    /** A part of a file that has been asked for. */
+    static final class Block {
+        final long start;
+        final int length;
+        final CompletableFuture<Bytes> fetched = new CompletableFuture<>();
+        private @Nullable OfFile file;
+        private long read;
+
+        Block(long start, int length) {
+            this.start = start;
+            this.length = length;
+        }
+
+        long end() {
+            return start + length;
+        }
+    }
+
+    ReadCache(long limit) {
+        this.limit = limit;
+    }
+
+    long limit() {
+        return limit;
+    }
+
+    long used() {
+        return used;
+    }
+
+    private boolean makeRoom(long bytes) {
+        List<Block> evicted = new ArrayList<>();
+        long after = used + bytes;
+        for (Block block : byAge) {
+            if (after <= limit) {
+                break;
+            } else if (block.fetched.isDone()) {
+                evicted.add(block);
+                after -= block.length + BLOCK_OVERHEAD;
+            }
+        }
+        evicted.forEach(this::remove);
+        return after <= limit;
+    }
+
+    /** Takes a block out, if it is in. Its future completes under the monitor. */
+    void remove(Block block) {
+        if (block.file != null) {
+            block.file.blocks.remove(block.start);
+            block.file = null;
+            byAge.remove(block);
+            CompletableFuture<?> unused =
+                    block.fetched.whenComplete((fetched, failure) -> used -= block.length + BLOCK_OVERHEAD);
+        }
+    }
+
+    /** The blocks of one file. They don't overlap. */
+    final class OfFile {
+        private final TreeMap<Long, Block> blocks = new TreeMap<>();
+
+        /** Adds a block in a gap. Returns false if there is no room. */
+        boolean add(Block block) {
+            if (!makeRoom(block.length + BLOCK_OVERHEAD)) {
+                return false;
+            }
+            used += block.length + BLOCK_OVERHEAD;
+            block.file = this;
+            blocks.put(block.start, block);
+            byAge.add(block);
+            return true;
+        }
+
+        @Nullable Block at(long offset) {
+            Map.Entry<Long, Block> before = blocks.floorEntry(offset);
+            return before != null && offset < before.getValue().end() ? before.getValue() : null;
+        }
+
+        /** Where the gap at this offset ends. */
+        long gapEnd(long offset) {
+            Long next = blocks.higherKey(offset);
+            return next == null ? Long.MAX_VALUE : next;
+        }
+
+        /** Counts bytes that were read from a block. A small file stays whole: programs read those again. */
+        void read(Block block, long bytes) {
+            block.read += bytes;
+            if (block.read >= block.length && block.length > WriteQueue.SMALL_BYTES_MAX) {
+                remove(block);
+            }
+        }
+
+        void clear() {
+            List.copyOf(blocks.values()).forEach(ReadCache.this::remove);
+        }
+    }
+}

@@ -1,0 +1,166 @@
+package io.metroon.files;
+
+import io.metroon.client.Attributes;
+import io.metroon.client.MetroonException;
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Stat;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * What all opens of one inode share: the newest attributes that the cluster has told, the changes on their way there, and what was
+ * read ahead.
+ *
+ * <p>The cache holds only the cluster's bytes, and a read lays the unstored ones over them. Whenever the content gets a new
+ * version, also by an own write, the cache is emptied with the blocks in flight. So no block misses a write that has left the queue.
+ */
+final class SharedFile implements WriteQueue.Listener {
+    final List<OpenFile> opens = new ArrayList<>();
+    final WriteQueue queue;
+    final ReadCache.OfFile cache;
+    final FileLocks locks = new FileLocks();
+
+    private Stat known;
+    /** The times and the mode that go with unstored writes. */
+    private Attributes shown = Attributes.NONE;
+
+    private long invalidations;
+    /** The value of {@link #invalidations} at the start of the last request that brought attributes. */
+    private long validated;
+
+    private long emptied;
+    private boolean written;
+
+    SharedFile(Stat stat, Calls calls, WriteBuffer.Budget budget, ReadCache cache) {
+        this.known = stat;
+        this.queue = new WriteQueue(calls, budget, this);
+        this.cache = cache.new OfFile();
+    }
+
+    Stat known() {
+        return known;
+    }
+
+    /** Takes attributes from the cluster, unless newer ones are known. */
+    void learn(Stat stat) {
+        if (stat.version() >= known.version()) {
+            if (stat.contentVersion() != known.contentVersion()) {
+                empty();
+            }
+            known = stat;
+        }
+    }
+
+    /** The same for the answer to a request that started when {@link #invalidations()} had this value. */
+    void learn(Stat stat, long invalidationsBefore) {
+        learn(stat);
+        validated = Math.max(validated, invalidationsBefore);
+    }
+
+    void invalidate() {
+        invalidations++;
+        empty();
+    }
+
+    private void empty() {
+        emptied++;
+        cache.clear();
+    }
+
+    long invalidations() {
+        return invalidations;
+    }
+
+    /** How often the cache was emptied. */
+    long emptied() {
+        return emptied;
+    }
+
+    /** The stored size; the largest number while it is in doubt. */
+    long storedEnd() {
+        return validated == invalidations ? known.size() : Long.MAX_VALUE;
+    }
+
+    /** Whether this client has changed the file, so that a node that lags must not answer its reads. */
+    boolean isWritten() {
+        return written;
+    }
+
+    void write(OpenHandle handle, long offset, ByteBuffer from, int length) {
+        shown = (queue.holdsWrites() ? shown : Attributes.NONE).mtime(Instant.now());
+        queue.write(handle, offset, from, length);
+    }
+
+    /**
+     * Lets attributes wait for the buffered bytes, if the cluster will neither refuse nor adjust them: times, plain permission bits
+     * and an unchanged owner, of a file that this client has just created. Archivers and copying tools set these on each file.
+     */
+    boolean defer(Attributes wanted) {
+        boolean plainMode = wanted.mode() == null
+                || (((wanted.mode() | known.mode()) & ~0777) == 0
+                        && known.xattrs().isEmpty());
+        boolean sameOwner = (wanted.owner() == null && wanted.group() == null)
+                || ((wanted.owner() == null || wanted.owner().equals(known.owner()))
+                        && (wanted.group() == null || wanted.group().equals(known.group()))
+                        && (known.mode() & ~0777) == 0
+                        && known.xattrs().isEmpty());
+        Attributes others = new Attributes(
+                wanted.mode(), wanted.owner(), wanted.group(), wanted.atime(), wanted.mtime(), null, Map.of(), null);
+        if (!queue.isBuffering()
+                || !plainMode
+                || !sameOwner
+                || !others.equals(wanted)
+                || opens.stream().noneMatch(OpenFile::created)) {
+            shown = Attributes.NONE;
+            return false;
+        }
+        queue.defer(wanted);
+        Instant now = Instant.now();
+        shown = WriteQueue.overlaid(shown, wanted);
+        shown = Attributes.NOW.equals(shown.atime()) ? shown.atime(now) : shown;
+        shown = Attributes.NOW.equals(shown.mtime()) ? shown.mtime(now) : shown;
+        return true;
+    }
+
+    /** The known attributes, as they will be when all writes are stored. */
+    Stat stat(MetroonPath path) {
+        Attributes own = queue.holdsWrites() ? shown : Attributes.NONE;
+        long size = Math.max(known.size(), queue.end());
+        return new Stat(
+                path,
+                known.inode(),
+                known.type(),
+                size,
+                Objects.requireNonNullElse(own.mode(), known.mode()),
+                known.owner(),
+                known.group(),
+                Objects.requireNonNullElse(own.atime(), known.atime()),
+                Objects.requireNonNullElse(own.mtime(), known.mtime()),
+                known.ctime(),
+                known.version(),
+                known.contentVersion(),
+                known.nlink(),
+                known.contentAbsent(),
+                known.target(),
+                known.xattrs(),
+                known.layout(),
+                known.device(),
+                Math.max(0, size - (known.size() - known.holeBytes()) - queue.bytes()));
+    }
+
+    @Override
+    public void changed(Stat stat) {
+        written = true;
+        learn(stat);
+    }
+
+    @Override
+    public void failed(LeaseKeeper.Held lease, MetroonException failure) {
+        invalidate();
+        opens.forEach(open -> open.writeFailed(lease, failure));
+    }
+}

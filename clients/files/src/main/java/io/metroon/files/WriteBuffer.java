@@ -1,0 +1,153 @@
+package io.metroon.files;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The bytes of one file that were written and not yet queued, as ranges that don't overlap. */
+final class WriteBuffer {
+    /** What a range costs beside its bytes. */
+    private static final int RANGE_OVERHEAD = 128;
+
+    private final TreeMap<Long, Range> ranges = new TreeMap<>();
+    private final Budget budget;
+    /** Where the last full range ended. A range that starts there will probably be filled too. */
+    private long runEnd = -1;
+
+    private long bytes;
+
+    /** The memory of all files' ranges, from their first write until the cluster has answered. */
+    static final class Budget {
+        private static final int RUN_BYTES_MAX = 4 << 20;
+
+        /** The length of a full range. */
+        final int runBytes;
+
+        private final long limit;
+        private long used;
+
+        Budget(long limit) {
+            this.limit = limit;
+            runBytes = (int) Math.min(RUN_BYTES_MAX, limit / 8);
+        }
+
+        /** Whether a write of up to {@link #runBytes} fits. It may grow the range before it and start another. */
+        boolean hasRoom() {
+            return used + 2L * (runBytes + RANGE_OVERHEAD) <= limit;
+        }
+
+        void release(Range range) {
+            used -= range.bytes.length + RANGE_OVERHEAD;
+        }
+
+        long used() {
+            return used;
+        }
+    }
+
+    /** Adjacent bytes. They don't change after they have left the buffer. */
+    static final class Range {
+        final long start;
+        byte[] bytes;
+        int length;
+
+        Range(long start, byte[] bytes, int length) {
+            this.start = start;
+            this.bytes = bytes;
+            this.length = length;
+        }
+
+        long end() {
+            return start + length;
+        }
+
+        boolean overlaps(long from, long to) {
+            return start < to && from < end();
+        }
+
+        /** A copy of the part that overlaps. */
+        Range cut(long from, long to) {
+            long first = Math.max(from, start);
+            byte[] part = Arrays.copyOfRange(bytes, (int) (first - start), (int) (Math.min(to, end()) - start));
+            return new Range(first, part, part.length);
+        }
+    }
+
+    WriteBuffer(Budget budget) {
+        this.budget = budget;
+    }
+
+    /** Takes {@code length} bytes. Returns the ranges that became full, which have left the buffer. */
+    List<Range> put(long offset, ByteBuffer from, int length) {
+        List<Range> full = new ArrayList<>(0);
+        long end = offset + length;
+        for (long at = offset; at < end; ) {
+            Range range = rangeFor(at);
+            Long next = ranges.higherKey(at);
+            int room = (int) Math.min(budget.runBytes, next == null ? Long.MAX_VALUE : next - range.start);
+            int first = (int) (at - range.start);
+            int last = (int) Math.min(room, end - range.start);
+            reserve(range, last, room);
+            from.get(range.bytes, first, last - first);
+            bytes += Math.max(0, last - range.length);
+            range.length = Math.max(range.length, last);
+            at = range.start + last;
+            if (range.length == budget.runBytes) {
+                ranges.remove(range.start);
+                bytes -= range.length;
+                runEnd = range.end();
+                full.add(range);
+            }
+        }
+        return full;
+    }
+
+    private Range rangeFor(long offset) {
+        Map.Entry<Long, Range> before = ranges.floorEntry(offset);
+        if (before != null && offset <= before.getValue().end()) {
+            return before.getValue();
+        }
+        Range range = new Range(offset, new byte[0], 0);
+        budget.used += RANGE_OVERHEAD;
+        ranges.put(offset, range);
+        return range;
+    }
+
+    private void reserve(Range range, int needed, int room) {
+        if (needed > range.bytes.length) {
+            int capacity = range.start == runEnd ? room : Math.min(room, Math.max(needed, 2 * range.bytes.length));
+            budget.used += capacity - range.bytes.length;
+            range.bytes = Arrays.copyOf(range.bytes, capacity);
+        }
+    }
+
+    /** Empties the buffer. The ranges stay in the budget until they are released. */
+    List<Range> take() {
+        List<Range> all = new ArrayList<>(ranges.values());
+        ranges.clear();
+        bytes = 0;
+        return all;
+    }
+
+    /** The ranges in the order of their offsets. */
+    Collection<Range> ranges() {
+        return ranges.values();
+    }
+
+    boolean isEmpty() {
+        return ranges.isEmpty();
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    /** The end of the last range; 0 if there is none. */
+    long end() {
+        return ranges.isEmpty() ? 0 : ranges.lastEntry().getValue().end();
+    }
+}

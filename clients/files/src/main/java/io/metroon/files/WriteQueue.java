@@ -1,0 +1,307 @@
+package io.metroon.files;
+
+import io.metroon.client.Attributes;
+import io.metroon.client.MetroonException;
+import io.metroon.client.Operation;
+import io.metroon.client.Outcome;
+import io.metroon.client.Precondition;
+import io.metroon.client.Stat;
+import io.metroon.files.WriteBuffer.Range;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The changes of one file on their way to the cluster, in the order in which they were made.
+ *
+ * <p>Writes stay in the buffer until a range is full, until there are many, or until somebody needs them to be stored. Then they
+ * become requests: one for each large range, and one for many small ranges. A few requests are in flight at once, but never two
+ * that overlap. Any other change is a <em>barrier</em>: it waits for all earlier requests, and later ones wait for it. It takes
+ * the small ranges along, so that they cost no round trip of their own.
+ *
+ * <p>When a write fails, the unsent ones of its lease are dropped: they would leave a gap in the file, and a write whose outcome
+ * is unknown could still overtake them.
+ */
+final class WriteQueue {
+    /** The most that the cluster accepts as one operation of a batch. */
+    static final int SMALL_BYTES_MAX = 64 << 10;
+
+    private static final int IN_FLIGHT_MAX = 4;
+    /** A batch is one log entry, and a large one delays other clients. */
+    private static final int BATCH_BYTES_MAX = 1 << 20;
+
+    private static final int BATCH_RANGES_MAX = 256;
+
+    private final Calls calls;
+    private final WriteBuffer.Budget budget;
+    private final WriteBuffer buffer;
+    private final Listener listener;
+    private final List<Request> requests = new ArrayList<>();
+    /** Writes what is in the buffer. */
+    private @Nullable OpenHandle writer;
+    /** To be set behind what is in the buffer. */
+    private Attributes deferred = Attributes.NONE;
+
+    /** Hears the answers. */
+    interface Listener {
+        void changed(Stat stat);
+
+        /** Data that was written under this lease is lost, or may be. */
+        void failed(LeaseKeeper.Held lease, MetroonException failure);
+    }
+
+    private static final class Request {
+        private final @Nullable OpenHandle writer;
+        private final List<Range> ranges;
+        private final List<Operation> behind;
+        private final CompletableFuture<List<Outcome>> answered = new CompletableFuture<>();
+        private Attributes attributes;
+        private boolean sent;
+
+        Request(@Nullable OpenHandle writer, List<Range> ranges, Attributes attributes, List<Operation> behind) {
+            this.writer = writer;
+            this.ranges = new ArrayList<>(ranges);
+            this.attributes = attributes;
+            this.behind = behind;
+        }
+
+        boolean isBarrier() {
+            return !behind.isEmpty() || !attributes.equals(Attributes.NONE);
+        }
+
+        /** The ranges of a request are sorted. */
+        boolean overlaps(Request other) {
+            for (int mine = 0, theirs = 0; mine < ranges.size() && theirs < other.ranges.size(); ) {
+                Range own = ranges.get(mine);
+                Range foreign = other.ranges.get(theirs);
+                if (own.overlaps(foreign.start, foreign.end())) {
+                    return true;
+                } else if (own.start < foreign.start) {
+                    mine++;
+                } else {
+                    theirs++;
+                }
+            }
+            return false;
+        }
+
+        List<Operation> operations() {
+            List<Operation> operations = new ArrayList<>();
+            if (writer != null) {
+                for (Range range : ranges) {
+                    operations.add(new Operation.Write(
+                            writer.path(), range.start, ByteBuffer.wrap(range.bytes, 0, range.length)));
+                }
+                if (!attributes.equals(Attributes.NONE)) {
+                    operations.add(new Operation.SetAttributes(writer.path(), false, attributes, Precondition.NONE));
+                }
+            }
+            operations.addAll(behind);
+            return operations;
+        }
+    }
+
+    WriteQueue(Calls calls, WriteBuffer.Budget budget, Listener listener) {
+        this.calls = calls;
+        this.budget = budget;
+        this.buffer = new WriteBuffer(budget);
+        this.listener = listener;
+    }
+
+    /** Buffers at most one run of bytes. */
+    void write(OpenHandle handle, long offset, ByteBuffer from, int length) {
+        // A write must not travel under a later lease, or overtake attributes that were set before it.
+        if ((writer != null && !writer.lease().equals(handle.lease())) || !deferred.equals(Attributes.NONE)) {
+            seal();
+        }
+        writer = handle;
+        for (Range full : buffer.put(offset, from, length)) {
+            requests.add(new Request(handle, List.of(full), Attributes.NONE, List.of()));
+        }
+        if (buffer.ranges().size() >= BATCH_RANGES_MAX || buffer.bytes() >= 2L * budget.runBytes) {
+            seal();
+        }
+        pump();
+    }
+
+    /** Sets times and mode together with the buffered bytes, of which there must be some. */
+    void defer(Attributes more) {
+        deferred = overlaid(deferred, more);
+    }
+
+    /** The first attributes with the mode and the times of the second. */
+    static Attributes overlaid(Attributes first, Attributes second) {
+        Attributes both = second.mode() == null ? first : first.mode(second.mode());
+        both = second.atime() == null ? both : both.atime(second.atime());
+        return second.mtime() == null ? both : both.mtime(second.mtime());
+    }
+
+    /** Queues what is buffered. */
+    void seal() {
+        if (!buffer.isEmpty()) {
+            CompletableFuture<?> unused = barrier(List.of());
+        }
+    }
+
+    /** Queues what is buffered, and behind it these operations. Completes with their outcomes, under the monitor. */
+    CompletableFuture<List<Outcome>> barrier(List<Operation> operations) {
+        List<Range> small = new ArrayList<>();
+        long bytes = 0;
+        for (Range range : buffer.take()) {
+            if (range.length > SMALL_BYTES_MAX) {
+                requests.add(new Request(writer, List.of(range), Attributes.NONE, List.of()));
+                continue;
+            }
+            if (small.size() == BATCH_RANGES_MAX || bytes + range.length > BATCH_BYTES_MAX) {
+                requests.add(new Request(writer, small, Attributes.NONE, List.of()));
+                small.clear();
+                bytes = 0;
+            }
+            small.add(range);
+            bytes += range.length;
+        }
+        Request last = new Request(writer, small, deferred, operations);
+        deferred = Attributes.NONE;
+        writer = null;
+        requests.add(last);
+        pump();
+        return last.answered;
+    }
+
+    /** Queues what is buffered. Completes when all requests so far have ended, well or not. */
+    CompletableFuture<Void> flush() {
+        seal();
+        return CompletableFuture.allOf(
+                requests.stream().map(request -> request.answered).toArray(CompletableFuture<?>[]::new));
+    }
+
+    private void pump() {
+        for (Request next = next(); next != null; next = next()) {
+            Request request = next;
+            request.sent = true;
+            List<Operation> operations = request.operations();
+            if (operations.isEmpty()) {
+                finish(request, List.of());
+            } else {
+                calls.send(operations, outcomes -> {
+                    finish(request, outcomes);
+                    pump();
+                });
+            }
+        }
+    }
+
+    /** The first unsent request, if it may go now. */
+    private @Nullable Request next() {
+        for (int i = 0; i < Math.min(IN_FLIGHT_MAX, requests.size()); i++) {
+            Request request = requests.get(i);
+            if (!request.sent) {
+                boolean waits = requests.subList(0, i).stream()
+                        .anyMatch(earlier -> request.isBarrier() || earlier.isBarrier() || earlier.overlaps(request));
+                return waits ? null : request;
+            }
+        }
+        return null;
+    }
+
+    private void finish(Request request, List<Outcome> outcomes) {
+        requests.remove(request);
+        request.ranges.forEach(budget::release);
+        int own = outcomes.size() - request.behind.size();
+        for (int i = 0; i < outcomes.size(); i++) {
+            MetroonException failure = Calls.failure(outcomes.get(i));
+            if (failure == null) {
+                outcomes.get(i).done().stat().ifPresent(listener::changed);
+            } else if (i < own) {
+                drop(Objects.requireNonNull(request.writer).lease(), failure);
+            }
+        }
+        calls.monitor.notifyAll();
+        request.answered.complete(outcomes.subList(own, outcomes.size()));
+    }
+
+    private void drop(LeaseKeeper.Held lease, MetroonException failure) {
+        lease.saw(failure);
+        listener.failed(lease, failure);
+        for (Request request : requests) {
+            if (!request.sent
+                    && request.writer != null
+                    && request.writer.lease().equals(lease)) {
+                request.ranges.forEach(budget::release);
+                request.ranges.clear();
+                request.attributes = Attributes.NONE;
+            }
+        }
+        if (writer != null && writer.lease().equals(lease)) {
+            buffer.take().forEach(budget::release);
+            deferred = Attributes.NONE;
+        }
+    }
+
+    /** Copies of the unstored bytes in a part of the file. Later ones replace earlier ones. */
+    List<Range> unstored(long from, long to) {
+        List<Range> parts = new ArrayList<>(0);
+        for (Request request : requests) {
+            cut(request.ranges, from, to, parts);
+        }
+        cut(buffer.ranges(), from, to, parts);
+        return parts;
+    }
+
+    private static void cut(Iterable<Range> ranges, long from, long to, List<Range> parts) {
+        for (Range range : ranges) {
+            if (range.overlaps(from, to)) {
+                parts.add(range.cut(from, to));
+            }
+        }
+    }
+
+    /** Where the unstored bytes end; 0 if there are none. */
+    long end() {
+        long end = buffer.end();
+        for (Request request : requests) {
+            if (!request.ranges.isEmpty()) {
+                end = Math.max(
+                        end, request.ranges.get(request.ranges.size() - 1).end());
+            }
+        }
+        return end;
+    }
+
+    /** How many bytes are unstored, those that were written twice perhaps twice. */
+    long bytes() {
+        long bytes = buffer.bytes();
+        for (Request request : requests) {
+            for (Range range : request.ranges) {
+                bytes += range.length;
+            }
+        }
+        return bytes;
+    }
+
+    /** The last barrier that has no answer yet; null if there is none. */
+    @Nullable CompletableFuture<?> lastBarrier() {
+        for (int i = requests.size() - 1; i >= 0; i--) {
+            if (!requests.get(i).behind.isEmpty()) {
+                return requests.get(i).answered;
+            }
+        }
+        return null;
+    }
+
+    boolean isBuffering() {
+        return !buffer.isEmpty();
+    }
+
+    /** Whether bytes or deferred attributes are not stored yet. */
+    boolean holdsWrites() {
+        return end() > 0 || requests.stream().anyMatch(request -> !request.attributes.equals(Attributes.NONE));
+    }
+
+    boolean isIdle() {
+        return buffer.isEmpty() && requests.isEmpty();
+    }
+}
