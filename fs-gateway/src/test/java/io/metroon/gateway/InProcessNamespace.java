@@ -198,6 +198,11 @@ public final class InProcessNamespace implements NamespaceService, AutoCloseable
     }
 
     @Override
+    public int featureLevel() {
+        return namespace.featureLevel();
+    }
+
+    @Override
     public void close() {
         applyThread.shutdown();
         try {

@@ -14,16 +14,23 @@ import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Name;
+import io.metroon.namespace.model.Piece;
 import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.query.StateReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /**
  * Copies one directory of a past state into a running cluster, as a client. The copy is built in a directory that only the caller can
@@ -37,6 +44,10 @@ public final class DirectoryRestore {
     private final StateReader past;
     private final BlockingMetroonClient cluster;
     private final List<Operation> batch = new ArrayList<>();
+
+    /** The first copy of each file with several names. */
+    private final Map<Long, MetroonPath> linked = new HashMap<>();
+
     private long batchBytes;
     private long entries;
     private long properties;
@@ -44,7 +55,7 @@ public final class DirectoryRestore {
     /**
      * What was copied.
      *
-     * @param entries files, directories and symlinks
+     * @param entries of all types
      * @param propertiesLeftOut WebDAV properties, which the client can't set
      */
     public record Copied(long entries, long propertiesLeftOut) {}
@@ -98,6 +109,13 @@ public final class DirectoryRestore {
     }
 
     private void copy(FilePath from, Stat stat, MetroonPath to) {
+        MetroonPath first =
+                stat.nlink() > 1 && stat.type() != EntryType.DIRECTORY ? linked.putIfAbsent(stat.inode(), to) : null;
+        entries++;
+        if (first != null) {
+            add(new Operation.Link(first, to), to.encoded().length());
+            return;
+        }
         if (stat.type() == EntryType.DIRECTORY) {
             add(Operation.Create.directory(to), 0);
             List<Reply.Entry> page = past.entries(from, null);
@@ -112,12 +130,16 @@ public final class DirectoryRestore {
             }
         } else if (stat.type() == EntryType.SYMLINK) {
             add(Operation.Create.symlink(to, Octets.of(Objects.requireNonNull(stat.target()))), stat.size());
+        } else if (stat.type().isSpecial()) {
+            add(
+                    Operation.Create.special(
+                            to, io.metroon.client.EntryType.valueOf(stat.type().name()), stat.device()),
+                    0);
         } else {
             copyFile(from, stat, to);
         }
         // Last, since new entries change a directory's time and inherit from it.
         copyAttributes(stat, to);
-        entries++;
     }
 
     private void copyFile(FilePath from, Stat stat, MetroonPath to) {
@@ -127,11 +149,52 @@ public final class DirectoryRestore {
                         new Operation.PutContent(to, Octets.of(past.content(from)), Attributes.NONE, Precondition.NONE),
                         stat.size());
             case ABSENT -> add(Operation.Create.file(to).with(Attributes.NONE.size(stat.size())), 0);
-            case CHUNKED -> {
-                send();
-                List<Chunk> chunks = past.chunks(from);
-                cluster.putContent(to, () -> state.archive().content(chunks));
+            case CHUNKED -> copyPieces(from, stat, to);
+        }
+    }
+
+    /** A file of whole chunks is uploaded as such, which a cluster of an earlier release can take too. */
+    private void copyPieces(FilePath from, Stat stat, MetroonPath to) {
+        List<Chunk> chunks = new ArrayList<>();
+        forEachPiece(from, stat, piece -> {
+            if (piece instanceof Piece.Slice slice
+                    && slice.length() == slice.chunk().length()) {
+                chunks.add(slice.chunk());
             }
+        });
+        if (chunks.stream().mapToLong(Chunk::length).sum() == stat.size()) {
+            send();
+            cluster.putContent(to, () -> state.archive().content(chunks));
+            return;
+        }
+        add(Operation.Create.file(to), 0);
+        add(new Operation.SetAttributes(to, false, Attributes.NONE.size(stat.size()), Precondition.NONE), 0);
+        forEachPiece(from, stat, piece -> {
+            if (piece instanceof Piece.Slice slice) {
+                send();
+                cluster.execute(new Operation.Write(
+                        to, slice.start(), ByteBuffer.wrap(bytes(slice.chunk()), slice.chunkOffset(), slice.length())));
+            } else {
+                add(
+                        new Operation.Write(to, piece.start(), ByteBuffer.wrap(((Piece.Bytes) piece).bytes())),
+                        piece.length());
+            }
+        });
+    }
+
+    private void forEachPiece(FilePath file, Stat stat, Consumer<Piece> action) {
+        for (long offset = 0; offset < stat.size(); ) {
+            Reply.Extent extent = past.extent(file, offset);
+            extent.pieces().forEach(action);
+            offset = extent.end();
+        }
+    }
+
+    private byte[] bytes(Chunk chunk) {
+        try (InputStream in = state.archive().content(List.of(chunk))) {
+            return in.readAllBytes();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -121,6 +121,11 @@ final class UnreplicatedNamespace implements NamespaceService, AutoCloseable {
     }
 
     @Override
+    public int featureLevel() {
+        return namespace.featureLevel();
+    }
+
+    @Override
     public void close() {
         housekeeping.cancel(false);
         CompletableFuture.runAsync(namespace::closeUnsaved, applyThread).join();

@@ -9,7 +9,7 @@ import io.metroon.namespace.Query;
 import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
-import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.Piece;
 import io.metroon.namespace.model.Stat;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -82,9 +82,8 @@ final class ChunkedRead implements ContentRead {
         private final long end;
         private final Promise<Void> done = Promise.promise();
         private long at;
-        private List<Chunk> chunks = List.of();
+        private Reply.Extent extent = new Reply.Extent(List.of(), 0);
         private int index;
-        private long start;
         private Future<Void> written = Future.succeededFuture();
 
         Run(BodyOutput out, long first, long end) {
@@ -116,28 +115,33 @@ final class ChunkedRead implements ContentRead {
         }
 
         private Future<byte[]> piece() {
-            while (index < chunks.size() && at >= start + chunks.get(index).length()) {
-                start += chunks.get(index++).length();
-            }
-            if (index == chunks.size()) {
+            if (at >= extent.end()) {
                 return extent().compose(found -> piece());
             }
-            Chunk chunk = chunks.get(index);
-            int offset = (int) (at - start);
-            int length = (int) Math.min(Math.min(PIECE_BYTES, chunk.length() - offset), end - at);
-            return Future.fromCompletionStage(store.read(chunk, offset, length), context);
+            List<Piece> pieces = extent.pieces();
+            while (index < pieces.size() && at >= pieces.get(index).end()) {
+                index++;
+            }
+            long data =
+                    index == pieces.size() ? extent.end() : pieces.get(index).start();
+            if (at < data) {
+                return Future.succeededFuture(new byte[(int) Math.min(PIECE_BYTES, data - at)]);
+            }
+            Piece part = pieces.get(index).within(at, at + PIECE_BYTES);
+            return part instanceof Piece.Slice slice
+                    ? Future.fromCompletionStage(
+                            store.read(slice.chunk(), slice.chunkOffset(), slice.length()), context)
+                    : Future.succeededFuture(((Piece.Bytes) part).bytes());
         }
 
         private Future<Void> extent() {
-            Query query = new Query.GetExtent(number, at);
+            Query query = new Query.GetExtent(number, at, end - at, revision);
             return Future.fromCompletionStage(service.query(query, new ReadMode.AtLeast(revision), TIMEOUT), context)
                     .map(answer -> {
                         if (answer.reply() instanceof Refusal refusal) {
                             throw HttpErrors.refused(refusal, answer.revision(), List.of());
                         }
-                        Reply.Extent extent = (Reply.Extent) answer.reply();
-                        start = extent.start();
-                        chunks = extent.chunks();
+                        extent = (Reply.Extent) answer.reply();
                         index = 0;
                         return null;
                     });

@@ -10,6 +10,7 @@ import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.Piece;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -81,9 +82,8 @@ final class ContentParts {
         private final long to;
         private final boolean streamFollows;
         private long at;
-        private Iterator<Chunk> known = List.<Chunk>of().iterator();
-        /** Bytes of the next chunk before the part; only the first extent has them. */
-        private long before;
+        private Reply.Extent known = new Reply.Extent(List.of(), 0);
+        private int index;
 
         Chunks(ChunkedRead content, Part part, boolean streamFollows) {
             this.content = content;
@@ -100,35 +100,38 @@ final class ContentParts {
             if (at == to || upload.isDone()) {
                 return Future.succeededFuture(false);
             }
-            if (!known.hasNext()) {
+            if (at >= known.end()) {
                 return extent().map(true);
             }
-            Chunk chunk = known.next();
-            if (before >= chunk.length()) {
-                before -= chunk.length();
-                return Future.succeededFuture(true);
+            long data = index == known.pieces().size()
+                    ? known.end()
+                    : known.pieces().get(index).start();
+            if (at < data) {
+                int zeros = (int) Math.min(PIECE_BYTES, data - at);
+                at += zeros;
+                return bytes(Buffer.buffer(new byte[zeros])).map(true);
             }
-            int from = (int) before;
-            int end = (int) Math.min(chunk.length(), from + to - at);
-            before = 0;
-            at += end - from;
-            boolean goesOn = streamFollows && at == to && end < Chunk.BYTES_MAX;
-            boolean whole = from == 0 && end == chunk.length() && !goesOn;
-            return (whole ? upload.appendChunk(chunk) : read(chunk, from, end)).map(true);
+            Piece piece = known.pieces().get(index++);
+            at = piece.end();
+            if (!(piece instanceof Piece.Slice slice)) {
+                return bytes(Buffer.buffer(((Piece.Bytes) piece).bytes())).map(true);
+            }
+            Chunk chunk = slice.chunk();
+            boolean goesOn = streamFollows && at == to && slice.length() < Chunk.BYTES_MAX;
+            boolean whole = slice.length() == chunk.length() && !goesOn;
+            return (whole
+                            ? upload.appendChunk(chunk)
+                            : read(chunk, slice.chunkOffset(), slice.chunkOffset() + slice.length()))
+                    .map(true);
         }
 
-        /**
-         * Requests the next chunks. Extents and the bytes taken so far both end with a chunk, so the next extent begins
-         * there.
-         */
         private Future<Void> extent() {
-            Query query = new Query.GetExtent(content.number(), at);
+            Query query = new Query.GetExtent(content.number(), at, to - at, content.revision());
             ReadMode freshness = new ReadMode.AtLeast(content.revision());
             return Future.fromCompletionStage(service.query(query, freshness, TIMEOUT), context)
                     .map(answer -> {
-                        Reply.Extent extent = extent(answer);
-                        known = extent.chunks().iterator();
-                        before = at - extent.start();
+                        known = extent(answer);
+                        index = 0;
                         return null;
                     });
         }

@@ -84,6 +84,11 @@ public final class PastNamespace implements NamespaceService {
     }
 
     @Override
+    public int featureLevel() {
+        return service.featureLevel();
+    }
+
+    @Override
     public boolean hasUsers() {
         return service.hasUsers();
     }

@@ -154,8 +154,8 @@ public final class HttpErrors {
             case EAUTH -> 401;
             case EPERM, EACCES -> 403;
             case ENOENT -> 404;
-            case EEXIST, ENOTEMPTY, ENOTDIR, EISDIR, EBUSY, ELOOP, EMLINK, ENODATA -> 409;
-            case ESTALE, EKEYEXPIRED -> 410;
+            case EEXIST, ENOTEMPTY, ENOTDIR, EISDIR, EBUSY, ELOOP, EMLINK, ENODATA, EBADF, ENOLCK -> 409;
+            case ESTALE, EKEYEXPIRED, EFENCED -> 410;
             case ECONDITION -> 412;
             case EFBIG, E2BIG -> 413;
             case EKEYREUSED -> 422;

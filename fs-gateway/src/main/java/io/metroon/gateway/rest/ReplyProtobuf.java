@@ -122,7 +122,7 @@ final class ReplyProtobuf {
 
     private static int type(EntryType type) {
         return switch (type) {
-            case FILE -> 0;
+            case FILE, FIFO, SOCKET, BLOCK_DEVICE, CHARACTER_DEVICE -> 0;
             case DIRECTORY -> 1;
             case SYMLINK -> 2;
         };

@@ -84,6 +84,10 @@ final class StatJson {
             case FILE -> "file";
             case DIRECTORY -> "directory";
             case SYMLINK -> "symlink";
+            case FIFO -> "fifo";
+            case SOCKET -> "socket";
+            case BLOCK_DEVICE -> "block-device";
+            case CHARACTER_DEVICE -> "character-device";
         };
     }
 

@@ -31,7 +31,7 @@ final class SummaryOperations {
 
         void add(Stat stat) {
             switch (stat.type()) {
-                case FILE -> files++;
+                case FILE, FIFO, SOCKET, BLOCK_DEVICE, CHARACTER_DEVICE -> files++;
                 case DIRECTORY -> directories++;
                 case SYMLINK -> symlinks++;
             }

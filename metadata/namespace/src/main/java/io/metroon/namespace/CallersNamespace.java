@@ -54,6 +54,11 @@ record CallersNamespace(NamespaceService service, Caller caller) implements Name
     }
 
     @Override
+    public int featureLevel() {
+        return service.featureLevel();
+    }
+
+    @Override
     public boolean hasUsers() {
         return service.hasUsers();
     }

@@ -91,6 +91,37 @@ public record ChangeSummary(
         }
 
         @Override
+        public ChangeSummary handle(Command.Link link) {
+            return between("link", link.from(), link.to());
+        }
+
+        @Override
+        public ChangeSummary handle(Command.Write write) {
+            return on("write", write.path());
+        }
+
+        @Override
+        public ChangeSummary handle(Command.Lease lease) {
+            LeaseChange change = lease.change();
+            if (change instanceof LeaseChange.Open open) {
+                return on("open", open.path())
+                        .with("lease", open.handle().lease())
+                        .with("handle", open.handle().id());
+            } else if (change instanceof LeaseChange.Close close) {
+                return only("close")
+                        .with("lease", close.handle().lease())
+                        .with("handle", close.handle().id());
+            } else if (change instanceof LeaseChange.Lock lock) {
+                return only("lock-range")
+                        .with("lease", lock.handle().lease())
+                        .with("handle", lock.handle().id());
+            } else if (change instanceof LeaseChange.End end) {
+                return only("end-lease").with("lease", end.id());
+            }
+            return only(change instanceof LeaseChange.Acquire ? "acquire-lease" : "renew-lease");
+        }
+
+        @Override
         public ChangeSummary handle(Command.Lock lock) {
             return on("lock", lock.path());
         }

@@ -29,7 +29,31 @@ public sealed interface Command {
         if (this instanceof Trash) {
             return Feature.TRASH.level();
         }
-        return this instanceof Account ? Feature.USERS.level() : FeatureLevel.FIRST;
+        if (this instanceof Account) {
+            return Feature.USERS.level();
+        }
+        return needsPosix(this) ? Feature.POSIX.level() : FeatureLevel.FIRST;
+    }
+
+    /** Whether a command or an operation of a batch uses anything of {@link Feature#POSIX}. */
+    private static boolean needsPosix(Object part) {
+        if (part instanceof Batch batch) {
+            return batch.items().stream().anyMatch(item -> needsPosix(item.operation()));
+        } else if (part instanceof Transaction transaction) {
+            return transaction.commands().stream().anyMatch(Command::needsPosix);
+        } else if (part instanceof Create create && (create.type().isSpecial() || create.device() != 0)) {
+            return true;
+        } else if (part instanceof Rename rename) {
+            return rename.from().anchor() != null || rename.to().anchor() != null;
+        } else if (part instanceof Copy copy) {
+            return copy.from().anchor() != null || copy.to().anchor() != null;
+        }
+        return part instanceof Link
+                || part instanceof Write
+                || part instanceof Lease
+                || part instanceof Query.GetRange
+                || part instanceof Query.GetConflict
+                || (part instanceof Operation.OnPath one && one.path().anchor() != null);
     }
 
     /** Calls the handler's method for this kind of command. */
@@ -80,6 +104,12 @@ public sealed interface Command {
         R handle(Trash trash);
 
         R handle(As as);
+
+        R handle(Link link);
+
+        R handle(Write write);
+
+        R handle(Lease lease);
     }
 
     /** What to do if the name exists. */
@@ -106,7 +136,7 @@ public sealed interface Command {
     }
 
     /**
-     * Creates an empty file, an empty directory or a symlink.
+     * Creates an empty file, an empty directory, a symlink or a special file.
      *
      * @param path the new name; symlinks among its parents are followed, the last name is not
      * @param type what to create
@@ -115,6 +145,7 @@ public sealed interface Command {
      * @param attributes initial attributes
      * @param ifExists what to do if the name exists
      * @param condition precondition on the existing entry of that name
+     * @param device as in {@code Stat.device}. Only superusers create devices
      */
     record Create(
             FilePath path,
@@ -123,8 +154,21 @@ public sealed interface Command {
             boolean parents,
             Attributes attributes,
             IfExists ifExists,
-            Condition condition)
-            implements Command, Operation {
+            Condition condition,
+            long device)
+            implements Command, Operation, Operation.OnPath {
+        /** Creates anything but a device. */
+        public Create(
+                FilePath path,
+                EntryType type,
+                byte @Nullable [] target,
+                boolean parents,
+                Attributes attributes,
+                IfExists ifExists,
+                Condition condition) {
+            this(path, type, target, parents, attributes, ifExists, condition, 0);
+        }
+
         @Override
         public <R> R dispatch(Handler<R> handler) {
             return handler.handle(this);
@@ -140,7 +184,7 @@ public sealed interface Command {
      * @param condition precondition, usually on content tags
      */
     record PutContent(FilePath path, byte[] content, Attributes attributes, Condition condition)
-            implements Command, Operation {
+            implements Command, Operation, Operation.OnPath {
         @Override
         public <R> R dispatch(Handler<R> handler) {
             return handler.handle(this);
@@ -158,7 +202,7 @@ public sealed interface Command {
      */
     record SetAttributes(
             FilePath path, boolean follow, boolean mustBeDirectory, Attributes attributes, Condition condition)
-            implements Command, Operation {
+            implements Command, Operation, Operation.OnPath {
         @Override
         public <R> R dispatch(Handler<R> handler) {
             return handler.handle(this);
@@ -175,7 +219,7 @@ public sealed interface Command {
      * @param condition precondition
      */
     record Delete(FilePath path, boolean recursive, boolean mustBeDirectory, Condition condition)
-            implements Command, Operation {
+            implements Command, Operation, Operation.OnPath {
         @Override
         public <R> R dispatch(Handler<R> handler) {
             return handler.handle(this);
@@ -198,6 +242,59 @@ public sealed interface Command {
             RenameMode mode,
             @Nullable Long fromVersion,
             @Nullable Long toVersion) implements Command, Operation {
+        @Override
+        public <R> R dispatch(Handler<R> handler) {
+            return handler.handle(this);
+        }
+    }
+
+    /**
+     * Gives an inode one more name. EPERM for a directory, EMLINK above {@link #NAMES_MAX}. Symlinks in the last components are not
+     * followed. As in Linux with {@code protected_hardlinks}, the caller must own the inode, or be able to read and write it.
+     */
+    record Link(FilePath from, FilePath to) implements Command, Operation {
+        /** Each change of the inode is written under all of its names. */
+        public static final int NAMES_MAX = 1024;
+
+        @Override
+        public <R> R dispatch(Handler<R> handler) {
+            return handler.handle(this);
+        }
+    }
+
+    /**
+     * Changes a part of an existing file, at a cost that doesn't depend on its size. What lies between its end and the offset becomes
+     * a hole. ENODATA if another system keeps the bytes or they are absent.
+     *
+     * @param path the file; symlinks are followed
+     * @param offset where the data begins, or {@link #APPEND}
+     * @param attributes attributes to set in the same step; a size is refused with EINVAL
+     */
+    record Write(FilePath path, long offset, Data data, Attributes attributes, Condition condition)
+            implements Command, Operation {
+        /** The offset that is the file's size when the command is applied. */
+        public static final long APPEND = -1;
+
+        @Override
+        public <R> R dispatch(Handler<R> handler) {
+            return handler.handle(this);
+        }
+    }
+
+    /** What a {@link Write} puts into a file. */
+    sealed interface Data {
+        /** Up to {@code Limits.contentBytesMax()} bytes, which the namespace keeps. */
+        record Bytes(byte[] bytes) implements Data {}
+
+        /** An upload, as in {@link PutChunks}. */
+        record Chunks(@Nullable UploadId upload, List<Chunk> chunks) implements Data {}
+
+        /** Zeros that take no space. They never extend the file. */
+        record Hole(long length) implements Data {}
+    }
+
+    /** Changes a lease, or what hangs on it. */
+    record Lease(LeaseChange change) implements Command, Operation {
         @Override
         public <R> R dispatch(Handler<R> handler) {
             return handler.handle(this);
@@ -251,7 +348,7 @@ public sealed interface Command {
      */
     record PutChunks(
             FilePath path, @Nullable UploadId upload, List<Chunk> chunks, Attributes attributes, Condition condition)
-            implements Command {
+            implements Command, Operation.OnPath {
         @Override
         public <R> R dispatch(Handler<R> handler) {
             return handler.handle(this);

@@ -32,7 +32,9 @@ public enum Feature {
     /** Schedules follow the wall clock, and delete a snapshot only for a new one. */
     WALL_CLOCK_SCHEDULES(11),
     /** No restore, snapshot, refusal or new user gives anybody more rights or names. */
-    STRICT_RIGHTS(11);
+    STRICT_RIGHTS(11),
+    /** There are hard links, special files, writes in place, leases and anchors. Directories count their subdirectories. */
+    POSIX(11);
 
     private final int level;
 

@@ -54,6 +54,11 @@ public interface NamespaceService {
     /** The limits in force, to refuse requests early. */
     Limits limits();
 
+    /** The {@link FeatureLevel} in force, as far as this node knows. */
+    default int featureLevel() {
+        return FeatureLevel.NEWEST;
+    }
+
     /**
      * Whether the cluster has users, as far as this node knows. Then every request needs a caller, and others are refused
      * with {@code ErrorCode.EAUTH}.

@@ -1,5 +1,7 @@
 package io.metroon.namespace;
 
+import io.metroon.namespace.model.FilePath;
+
 /**
  * A command or query that a {@link Command.Batch} may hold. Locks are not among them: the slot of a lock's log entry is its
  * fencing token, so each lock needs an entry of its own.
@@ -11,6 +13,16 @@ public sealed interface Operation
                 Command.Delete,
                 Command.Rename,
                 Command.Copy,
+                Command.Link,
+                Command.Write,
+                Command.Lease,
+                Query.GetRange,
+                Query.GetConflict,
                 Query.GetStat,
                 Query.GetPage,
-                Query.GetContent {}
+                Query.GetContent {
+    /** A request about one entry. */
+    interface OnPath {
+        FilePath path();
+    }
+}

@@ -1,8 +1,10 @@
 package io.metroon.namespace;
 
+import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Name;
+import io.metroon.namespace.model.RangeLock;
 import org.jspecify.annotations.Nullable;
 
 /** A read of the tree, answered from one consistent view. */
@@ -15,7 +17,8 @@ public sealed interface Query {
      * @param follow whether to follow a symlink in the last component
      * @param mustBeDirectory whether to refuse anything but a directory with ENOTDIR
      */
-    record GetStat(FilePath path, boolean follow, boolean mustBeDirectory) implements Query, Operation {}
+    record GetStat(FilePath path, boolean follow, boolean mustBeDirectory)
+            implements Query, Operation, Operation.OnPath {}
 
     /**
      * One page of a directory in byte order of names. All pages of a listing show the same revision.
@@ -32,7 +35,7 @@ public sealed interface Query {
             int limit,
             @Nullable String cursor,
             @Nullable String glob,
-            @Nullable Name after) implements Query, Operation {
+            @Nullable Name after) implements Query, Operation, Operation.OnPath {
         /** A page of a listing that starts at the first name. */
         public GetPage(FilePath path, int limit, @Nullable String cursor, @Nullable String glob) {
             this(path, limit, cursor, glob, null);
@@ -53,7 +56,24 @@ public sealed interface Query {
      *
      * @param path the file
      */
-    record GetContent(FilePath path) implements Query, Operation {}
+    record GetContent(FilePath path) implements Query, Operation, Operation.OnPath {}
+
+    /**
+     * A file's attributes and the pieces of a part of it, as {@link Reply.Range}. Refusals as for {@link GetContent}.
+     *
+     * @param length the part ends earlier if the file does
+     */
+    record GetRange(FilePath path, long offset, long length) implements Query, Operation {}
+
+    /** The first lock that keeps a {@link LeaseChange.Lock} from being granted, as {@link Reply.Conflict}. */
+    record GetConflict(Anchor.Handle handle, RangeLock lock) implements Query, Operation {}
+
+    /**
+     * A page of the caller's leases by id; for operators those of all users.
+     *
+     * @param after the last id of the previous page; 0 for the first
+     */
+    record GetLeases(long after) implements Query {}
 
     /**
      * The attributes of an entry if the caller has these rights on it, EACCES otherwise.
@@ -113,13 +133,15 @@ public sealed interface Query {
     record GetUsage() implements Query {}
 
     /**
-     * Some of the chunks of a content. ESTALE once it is gone: replaced content stays for the retention of
-     * {@link Command.Reclaim}. The number stands for the right to read the content, so it must not come from a client.
+     * The pieces of a part of a content, as it was when {@link GetContent} was answered on this node. ESTALE once it is gone: replaced
+     * content stays for the retention of {@link Command.Reclaim}. The number stands for the right to read the content, so it must not
+     * come from a client.
      *
      * @param number of the content, from {@link Reply.Chunked}
-     * @param offset a byte offset that the reply covers, in its first or a later chunk
+     * @param length at least 1, and not beyond the end of the file
+     * @param revision of that reply
      */
-    record GetExtent(long number, long offset) implements Query {}
+    record GetExtent(long number, long offset, long length, long revision) implements Query {}
 
     /**
      * The snapshots of a directory, by name. Their entries are below {@code .snapshot} in the directory, for all other queries.

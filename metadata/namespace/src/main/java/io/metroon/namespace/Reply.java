@@ -1,12 +1,14 @@
 package io.metroon.namespace;
 
 import io.metroon.namespace.model.Change;
-import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.model.Difference;
 import io.metroon.namespace.model.DirectorySnapshot;
 import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Lease;
 import io.metroon.namespace.model.LockState;
 import io.metroon.namespace.model.Name;
+import io.metroon.namespace.model.Piece;
+import io.metroon.namespace.model.RangeLock;
 import io.metroon.namespace.model.SnapshotSchedule;
 import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.model.Token;
@@ -31,6 +33,9 @@ public sealed interface Reply
                 Reply.Counted,
                 Reply.Chunked,
                 Reply.Extent,
+                Reply.Range,
+                Reply.Leases,
+                Reply.Conflict,
                 Reply.Staged,
                 Reply.Accounts,
                 Reply.Snapshots,
@@ -98,17 +103,34 @@ public sealed interface Reply
      * A file whose bytes are in the content store.
      *
      * @param stat its attributes
-     * @param number of its content, for {@link Query.GetExtent}; new content gets a new number
+     * @param number of its content, for {@link Query.GetExtent}
      */
     record Chunked(Stat stat, long number) implements Reply {}
 
     /**
-     * Part of a content's list of chunks.
+     * The beginning of the part of a content that was asked for: all of it, or about 1,024 pieces, or about 1 MiB of {@link Piece.Bytes}.
      *
-     * @param start offset of the first chunk
-     * @param chunks 1 to 256 consecutive chunks
+     * @param pieces in order, and cut to that part. What they don't cover is a hole
+     * @param end the offset at which this reply ends
      */
-    record Extent(long start, List<Chunk> chunks) implements Reply {}
+    record Extent(List<Piece> pieces, long end) implements Reply {}
+
+    /** A file's attributes and a part of its content, at one revision. */
+    record Range(Stat stat, Extent extent) implements Reply {}
+
+    /**
+     * Leases by id.
+     *
+     * @param more whether another page follows
+     */
+    record Leases(List<Lease> leases, boolean more) implements Reply {}
+
+    /**
+     * Whether an advisory lock could be taken.
+     *
+     * @param lock one that is in its way; absent if there is none
+     */
+    record Conflict(@Nullable RangeLock lock) implements Reply {}
 
     /**
      * The chunks are registered.

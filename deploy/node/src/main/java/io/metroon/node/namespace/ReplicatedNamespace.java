@@ -8,6 +8,7 @@ import io.metroon.namespace.Command;
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.IdempotencyKey;
+import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.NamespaceService;
 import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
@@ -126,7 +127,8 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
         if (command.featureLevel() > namespace.featureLevel()) {
             return CompletableFuture.failedFuture(new ServiceException(
                     ServiceException.Kind.UNAVAILABLE,
-                    "there can be users, snapshots and a trash when every member of the cluster has this release"));
+                    "this needs feature level " + command.featureLevel()
+                            + ", which is in force when every member of the cluster has this release"));
         }
         if ((command instanceof Command.As as ? as.command() : command) instanceof Command.Batch batch) {
             withoutEntries.add(batch.items().size() - 1L);
@@ -153,12 +155,12 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
         return CommandCodec.encode(command, key, clockMillis, level);
     }
 
-    /** Only commands that remove entries shrink the state; any other may add a row. */
+    /** Only commands that remove entries shrink the state; any other may add a row. Clients keep their leases while the disk is full. */
     static SpaceEffect need(Command command) {
         if (command instanceof Command.As as) {
             return need(as.command());
         }
-        boolean shrinks = command instanceof Command.Delete
+        boolean shrinks = (command instanceof Operation operation && isHarmless(operation))
                 || (command instanceof Command.Account account && revokes(account.change()))
                 || (command instanceof Command.Snapshot snapshot && snapshot.change() instanceof SnapshotChange.Delete)
                 || (command instanceof Command.Trash trash && !(trash.change() instanceof TrashChange.Undelete))
@@ -173,7 +175,10 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
     }
 
     private static boolean isHarmless(Operation operation) {
-        return operation instanceof Query || operation instanceof Command.Delete;
+        return operation instanceof Query
+                || operation instanceof Command.Delete
+                || (operation instanceof Command.Lease lease
+                        && !(lease.change() instanceof LeaseChange.Open open && open.create() != null));
     }
 
     @Override
@@ -312,6 +317,11 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
     @Override
     public Limits limits() {
         return namespace.limits();
+    }
+
+    @Override
+    public int featureLevel() {
+        return namespace.featureLevel();
     }
 
     // ---- clock and feature level of all members ----

@@ -129,6 +129,9 @@ public final class CommandCodec {
             case ACCOUNT -> new Command.Account(AccountMessages.change(envelope.getAccount()));
             case SNAPSHOT -> new Command.Snapshot(SnapshotMessages.change(envelope.getSnapshot()));
             case TRASH -> new Command.Trash(TrashMessages.change(envelope.getTrash()));
+            case LINK -> OperationMessages.link(envelope.getLink());
+            case WRITE -> OperationMessages.write(envelope.getWrite());
+            case LEASE -> new Command.Lease(LeaseMessages.change(envelope.getLease()));
             case RAISE_LEVEL -> new Command.RaiseLevel(envelope.getRaiseLevel().getLevel());
             case COMMAND_NOT_SET -> throw new IllegalArgumentException("unknown kind of command");
         };
@@ -156,6 +159,16 @@ public final class CommandCodec {
             message.setRename(OperationMessages.rename(rename));
         } else if (operation instanceof Command.Copy copy) {
             message.setCopy(OperationMessages.copy(copy));
+        } else if (operation instanceof Command.Link link) {
+            message.setLink(OperationMessages.link(link));
+        } else if (operation instanceof Command.Write write) {
+            message.setWrite(OperationMessages.write(write));
+        } else if (operation instanceof Command.Lease lease) {
+            message.setLease(LeaseMessages.change(lease.change()));
+        } else if (operation instanceof Query.GetRange range) {
+            message.setGetRange(OperationMessages.getRange(range));
+        } else if (operation instanceof Query.GetConflict conflict) {
+            message.setGetConflict(LeaseMessages.lock(conflict.handle(), conflict.lock()));
         } else if (operation instanceof Query.GetStat getStat) {
             message.setGetStat(OperationMessages.getStat(getStat));
         } else if (operation instanceof Query.GetPage getPage) {
@@ -174,6 +187,11 @@ public final class CommandCodec {
             case DELETE -> OperationMessages.delete(item.getDelete());
             case RENAME -> OperationMessages.rename(item.getRename());
             case COPY -> OperationMessages.copy(item.getCopy());
+            case LINK -> OperationMessages.link(item.getLink());
+            case WRITE -> OperationMessages.write(item.getWrite());
+            case LEASE -> new Command.Lease(LeaseMessages.change(item.getLease()));
+            case GET_RANGE -> OperationMessages.getRange(item.getGetRange());
+            case GET_CONFLICT -> LeaseMessages.getConflict(item.getGetConflict());
             case GET_STAT -> OperationMessages.getStat(item.getGetStat());
             case GET_PAGE -> OperationMessages.getPage(item.getGetPage());
             case GET_CONTENT -> OperationMessages.getContent(item.getGetContent());
@@ -298,6 +316,21 @@ public final class CommandCodec {
         @Override
         public CommandEnvelope.Builder handle(Command.Copy copy) {
             return envelope.setCopy(OperationMessages.copy(copy));
+        }
+
+        @Override
+        public CommandEnvelope.Builder handle(Command.Link link) {
+            return envelope.setLink(OperationMessages.link(link));
+        }
+
+        @Override
+        public CommandEnvelope.Builder handle(Command.Write write) {
+            return envelope.setWrite(OperationMessages.write(write));
+        }
+
+        @Override
+        public CommandEnvelope.Builder handle(Command.Lease lease) {
+            return envelope.setLease(LeaseMessages.change(lease.change()));
         }
 
         @Override

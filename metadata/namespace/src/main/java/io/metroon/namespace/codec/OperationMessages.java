@@ -5,6 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
 import io.metroon.namespace.Query;
+import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.Chunk;
@@ -21,7 +22,11 @@ import io.metroon.namespace.wire.CreateMessage;
 import io.metroon.namespace.wire.DeleteMessage;
 import io.metroon.namespace.wire.GetContentMessage;
 import io.metroon.namespace.wire.GetPageMessage;
+import io.metroon.namespace.wire.GetRangeMessage;
 import io.metroon.namespace.wire.GetStatMessage;
+import io.metroon.namespace.wire.HandleMessage;
+import io.metroon.namespace.wire.InodeAnchorMessage;
+import io.metroon.namespace.wire.LinkMessage;
 import io.metroon.namespace.wire.PathMessage;
 import io.metroon.namespace.wire.PutChunksMessage;
 import io.metroon.namespace.wire.PutContentMessage;
@@ -33,6 +38,7 @@ import io.metroon.namespace.wire.StageChunksMessage;
 import io.metroon.namespace.wire.TagMessage;
 import io.metroon.namespace.wire.TagsMessage;
 import io.metroon.namespace.wire.UploadMessage;
+import io.metroon.namespace.wire.WriteMessage;
 import io.metroon.namespace.wire.XattrMessage;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +70,8 @@ final class OperationMessages {
                 .setParents(create.parents())
                 .setAttributes(attributes(create.attributes()))
                 .setKeepExisting(create.ifExists() == Command.IfExists.KEEP)
-                .setCondition(condition(create.condition()));
+                .setCondition(condition(create.condition()))
+                .setDevice(create.device());
         if (create.target() != null) {
             message.setTarget(ByteString.copyFrom(create.target()));
         }
@@ -79,7 +86,8 @@ final class OperationMessages {
                 message.getParents(),
                 attributes(message.getAttributes()),
                 message.getKeepExisting() ? Command.IfExists.KEEP : Command.IfExists.REFUSE,
-                condition(message.getCondition()));
+                condition(message.getCondition()),
+                message.getDevice());
     }
 
     static PutContentMessage putContent(Command.PutContent putContent) {
@@ -170,6 +178,63 @@ final class OperationMessages {
     static Command.Copy copy(CopyMessage message) {
         return new Command.Copy(
                 path(message.getFrom()), message.getFollow(), path(message.getTo()), message.getOverwrite());
+    }
+
+    static LinkMessage link(Command.Link link) {
+        return LinkMessage.newBuilder()
+                .setFrom(path(link.from()))
+                .setTo(path(link.to()))
+                .build();
+    }
+
+    static Command.Link link(LinkMessage message) {
+        return new Command.Link(path(message.getFrom()), path(message.getTo()));
+    }
+
+    static WriteMessage write(Command.Write write) {
+        WriteMessage.Builder message = WriteMessage.newBuilder()
+                .setPath(path(write.path()))
+                .setOffset(write.offset())
+                .setAttributes(attributes(write.attributes()))
+                .setCondition(condition(write.condition()));
+        if (write.data() instanceof Command.Data.Bytes data) {
+            message.setBytes(ByteString.copyFrom(data.bytes()));
+        } else if (write.data() instanceof Command.Data.Chunks data) {
+            message.setChunks(stageChunks(new Command.StageChunks(data.upload(), data.chunks())));
+        } else {
+            message.setHole(((Command.Data.Hole) write.data()).length());
+        }
+        return message.build();
+    }
+
+    static Command.Write write(WriteMessage message) {
+        Command.Data data = switch (message.getDataCase()) {
+            case BYTES -> new Command.Data.Bytes(message.getBytes().toByteArray());
+            case CHUNKS -> {
+                Command.StageChunks last = stageChunks(message.getChunks());
+                yield new Command.Data.Chunks(last.upload(), last.chunks());
+            }
+            case HOLE -> new Command.Data.Hole(message.getHole());
+            case DATA_NOT_SET -> throw new IllegalArgumentException("unknown kind of data");
+        };
+        return new Command.Write(
+                path(message.getPath()),
+                message.getOffset(),
+                data,
+                attributes(message.getAttributes()),
+                condition(message.getCondition()));
+    }
+
+    static GetRangeMessage getRange(Query.GetRange range) {
+        return GetRangeMessage.newBuilder()
+                .setPath(path(range.path()))
+                .setOffset(range.offset())
+                .setLength(range.length())
+                .build();
+    }
+
+    static Query.GetRange getRange(GetRangeMessage message) {
+        return new Query.GetRange(path(message.getPath()), message.getOffset(), message.getLength());
     }
 
     static GetStatMessage getStat(Query.GetStat getStat) {
@@ -293,16 +358,39 @@ final class OperationMessages {
     static PathMessage path(FilePath path) {
         PathMessage.Builder message = PathMessage.newBuilder();
         path.names().forEach(name -> message.addNames(UnsafeByteOperations.unsafeWrap(name.bytes())));
+        if (path.anchor() instanceof Anchor.Inode inode) {
+            message.setInode(
+                    InodeAnchorMessage.newBuilder().setDepth(inode.depth()).setNumber(inode.number()));
+        } else if (path.anchor() instanceof Anchor.Handle handle) {
+            message.setHandle(handle(handle));
+        }
         return message.build();
     }
 
     static FilePath path(PathMessage message) {
         List<Name> names = new ArrayList<>(message.getNamesCount());
         message.getNamesList().forEach(name -> names.add(Name.of(name.toByteArray())));
-        return new FilePath(names);
+        if (message.hasInode()) {
+            return new FilePath(
+                    names,
+                    new Anchor.Inode(
+                            message.getInode().getDepth(), message.getInode().getNumber()));
+        }
+        return new FilePath(names, message.hasHandle() ? handle(message.getHandle()) : null);
     }
 
-    private static AttributesMessage attributes(Attributes attributes) {
+    static HandleMessage handle(Anchor.Handle handle) {
+        return HandleMessage.newBuilder()
+                .setLease(handle.lease())
+                .setId(handle.id())
+                .build();
+    }
+
+    static Anchor.Handle handle(HandleMessage message) {
+        return new Anchor.Handle(message.getLease(), message.getId());
+    }
+
+    static AttributesMessage attributes(Attributes attributes) {
         AttributesMessage.Builder message = AttributesMessage.newBuilder();
         if (attributes.mode() != null) {
             message.setMode(attributes.mode());
@@ -331,7 +419,7 @@ final class OperationMessages {
         return message.build();
     }
 
-    private static Attributes attributes(AttributesMessage message) {
+    static Attributes attributes(AttributesMessage message) {
         if (message.equals(AttributesMessage.getDefaultInstance())) {
             return Attributes.NONE;
         }

@@ -7,13 +7,15 @@ import io.metroon.namespace.Reply;
 import io.metroon.namespace.bytes.ByteReader;
 import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.bytes.UnknownFormatException;
-import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.model.DirectorySnapshot;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Lease;
 import io.metroon.namespace.model.LockState;
 import io.metroon.namespace.model.Name;
+import io.metroon.namespace.model.Piece;
+import io.metroon.namespace.model.RangeLock;
 import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.model.Stat.ContentState;
 import io.metroon.namespace.model.UploadId;
@@ -44,9 +46,15 @@ public final class ReplyCodec {
     private static final int LOCKED = 20;
     private static final int CHUNKED = 40;
     private static final int STAGED = 41;
-    private static final int EXTENT = 42;
+
     private static final int SNAPSHOTS = 46;
     private static final int RESTORING = 53;
+    private static final int RANGE = 54;
+    private static final int LEASE = 55;
+    private static final int CONFLICT = 56;
+
+    /** Added to the code of the type in a stat with a device number or holes. */
+    private static final int EXTENDED = 0x80;
 
     private ReplyCodec() {}
 
@@ -83,6 +91,12 @@ public final class ReplyCodec {
         }
         if (reply instanceof Reply.Chunked chunked && Feature.BUDGETS.isIn(level)) {
             return bytes(chunked.stat(), level);
+        }
+        if (reply instanceof Reply.Range range) {
+            return bytes(range.stat(), level)
+                    + range.extent().pieces().stream()
+                            .mapToLong(piece -> REPLY_BYTES + (piece instanceof Piece.Bytes ? piece.length() : 0))
+                            .sum();
         }
         if (reply instanceof Reply.Listed listed) {
             return listed.entries().stream()
@@ -129,9 +143,25 @@ public final class ReplyCodec {
             bytes.int8(STAGED)
                     .int64(staged.upload().deadlineMillis())
                     .int64(staged.upload().number());
-        } else if (reply instanceof Reply.Extent extent) {
-            bytes.int8(EXTENT).int64(extent.start()).int32(extent.chunks().size());
-            extent.chunks().forEach(chunk -> chunk.write(bytes));
+        } else if (reply instanceof Reply.Range range) {
+            writeStat(bytes.int8(RANGE), range.stat());
+            bytes.int32(range.extent().pieces().size());
+            range.extent().pieces().forEach(piece -> piece.write(bytes));
+            bytes.int64(range.extent().end());
+        } else if (reply instanceof Reply.Leases leases) {
+            // Only commands have stored replies, and theirs have one lease.
+            Lease lease = leases.leases().get(0);
+            bytes.int8(LEASE)
+                    .int64(lease.id())
+                    .string(lease.user())
+                    .string(lease.label())
+                    .int64(lease.handles())
+                    .int64(lease.remainingMillis());
+        } else if (reply instanceof Reply.Conflict conflict) {
+            bytes.int8(CONFLICT).bool(conflict.lock() != null);
+            if (conflict.lock() != null) {
+                conflict.lock().write(bytes);
+            }
         } else if (reply instanceof Reply.Snapshots snapshots) {
             writeSnapshots(bytes.int8(snapshots.restoring() == null ? SNAPSHOTS : RESTORING), snapshots);
         } else {
@@ -160,7 +190,11 @@ public final class ReplyCodec {
                 yield new Reply.Chunked(readStat(in), number);
             }
             case STAGED -> new Reply.Staged(new UploadId(in.int64(), in.int64()));
-            case EXTENT -> readExtent(in);
+            case RANGE -> new Reply.Range(readStat(in), readExtent(in));
+            case LEASE ->
+                new Reply.Leases(
+                        List.of(new Lease(in.int64(), in.string(), in.string(), in.int64(), in.int64())), false);
+            case CONFLICT -> new Reply.Conflict(in.bool() ? RangeLock.read(in) : null);
             case SNAPSHOTS -> readSnapshots(in);
             case RESTORING -> readSnapshots(in).pending();
             default -> throw new IllegalStateException("unknown kind of reply: " + kind);
@@ -211,7 +245,11 @@ public final class ReplyCodec {
 
     private static void writeStat(ByteWriter bytes, Stat stat) {
         stat.path().write(bytes);
-        bytes.int64(stat.inode()).int8(stat.type().code()).int64(stat.size()).int16(stat.mode());
+        boolean extended = stat.device() != 0 || stat.holeBytes() != 0;
+        bytes.int64(stat.inode())
+                .int8(stat.type().code() | (extended ? EXTENDED : 0))
+                .int64(stat.size())
+                .int16(stat.mode());
         bytes.string(stat.owner()).string(stat.group());
         bytes.int64(stat.atimeNanos()).int64(stat.mtimeNanos()).int64(stat.ctimeNanos());
         bytes.int64(stat.version()).int64(stat.contentVersion()).int32(stat.nlink());
@@ -219,13 +257,20 @@ public final class ReplyCodec {
         bytes.int32(stat.xattrs().size());
         new TreeMap<>(stat.xattrs()).forEach((name, value) -> bytes.string(name).bytes(value));
         bytes.optionalBytes(stat.layout());
+        if (extended) {
+            bytes.varint(stat.device()).varint(stat.holeBytes());
+        }
     }
 
     private static Stat readStat(ByteReader in) {
+        FilePath path = FilePath.read(in);
+        long inode = in.int64();
+        int type = in.int8();
+        boolean extended = (type & EXTENDED) != 0;
         return new Stat(
-                FilePath.read(in),
-                in.int64(),
-                EntryType.ofCode(in.int8()),
+                path,
+                inode,
+                EntryType.ofCode(type & ~EXTENDED),
                 in.int64(),
                 in.int16(),
                 in.string(),
@@ -239,7 +284,9 @@ public final class ReplyCodec {
                 contentState(in.int8()),
                 in.optionalBytes(),
                 readXattrs(in),
-                in.optionalBytes());
+                in.optionalBytes(),
+                extended ? in.varint() : 0,
+                extended ? in.varint() : 0);
     }
 
     private static int code(ContentState content) {
@@ -285,12 +332,11 @@ public final class ReplyCodec {
     }
 
     private static Reply.Extent readExtent(ByteReader in) {
-        long start = in.int64();
-        List<Chunk> chunks = new ArrayList<>();
+        List<Piece> pieces = new ArrayList<>();
         for (int count = in.int32(); count > 0; count--) {
-            chunks.add(Chunk.read(in));
+            pieces.add(Piece.read(in));
         }
-        return new Reply.Extent(start, chunks);
+        return new Reply.Extent(pieces, in.int64());
     }
 
     private static void writeSnapshots(ByteWriter bytes, Reply.Snapshots reply) {

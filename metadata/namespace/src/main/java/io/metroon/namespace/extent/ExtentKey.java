@@ -15,7 +15,15 @@ public interface ExtentKey {
         }
     }
 
-    /** How many extents name a chunk, and its length. */
+    /** A {@link PieceNode}. The root's number is that of the content. */
+    record Node(long number) implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.PIECE.keyOf(number);
+        }
+    }
+
+    /** How many extents and pieces name a chunk, and its length. */
     record References(Chunk chunk) implements RowKey {
         @Override
         public Encoded encode() {
@@ -39,7 +47,7 @@ public interface ExtentKey {
         }
     }
 
-    /** How many inodes and preimages have a content, without the first. */
+    /** How many inodes, preimages and nodes have a content or a node, without the first. */
     record Sharers(long content) implements RowKey {
         @Override
         public Encoded encode() {

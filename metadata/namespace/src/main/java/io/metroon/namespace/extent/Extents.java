@@ -1,9 +1,11 @@
 package io.metroon.namespace.extent;
 
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.bytes.ByteReader;
 import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.Piece;
 import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.model.UploadId;
 import io.metroon.namespace.store.Counters;
@@ -14,10 +16,11 @@ import io.metroon.namespace.store.Table;
 import io.metroon.namespace.store.View;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Stages, completes, shares and frees content in chunks. Apply thread only, apart from the static methods. */
+/** Stages, completes, changes, shares and frees content that is not inline. Apply thread only, apart from the static methods. */
 public final class Extents {
     /** The most chunks of a command or an extent: about a millisecond of the apply thread and 11 KiB. */
     public static final int CHUNKS_MAX = 256;
@@ -54,25 +57,88 @@ public final class Extents {
     public Whole complete(@Nullable UploadId upload, List<Chunk> chunks) {
         long size = upload == null ? 0 : takeUpload(upload);
         long number = upload == null ? newNumber() : upload.number();
-        return new Whole(number, chunks.isEmpty() ? size : append(number, size, chunks));
+        return new Whole(number, chunks.isEmpty() ? size : append(number, size, chunks), 0);
     }
 
     /**
      * A complete content.
      *
-     * @param number the key of its extents
+     * @param number the key of its extents, or of the root of its {@link PieceTree}
      * @param size in bytes
+     * @param holeBytes how many of these no piece covers
      */
-    public record Whole(long number, long size) {}
+    public record Whole(long number, long size, long holeBytes) {}
 
-    /** A new content with the same chunks. Copies only references. */
-    public Whole copy(long number) {
+    /** Completes an upload as pieces from an offset on, for {@link #write}. */
+    public List<Piece> pieces(@Nullable UploadId upload, List<Chunk> chunks, long offset) {
+        if (upload != null) {
+            return dissolve(complete(upload, chunks).number(), offset, Long.MAX_VALUE);
+        }
+        chunks.forEach(this::take);
+        return slices(offset, chunks);
+    }
+
+    /** The chunks of a content in extents as pieces from an offset on, up to a length. They take the place of the caller's share in it. */
+    private List<Piece> dissolve(long number, long offset, long length) {
+        List<Piece> pieces = new ArrayList<>();
+        Iterator<Row> extents = rows.scan(new ExtentKey.Extent(number, 0), Long.BYTES);
+        for (long at = 0; at < length && extents.hasNext(); ) {
+            Row extent = extents.next();
+            List<Chunk> chunks = chunks(extent.value());
+            chunks.forEach(this::take);
+            pieces.addAll(slices(offset + at, chunks));
+            at = extent.lastKeyNumber();
+        }
+        release(number);
+        return pieces;
+    }
+
+    /** Consecutive chunks as pieces. */
+    static List<Piece> slices(long start, List<Chunk> chunks) {
+        List<Piece> pieces = new ArrayList<>();
+        long at = start;
+        for (Chunk chunk : chunks) {
+            pieces.add(new Piece.Slice(at, chunk));
+            at += chunk.length();
+        }
+        return pieces;
+    }
+
+    /** The number of a new content with these bytes, for {@link #write}. */
+    public long editable(byte[] bytes) {
+        List<Piece> pieces = bytes.length == 0 ? List.of() : List.of(new Piece.Bytes(0, bytes));
+        return new PieceTree(rows, this, 0, bytes.length).replace(0, pieces).number();
+    }
+
+    /**
+     * Replaces the bytes from one offset up to another by pieces and holes. The result takes the place of the caller's share in the
+     * content. One in extents becomes a {@link PieceTree} first, at about 3 microseconds a chunk.
+     *
+     * @param size of the result
+     */
+    public Whole write(long number, long from, long to, List<Piece> pieces, long size) {
+        long root = rows.contains(new ExtentKey.Node(number))
+                ? number
+                : new PieceTree(rows, this, 0, size)
+                        .replace(0, dissolve(number, 0, size))
+                        .number();
+        PieceNode.Child written = new PieceTree(rows, this, from, to).replace(root, pieces);
+        return new Whole(written.number(), size, size - written.dataBytes());
+    }
+
+    /** A content with the same bytes. Copies only references. */
+    public Whole copy(Whole source) {
+        long number = source.number();
+        if (rows.has(Feature.POSIX)) {
+            share(number);
+            return source;
+        }
         long made = newNumber();
         long size = 0;
         for (Row extent = extentAt(rows, number, 0); extent != null; extent = extentAt(rows, number, size)) {
             size = append(made, size, chunks(extent.value()));
         }
-        return new Whole(made, size);
+        return new Whole(made, size, 0);
     }
 
     private long takeUpload(UploadId upload) {
@@ -83,7 +149,7 @@ public final class Extents {
         return RowFormat.payload(value).int64();
     }
 
-    private long newNumber() {
+    long newNumber() {
         Counters counters = rows.counters();
         rows.count(counters.withNextInode(counters.nextInode() + 1));
         return counters.nextInode();
@@ -102,7 +168,8 @@ public final class Extents {
         return end;
     }
 
-    private void take(Chunk chunk) {
+    /** Counts one more reference to a chunk. */
+    void take(Chunk chunk) {
         byte[] value = rows.get(new ExtentKey.References(chunk));
         if (value == null) {
             requireInTime(chunk);
@@ -143,14 +210,22 @@ public final class Extents {
         rows.add(new ExtentKey.Sharers(number), 1);
     }
 
+    boolean isShared(long number) {
+        return rows.contains(new ExtentKey.Sharers(number));
+    }
+
     /**
      * Takes a content from an inode, in constant time. If that was the last one, {@link #reclaim} frees the chunks after the
      * retention.
      */
     public void release(long number) {
+        release(number, clockMillis);
+    }
+
+    private void release(long number, long sinceMillis) {
         long others = rows.number(new ExtentKey.Sharers(number));
         if (others == 0) {
-            rows.mark(new ExtentKey.Deleted(clockMillis, number));
+            rows.mark(new ExtentKey.Deleted(sinceMillis, number));
         } else {
             rows.putNumber(new ExtentKey.Sharers(number), others - 1);
         }
@@ -166,7 +241,7 @@ public final class Extents {
             left--;
         }
         Row deleted = firstDeleted(rows, clockMillis - retentionMillis);
-        while (left > 0 && deleted != null) {
+        while (left > 0 && deleted != null && !rows.isSpent()) {
             left -= free(deleted);
             deleted = firstDeleted(rows, clockMillis - retentionMillis);
         }
@@ -186,12 +261,27 @@ public final class Extents {
 
     private int free(Row deleted) {
         long number = deleted.lastKeyNumber();
+        PieceNode node = PieceNode.find(rows, number);
+        if (node != null) {
+            drop(number, node.chunks());
+            // Their retention has passed with that of their parent.
+            node.children().forEach(child -> release(child.number(), 0));
+            rows.remove(new ExtentKey.Node(number));
+            rows.remove(Table.DOOMED, deleted.key());
+            return 1 + node.chunks().size() + node.children().size();
+        }
         Row extent = extentAt(rows, number, 0);
         if (extent == null) {
             rows.remove(Table.DOOMED, deleted.key());
             return 1;
         }
         List<Chunk> chunks = chunks(extent.value());
+        drop(number, chunks);
+        rows.remove(Table.EXTENT, extent.key());
+        return chunks.size();
+    }
+
+    private void drop(long number, List<Chunk> chunks) {
         for (Chunk chunk : chunks) {
             byte[] value = rows.get(new ExtentKey.References(chunk));
             if (value == null) {
@@ -199,8 +289,6 @@ public final class Extents {
             }
             count(chunk, RowFormat.payload(value).int64() - 1);
         }
-        rows.remove(Table.EXTENT, extent.key());
-        return chunks.size();
     }
 
     /** Whether {@link #reclaim} has something to free at a time of the log clock. */

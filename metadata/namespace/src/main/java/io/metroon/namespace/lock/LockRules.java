@@ -52,7 +52,7 @@ public final class LockRules {
 
     /** Checks a change of an entry's bytes or attributes. */
     public void requireUnlocked(LookupResult place) {
-        if (!locks.none()) {
+        if (!locks.none() && place.hasPath()) {
             requireNamed(locks.covering(place));
         }
     }

@@ -4,6 +4,7 @@ import io.metroon.namespace.Command;
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.IdempotencyKey;
+import io.metroon.namespace.Operation;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
@@ -22,6 +23,7 @@ import io.metroon.namespace.operation.ContentHandler;
 import io.metroon.namespace.operation.CopyHandler;
 import io.metroon.namespace.operation.CreateHandler;
 import io.metroon.namespace.operation.DeleteHandler;
+import io.metroon.namespace.operation.LeaseHandler;
 import io.metroon.namespace.operation.RenameHandler;
 import io.metroon.namespace.operation.SetAttributesHandler;
 import io.metroon.namespace.restore.RestoreHandler;
@@ -35,6 +37,7 @@ import io.metroon.namespace.trash.TrashHandler;
 import io.metroon.namespace.tree.Checks;
 import io.metroon.namespace.tree.Principal;
 import io.metroon.namespace.tree.Tree;
+import io.metroon.namespace.tree.TreeView;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +57,7 @@ final class CommandHandler implements Command.Handler<Reply> {
     private final TrashHandler trash;
     private final RestoreHandler restores;
     private final CopyOnWrite copyOnWrite;
+    private final LeaseHandler leases;
 
     CommandHandler(Tree tree, CopyOnWrite copyOnWrite, IdempotencyTable keys) {
         this.tree = tree;
@@ -67,10 +71,12 @@ final class CommandHandler implements Command.Handler<Reply> {
         restores = new RestoreHandler(tree, snapshots, copyOnWrite, lockRules);
         trash = new TrashHandler(tree, lockRules);
         lock = new LockHandler(tree, locks, new CreateHandler(tree, lockRules)::makeFile);
+        leases = new LeaseHandler(tree, lockRules);
         reclaim = new ReclaimHandler(
                 tree,
                 keys,
                 locks,
+                leases,
                 snapshots,
                 restores,
                 trash,
@@ -192,6 +198,21 @@ final class CommandHandler implements Command.Handler<Reply> {
     }
 
     @Override
+    public Reply handle(Command.Link command) {
+        return new CreateHandler(tree, lockRules).handle(command);
+    }
+
+    @Override
+    public Reply handle(Command.Write command) {
+        return new ContentHandler(tree, lockRules).handle(command);
+    }
+
+    @Override
+    public Reply handle(Command.Lease command) {
+        return leases.handle(command.change());
+    }
+
+    @Override
     public Reply handle(Command.Guarded command) {
         rows.within(Budget.COMMAND, () -> {
             lockRules.hold(command.guard());
@@ -223,10 +244,14 @@ final class CommandHandler implements Command.Handler<Reply> {
     public Reply handle(Command.RaiseLevel command) {
         int level = FeatureLevel.requireKnown(command.level());
         boolean indexed = tree.has(Feature.INDEXES);
+        boolean posix = tree.has(Feature.POSIX);
         rows.count(rows.counters().withLevel(Math.max(level, tree.level())));
         if (!indexed && tree.has(Feature.INDEXES)) {
             copyOnWrite.buildIndex();
             accounts.buildIndex();
+        }
+        if (!posix && tree.has(Feature.POSIX)) {
+            tree.annotate(tree.directory(TreeView.ROOT), root -> root.nlink = tree.countLinks(TreeView.ROOT));
         }
         return new Reply.Done();
     }
@@ -288,13 +313,7 @@ final class CommandHandler implements Command.Handler<Reply> {
     }
 
     private static boolean standsAlone(Command command) {
-        return command instanceof Command.Create
-                || command instanceof Command.PutContent
-                || command instanceof Command.PutChunks
-                || command instanceof Command.SetAttributes
-                || command instanceof Command.Delete
-                || command instanceof Command.Rename
-                || command instanceof Command.Copy;
+        return command instanceof Operation || command instanceof Command.PutChunks;
     }
 
     private static void requireReplyFits(long replyBytes) {

@@ -15,6 +15,7 @@ import io.metroon.namespace.dump.SnapshotWriter;
 import io.metroon.namespace.extent.ExtentKey;
 import io.metroon.namespace.extent.Extents;
 import io.metroon.namespace.idempotency.IdempotencyTable;
+import io.metroon.namespace.lease.Leases;
 import io.metroon.namespace.lock.LockView;
 import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.Chunk;
@@ -346,8 +347,8 @@ public final class Namespace implements AutoCloseable {
     }
 
     /**
-     * Whether a {@link Command.Reclaim} would do something at a given time: free a deleted subtree or snapshot, or expired keys, locks
-     * or contents. The log clock itself may be behind, since it moves only with commands.
+     * Whether a {@link Command.Reclaim} would do something at a given time: free a deleted subtree or snapshot, or expired keys, locks,
+     * leases or contents. The log clock itself may be behind, since it moves only with commands.
      *
      * @param nowMillis the time, from {@link #nowMillis}
      * @param retentionMillis the retention of the command
@@ -358,6 +359,7 @@ public final class Namespace implements AutoCloseable {
         return ReclaimHandler.firstDetached(restores).isPresent()
                 || IdempotencyTable.hasExpired(view, nowMillis)
                 || LockView.firstExpired(view, nowMillis) != null
+                || new Leases(view).hasWork(nowMillis)
                 || new TrashView(view).hasWork(nowMillis, restores.unwritten().isEmpty())
                 || Snapshots.firstDeleted(view).isPresent()
                 || Extents.hasReclaimable(view, nowMillis, retentionMillis);

@@ -1,10 +1,12 @@
 package io.metroon.namespace.machine;
 
 import io.metroon.namespace.Command;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.idempotency.IdempotencyTable;
 import io.metroon.namespace.lock.LockTable;
 import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.operation.LeaseHandler;
 import io.metroon.namespace.restore.RestoreHandler;
 import io.metroon.namespace.restore.Restores;
 import io.metroon.namespace.snapshot.PreimageReclaimer;
@@ -18,16 +20,18 @@ import io.metroon.namespace.tree.LookupResult;
 import io.metroon.namespace.tree.Tree;
 import io.metroon.namespace.tree.TreeKey;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 
 /**
- * Frees deleted subtrees, snapshots and contents, expired keys and expired locks, a limited number at a time. Or takes a snapshot that is
+ * Frees deleted subtrees, snapshots and contents, expired keys, locks and leases, a limited number at a time. Or takes a snapshot that is
  * due. Also counts and empties the trash, and writes large restores.
  */
 record ReclaimHandler(
         Tree tree,
         IdempotencyTable keys,
         LockTable locks,
+        LeaseHandler leases,
         SnapshotHandler snapshots,
         RestoreHandler restores,
         TrashHandler trash,
@@ -41,6 +45,9 @@ record ReclaimHandler(
             return new Reply.Done();
         }
         trash.expire();
+        if (tree.has(Feature.POSIX)) {
+            leases.expire(reclaim.entriesMax());
+        }
         int left = restores.write(reclaim)
                 ? reclaim.entriesMax()
                 : tree.during(Tree.Cause.BACKGROUND, () -> free(reclaim));
@@ -95,6 +102,10 @@ record ReclaimHandler(
 
     private void free(long directory, Row child) {
         Dentry dentry = Dentry.decode(child.value());
+        if (dentry.embedded() != null && dentry.embedded().isLinked()) {
+            // Freeing another of its names may have changed it.
+            dentry = Objects.requireNonNull(tree.lookup(directory, Dentry.name(child.key())));
+        }
         Inode inode = tree.inode(dentry);
         LookupResult place = new LookupResult(FilePath.ROOT, directory, Dentry.name(child.key()), dentry);
         tree.unlink(place, inode, dentry.isDirectory() ? Tree.Fate.DETACHED : tree.fateOf(inode));

@@ -55,6 +55,11 @@ record Replays(Tree tree) {
                     ? reply
                     : withheld(chunked.stat().path(), revision);
         }
+        if (reply instanceof Reply.Range range) {
+            return maySee(range.stat(), Permissions.READ)
+                    ? reply
+                    : withheld(range.stat().path(), revision);
+        }
         if (reply instanceof Reply.Listed listed) {
             boolean listable = maySee(listed.path(), true, 0, Permissions.READ)
                     && maySee(listed.path(), true, 0, Permissions.SEARCH);

@@ -26,7 +26,8 @@ final class StateCheck implements SnapshotReader.RowCheck {
             new AccountCheck(tree),
             new TrashCheck(tree),
             new IdempotencyCheck(tree),
-            new LockCheck(tree));
+            new LockCheck(tree),
+            new LeaseCheck(tree));
 
     @Override
     public void add(Table table, Row row) {

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param group name or decimal id, 1 to 255 UTF-8 bytes
  * @param atimeNanos nanoseconds since 1970, or {@link #NOW}
  * @param mtimeNanos nanoseconds since 1970, or {@link #NOW}
- * @param size logical size in bytes, 0 to 2^53 - 1; for files whose bytes another system keeps or are absent, and to
- *     truncate or extend inline content
+ * @param size logical size in bytes, 0 to 2^53 - 1; it truncates content or extends it with zeros. For a new file, and for one whose bytes
+ *     are absent or have a layout, it only sets the size
  * @param xattrs values to set; an empty {@link Setting} removes the attribute
  * @param layout opaque block map of the storage system that keeps the bytes; an empty {@link Setting} removes it
  */

@@ -7,7 +7,13 @@ public enum EntryType {
     /** A directory. */
     DIRECTORY(2),
     /** A symbolic link. */
-    SYMLINK(3);
+    SYMLINK(3),
+    /** A named pipe. */
+    FIFO(4),
+    /** The name of a Unix socket. */
+    SOCKET(5),
+    BLOCK_DEVICE(6),
+    CHARACTER_DEVICE(7);
 
     private static final EntryType[] ALL = values();
 
@@ -20,6 +26,16 @@ public enum EntryType {
     /** The code of this type in commands, rows and snapshots. Never reused. */
     public int code() {
         return code;
+    }
+
+    /** Whether it has a device number. */
+    public boolean isDevice() {
+        return this == BLOCK_DEVICE || this == CHARACTER_DEVICE;
+    }
+
+    /** Whether it is a FIFO, a socket or a device, of which only the attributes are stored. */
+    public boolean isSpecial() {
+        return this == FIFO || this == SOCKET || isDevice();
     }
 
     /**

@@ -53,7 +53,13 @@ public enum ErrorCode {
     /** The log entry of a batch has used up its budget before this operation. {@code SplitBatch} sends the rest again. */
     EAGAIN("not executed yet"),
     /** The nodes failed to apply the command, which is a bug. Nothing has changed. */
-    EIO("internal error");
+    EIO("internal error"),
+    /** The lease has no such handle, or it wasn't opened for this. */
+    EBADF("no such handle, or not opened for this"),
+    /** The lease has expired or was evicted. Its handles and locks are gone. */
+    EFENCED("the lease has ended"),
+    /** A file has too many advisory locks. */
+    ENOLCK("too many locks");
 
     private final String words;
 

@@ -5,14 +5,17 @@ import io.metroon.namespace.bytes.ByteWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An absolute path: a list of names, empty for the root. At most {@value #BYTES_MAX} bytes, one separator a name
  * included, and {@value #DEPTH_MAX} names. Immutable.
  *
  * @param names from the root's child to the last component
+ * @param anchor absent for a plain path, and in the paths that are derived from this one
  */
-public record FilePath(List<Name> names) {
+public record FilePath(List<Name> names, @Nullable Anchor anchor) {
     /** The longest path, in bytes. */
     public static final int BYTES_MAX = 4096;
     /** The deepest path, in names. */
@@ -34,6 +37,20 @@ public record FilePath(List<Name> names) {
             throw new RefusedException(
                     ErrorCode.ENAMETOOLONG, "a path has at most " + BYTES_MAX + " bytes and " + DEPTH_MAX + " names");
         }
+        if (anchor instanceof Anchor.Inode inode && (inode.depth() < 0 || inode.depth() > names.size())) {
+            throw new RefusedException(
+                    ErrorCode.EINVAL, "the anchor is at name " + inode.depth() + " of a path with " + names.size());
+        }
+    }
+
+    /** A plain path. */
+    public FilePath(List<Name> names) {
+        this(names, null);
+    }
+
+    /** The same names with another anchor, or with none. */
+    public FilePath with(@Nullable Anchor other) {
+        return Objects.equals(anchor, other) ? this : new FilePath(names, other);
     }
 
     /** Parses {@code /a/b}; {@code /} is the root. Refusals as for {@link Name#of(byte[])}. */

@@ -1,9 +1,10 @@
 package io.metroon.namespace.model;
 
 /**
- * Exact counts of the entries and bytes in the namespace. A deleted subtree counts until it is reclaimed.
+ * Exact counts of the entries and bytes in the namespace. A deleted subtree counts until it is reclaimed, and a file counts once
+ * for each of its names.
  *
- * @param files regular files
+ * @param files regular and special files
  * @param directories directories, the root included
  * @param symlinks symbolic links
  * @param bytes logical sizes of all files together
@@ -35,7 +36,8 @@ public record Usage(long files, long directories, long symlinks, long bytes) {
     /** These counts with more inodes of a type, or fewer. */
     public Usage plus(EntryType type, long count) {
         return switch (type) {
-            case FILE -> new Usage(files + count, directories, symlinks, bytes);
+            case FILE, FIFO, SOCKET, BLOCK_DEVICE, CHARACTER_DEVICE ->
+                new Usage(files + count, directories, symlinks, bytes);
             case DIRECTORY -> new Usage(files, directories + count, symlinks, bytes);
             case SYMLINK -> new Usage(files, directories, symlinks + count, bytes);
         };

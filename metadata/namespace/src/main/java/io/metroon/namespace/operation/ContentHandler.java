@@ -8,7 +8,9 @@ import io.metroon.namespace.lock.LockRules;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Piece;
 import io.metroon.namespace.tree.AttributeRules;
 import io.metroon.namespace.tree.Checks;
 import io.metroon.namespace.tree.Inode;
@@ -19,7 +21,7 @@ import io.metroon.namespace.tree.Tree;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Writes whole files, inline or as chunks in the content store. Creates missing files. */
+/** Writes files, inline or as chunks in the content store: whole ones, which are created if they are missing, and parts. */
 public record ContentHandler(Tree tree, LockRules locks) {
 
     public Reply handle(Command.StageChunks stage) {
@@ -48,6 +50,57 @@ public record ContentHandler(Tree tree, LockRules locks) {
                         .setChunked(draft, tree.extents().complete(put.upload(), put.chunks())));
     }
 
+    public Reply handle(Command.Write write) {
+        FilePath path = write.path();
+        requireAttributes(write.attributes());
+        requireData(write);
+        LookupResult place = tree.openFile(path, true);
+        Checks.requireDentry(place);
+        return change(place, write.attributes(), write.condition(), draft -> {
+            if (!AttributeRules.isWritable(draft.done())) {
+                throw Checks.refused(ErrorCode.ENODATA, path, "the bytes are not kept here");
+            }
+            write(path, draft, write.offset() == Command.Write.APPEND ? draft.size : write.offset(), write.data());
+        });
+    }
+
+    private void requireData(Command.Write write) {
+        if (write.offset() < Command.Write.APPEND
+                || (write.data() instanceof Command.Data.Hole hole && hole.length() < 0)) {
+            throw Checks.invalid("an offset or a length must not be negative");
+        }
+        if (write.data() instanceof Command.Data.Bytes data) {
+            Checks.requireContentFits(write.path(), data.bytes().length, tree.limits());
+        } else if (write.data() instanceof Command.Data.Chunks data) {
+            requireChunks(data.chunks(), data.upload() == null ? 1 : 0);
+        }
+    }
+
+    private void write(FilePath path, Inode.Draft draft, long offset, Command.Data data) {
+        if (data instanceof Command.Data.Hole hole) {
+            long length = Math.min(hole.length(), draft.size - offset);
+            if (length > 0) {
+                new AttributeRules(tree).write(path, draft, offset, offset + length, List.of(), draft.size);
+            }
+            return;
+        }
+        requireSize(path, offset);
+        List<Piece> pieces = data instanceof Command.Data.Chunks upload
+                ? tree.extents().pieces(upload.upload(), upload.chunks(), offset)
+                : List.of(new Piece.Bytes(offset, ((Command.Data.Bytes) data).bytes()));
+        long end = pieces.get(pieces.size() - 1).end();
+        requireSize(path, end);
+        if (end > offset) {
+            new AttributeRules(tree).write(path, draft, offset, end, pieces, Math.max(end, draft.size));
+        }
+    }
+
+    private static void requireSize(FilePath path, long size) {
+        if (size > Checks.SIZE_MAX) {
+            throw Checks.refused(ErrorCode.EFBIG, path, "a file has at most 2^53 - 1 bytes");
+        }
+    }
+
     private void requireAttributes(Attributes attributes) {
         Checks.requireLegal(attributes, EntryType.FILE, tree.limits());
         if (attributes.size() != null) {
@@ -67,14 +120,20 @@ public record ContentHandler(Tree tree, LockRules locks) {
     }
 
     private Reply put(FilePath path, Attributes attributes, Condition condition, Consumer<Inode.Draft> content) {
-        LookupResult place = tree.open(path, true);
+        LookupResult place = tree.openFile(path, true);
         if (place.dentry() == null) {
             Preconditions.requireCondition(tree, condition, path, null);
             Inode made = new CreateHandler(tree, locks).make(place, EntryType.FILE, attributes, content);
             return new Reply.Stated(tree.stat(path, made), true);
         }
+        return change(place, attributes, condition, content);
+    }
+
+    private Reply change(
+            LookupResult place, Attributes attributes, Condition condition, Consumer<Inode.Draft> content) {
+        FilePath path = place.path();
         Checks.requireFile(place);
-        Inode file = tree.inode(place.dentry());
+        Inode file = tree.inode(Checks.requireDentry(place));
         Preconditions.requireCondition(tree, condition, path, file);
         Attributes given = new OwnerRules(tree).ofWrite(path, file, attributes);
         locks.requireUnlocked(place);

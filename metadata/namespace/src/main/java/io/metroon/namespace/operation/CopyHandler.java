@@ -1,6 +1,7 @@
 package io.metroon.namespace.operation;
 
 import io.metroon.namespace.Command;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.lock.LockRules;
 import io.metroon.namespace.model.Attributes;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Copies single entries. Callers copy a tree entry by entry, which keeps log entries small. */
 public record CopyHandler(Tree tree, LockRules locks) {
-    /** A copy adds a reference to every chunk, at about 3 microseconds each. */
+    /** Without {@link Feature#POSIX} a copy adds a reference to every chunk, at about 3 microseconds each. */
     private static final long BYTES_MAX = 1L << 36;
 
     public Reply handle(Command.Copy copy) {
@@ -41,6 +42,7 @@ public record CopyHandler(Tree tree, LockRules locks) {
         locks.requireNamesUnlocked(to.path(), to.directory());
         Inode.Draft draft = tree.create(source.type());
         draft.target = source.target();
+        draft.device = source.device();
         fill(to.path(), there, source, given, draft, null);
         return tree.link(to, draft);
     }
@@ -66,11 +68,11 @@ public record CopyHandler(Tree tree, LockRules locks) {
             @Nullable Inode replaced) {
         AttributeRules rules = new AttributeRules(tree);
         rules.apply(path, draft, given);
-        if (source.isChunked() && source.size() > BYTES_MAX) {
+        if (source.isChunked() && source.size() > BYTES_MAX && !tree.has(Feature.POSIX)) {
             throw Checks.refused(ErrorCode.EFBIG, path, "at most " + BYTES_MAX + " bytes are copied in one step");
         }
         if (source.isChunked()) {
-            rules.setChunked(draft, tree.extents().copy(source.contentNumber()));
+            rules.setChunked(draft, tree.extents().copy(source.chunks()));
         } else if (source.isFile()) {
             rules.setContent(path, draft, there.content(source));
         }

@@ -13,13 +13,15 @@ import io.metroon.namespace.tree.LookupResult;
 import io.metroon.namespace.tree.OwnerRules;
 import io.metroon.namespace.tree.Preconditions;
 import io.metroon.namespace.tree.Tree;
+import io.metroon.namespace.tree.UsageCounter;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** Creates files, directories and symlinks. */
+/** Creates entries, and further names of files. */
 public record CreateHandler(Tree tree, LockRules locks) {
     public Reply handle(Command.Create create) {
         Checks.requireLegalTarget(create.type(), create.target());
+        Checks.requireLegalDevice(create.type(), create.device());
         Checks.requireLegal(create.attributes(), create.type(), tree.limits());
         UnaryOperator<LookupResult> missing = create.parents() ? this::makeParent : UnaryOperator.identity();
         LookupResult place = tree.open(tree, create.path(), false, missing).place();
@@ -30,8 +32,36 @@ public record CreateHandler(Tree tree, LockRules locks) {
         }
         Inode inode = existing != null
                 ? existing
-                : make(place, create.type(), create.attributes(), draft -> draft.target = create.target());
+                : make(place, create.type(), create.attributes(), draft -> {
+                    draft.target = create.target();
+                    draft.device = create.device();
+                });
         return new Reply.Stated(tree.stat(create.path(), inode), existing == null);
+    }
+
+    public Reply handle(Command.Link link) {
+        LookupResult from = tree.openFile(link.from(), false);
+        Inode file = tree.inode(Checks.requireDentry(from));
+        LookupResult to = tree.open(link.to(), false);
+        if (to.dentry() != null) {
+            throw Checks.refused(ErrorCode.EEXIST, link.to(), "exists already");
+        }
+        tree.permissions().requireLinkable(link.from(), file);
+        tree.permissions().requireAddable(to);
+        if (file.isDirectory()) {
+            throw Checks.refused(ErrorCode.EPERM, link.from(), "a directory has one name");
+        }
+        if (!from.hasPath()) {
+            throw Checks.refused(ErrorCode.ENOENT, link.from(), "the file was deleted");
+        }
+        if (file.nlink() >= Command.Link.NAMES_MAX) {
+            throw Checks.refused(
+                    ErrorCode.EMLINK, link.from(), "a file has at most " + Command.Link.NAMES_MAX + " names");
+        }
+        locks.requireUnlocked(from);
+        locks.requireNamesUnlocked(to.path(), to.directory());
+        UsageCounter.requireCountable(tree, file.size());
+        return new Reply.Stated(tree.stat(link.to(), tree.link(from, file, to)), true);
     }
 
     private LookupResult makeParent(LookupResult place) {

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pins the states of unfinished listings and of reads at a revision: each for ten minutes after its last use, at most {@value #STATES_MAX}, and
+ * Pins the states of unfinished listings, of reads at a revision and of content that can change in place: each for ten minutes after its last use, at most {@value #STATES_MAX}, and
  * only as long as the heap has room for them. Beyond that the cursors of the oldest become stale. Thread-safe.
  */
 final class PinnedRevisions {

@@ -4,11 +4,14 @@ import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.account.Accounts;
+import io.metroon.namespace.extent.ExtentReader;
+import io.metroon.namespace.lease.Leases;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.Usage;
 import io.metroon.namespace.snapshot.VisibleTree;
 import io.metroon.namespace.store.NamespaceState;
 import io.metroon.namespace.trash.TrashView;
+import io.metroon.namespace.tree.Permissions;
 import io.metroon.namespace.tree.Principal;
 import io.metroon.namespace.watch.ChangeFeed;
 import java.util.function.LongSupplier;
@@ -48,6 +51,9 @@ public final class Queries {
         if (query instanceof Query.At earlier) {
             return revisions.answer(earlier, principal, at);
         }
+        if (query instanceof Query.GetExtent extent) {
+            return new RevisionedReply(at.revision(), revisions.answer(extent, at.view()), false);
+        }
         if (query instanceof Query.GetUsage) {
             Usage trash = new TrashView(at.view()).total().usage();
             return new RevisionedReply(
@@ -61,10 +67,23 @@ public final class Queries {
                     .answer(account.about(), principal, newest.permissions(), clockMillis.applyAsLong(at));
             return new RevisionedReply(at.revision(), reply, false);
         }
+        if (query instanceof Query.GetLeases page) {
+            Permissions caller = newest.permissions();
+            boolean all = caller.isOperator();
+            Reply leases = new Leases(at.view())
+                    .page(
+                            page.after(),
+                            lease -> all || (lease.user().equals(caller.user()) && lease.scope() == caller.scope()),
+                            clockMillis.applyAsLong(at));
+            return new RevisionedReply(at.revision(), leases, false);
+        }
         if (query instanceof Query.GetChanges wanted) {
             return new RevisionedReply(at.revision(), changes.answer(wanted, newest, at.revision()), false);
         }
         Reply reply = new QueryHandler(newest, at.revision(), at.head().logClockMillis()).answer(query);
+        if (reply instanceof Reply.Chunked file && ExtentReader.changed(at.view(), file.number()) != 0) {
+            pinned.pin(at);
+        }
         return new RevisionedReply(at.revision(), reply, false);
     }
 

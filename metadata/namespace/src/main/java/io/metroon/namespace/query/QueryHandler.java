@@ -4,9 +4,13 @@ import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.batch.SplitBatch;
+import io.metroon.namespace.extent.ExtentReader;
+import io.metroon.namespace.lease.FileLocks;
 import io.metroon.namespace.lock.LockPage;
 import io.metroon.namespace.lock.LockView;
 import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Piece;
 import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.model.Stat.ContentState;
@@ -44,8 +48,12 @@ public record QueryHandler(VisibleTree tree, long revision, long clockMillis) {
             return handle(stat);
         } else if (query instanceof Query.GetContent content) {
             return handle(content);
-        } else if (query instanceof Query.GetExtent extent) {
-            return tree.extent(extent.number(), extent.offset());
+        } else if (query instanceof Query.GetRange range) {
+            return handle(range);
+        } else if (query instanceof Query.GetConflict wanted) {
+            long inode = tree.permissions().requireHandle(wanted.handle()).inode();
+            return new Reply.Conflict(FileLocks.of(tree.view(), inode)
+                    .conflict(new FileLocks.Held(wanted.handle().lease(), wanted.lock())));
         } else if (query instanceof Query.GetPage page) {
             return handle(page);
         } else if (query instanceof Query.CheckAccess check) {
@@ -63,7 +71,7 @@ public record QueryHandler(VisibleTree tree, long revision, long clockMillis) {
     }
 
     private Reply handle(Query.GetStat getStat) {
-        PathWalk.Found found = tree.find(getStat.path(), getStat.follow());
+        PathWalk.Found found = tree.findFile(getStat.path(), getStat.follow());
         if (getStat.mustBeDirectory()) {
             Checks.requireDirectory(found.place());
         }
@@ -71,17 +79,42 @@ public record QueryHandler(VisibleTree tree, long revision, long clockMillis) {
     }
 
     private Reply handle(Query.GetContent getContent) {
-        PathWalk.Found found = tree.find(getContent.path(), true);
-        Checks.requireFile(found.place());
+        PathWalk.Found found = findReadable(getContent.path());
         Inode file = found.inode();
-        found.tree().permissions().require(getContent.path(), file, Permissions.READ);
-        if (file.content() == ContentState.ABSENT) {
-            throw Checks.refused(ErrorCode.ENODATA, getContent.path(), "the bytes are not kept here");
-        }
         Stat stat = found.tree().stat(getContent.path(), file);
         return file.isChunked()
                 ? new Reply.Chunked(stat, file.contentNumber())
                 : new Reply.Content(stat, found.tree().content(file));
+    }
+
+    private Reply handle(Query.GetRange range) {
+        long from = range.offset();
+        if (from < 0 || range.length() < 0) {
+            throw Checks.invalid("an offset or a length must not be negative");
+        }
+        PathWalk.Found found = findReadable(range.path());
+        Inode file = found.inode();
+        long to = from + Math.max(0, Math.min(range.length(), file.size() - from));
+        Reply.Extent extent;
+        if (from == to) {
+            extent = new Reply.Extent(List.of(), to);
+        } else if (file.isChunked()) {
+            extent = ExtentReader.read(tree.view(), file.contentNumber(), from, to);
+        } else {
+            extent = new Reply.Extent(List.of(new Piece.Bytes(0, found.tree().content(file)).within(from, to)), to);
+        }
+        return new Reply.Range(found.tree().stat(range.path(), file), extent);
+    }
+
+    private PathWalk.Found findReadable(FilePath path) {
+        PathWalk.Found found = tree.findFile(path, true);
+        Checks.requireFile(found.place());
+        Inode file = found.inode();
+        found.tree().permissions().requireContent(path, file, Permissions.READ);
+        if (file.content() == ContentState.ABSENT) {
+            throw Checks.refused(ErrorCode.ENODATA, path, "the bytes are not kept here");
+        }
+        return found;
     }
 
     private Reply handle(Query.CheckAccess check) {

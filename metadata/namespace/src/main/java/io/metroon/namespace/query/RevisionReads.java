@@ -3,6 +3,7 @@ package io.metroon.namespace.query;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
+import io.metroon.namespace.extent.ExtentReader;
 import io.metroon.namespace.extent.Extents;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.Limits;
@@ -43,18 +44,28 @@ final class RevisionReads {
         this.reader = reader;
     }
 
-    /** The rows of a snapshot of the root. It has only the tree: no locks, and no snapshots of its own. */
+    /** The rows of a snapshot of the root. It has only the tree and its content: no locks, and no snapshots of its own. */
     record TreeOnly(SnapshotView past) implements View {
         private static final List<Table> TABLES = SnapshotKey.Preimage.TABLES;
 
         @Override
         public byte @Nullable [] get(Table table, byte[] key) {
-            return TABLES.contains(table) ? past.get(table, key) : null;
+            return TABLES.contains(table)
+                    ? past.get(table, key)
+                    : isContent(table) ? past.now().get(table, key) : null;
         }
 
         @Override
         public Iterator<Row> scan(Table table, byte[] from) {
+            if (isContent(table)) {
+                return past.now().scan(table, from);
+            }
             return TABLES.contains(table) ? past.scan(table, from) : Collections.emptyIterator();
+        }
+
+        /** Content that a snapshot shares doesn't change. */
+        private static boolean isContent(Table table) {
+            return table == Table.EXTENT || table == Table.PIECE;
         }
     }
 
@@ -83,18 +94,41 @@ final class RevisionReads {
             throw Checks.invalid("the cursor belongs to revision " + answer.revision() + ", not " + state.revision());
         }
         // Other nodes don't know what this one holds, so it doesn't keep chunks.
-        if (answer.reply() instanceof Reply.Chunked file && Extents.extentAt(newest.view(), file.number(), 0) == null) {
+        if (answer.reply() instanceof Reply.Chunked file
+                && ExtentReader.changed(state.view(), file.number()) == 0
+                && Extents.extentAt(newest.view(), file.number(), 0) == null) {
             throw Checks.refused(
                     ErrorCode.ESTALE,
                     file.stat().path(),
                     "this content is no longer kept: take a snapshot to keep content");
         }
+        if (answer.reply() instanceof Reply.Range range) {
+            ExtentReader.requireKept(newest.view(), range.extent());
+        }
         return answer;
+    }
+
+    /** Reads content from the newest state, or from the pinned one if it was changed in place since. */
+    Reply.Extent answer(Query.GetExtent wanted, View newest) {
+        long changed = ExtentReader.changed(newest, wanted.number());
+        NamespaceState then = changed == 0 || changed > wanted.revision() ? pinned.at(wanted.revision()) : null;
+        long to = wanted.offset() + wanted.length();
+        if (then != null && ExtentReader.changed(then.view(), wanted.number()) != 0) {
+            pinned.pin(then);
+            Reply.Extent extent = ExtentReader.read(then.view(), wanted.number(), wanted.offset(), to);
+            ExtentReader.requireKept(newest, extent);
+            return extent;
+        }
+        if (changed > wanted.revision()) {
+            throw ExtentReader.gone();
+        }
+        return ExtentReader.read(newest, wanted.number(), wanted.offset(), to);
     }
 
     private static boolean needsMoreThanTheTree(Query query) {
         return query instanceof Query.GetUsage
                 || query instanceof Query.GetTrash
+                || query instanceof Query.GetLeases
                 || query instanceof Query.GetSnapshots
                 || query instanceof Query.GetSnapshotCost
                 || query instanceof Query.GetDifferences;

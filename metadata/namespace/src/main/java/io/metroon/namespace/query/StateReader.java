@@ -2,7 +2,7 @@ package io.metroon.namespace.query;
 
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
-import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.extent.ExtentReader;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.Name;
@@ -12,7 +12,6 @@ import io.metroon.namespace.store.NamespaceState;
 import io.metroon.namespace.tree.Inode;
 import io.metroon.namespace.tree.PathWalk;
 import io.metroon.namespace.tree.Principal;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -54,17 +53,9 @@ public final class StateReader {
         return found.tree().content(found.inode());
     }
 
-    /** The chunks of a file whose content is chunked, in order. */
-    public List<Chunk> chunks(FilePath file) {
+    /** The next pieces of a file whose content is chunked, from an offset before its end on. */
+    public Reply.Extent extent(FilePath file, long offset) {
         Inode inode = find(file).inode();
-        List<Chunk> chunks = new ArrayList<>();
-        long offset = 0;
-        while (offset < inode.size()) {
-            for (Chunk chunk : tree.extent(inode.contentNumber(), offset).chunks()) {
-                chunks.add(chunk);
-                offset += chunk.length();
-            }
-        }
-        return chunks;
+        return ExtentReader.read(tree.view(), inode.contentNumber(), offset, inode.size());
     }
 }

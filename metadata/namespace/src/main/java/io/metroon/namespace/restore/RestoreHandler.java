@@ -124,6 +124,7 @@ public final class RestoreHandler {
             } else {
                 restorer.restoreDirectory(top);
                 RestoreWriter.begin(tree, copyOnWrite, place.path(), then, top, top);
+                linkAtOnce(place.path(), then, top, top);
             }
             return tree.directory(top);
         });
@@ -185,14 +186,27 @@ public final class RestoreHandler {
             SnapshotChange.Restore restore, SnapshotTree then, Inode before, LookupResult to, Writing writing) {
         Restorer restorer = restorer(restore.source(), then, restore.to() == null);
         if (writing == Writing.NOW) {
-            return rows.within(ATTEMPT, () -> restorer.copy(before, to));
+            return rows.within(ATTEMPT, () -> {
+                Inode made = restorer.copy(before, to);
+                restorer.links().finish(made.number());
+                return made;
+            });
         }
         if (!checked) {
             restorer.requireAllCopyable(before);
         }
         Inode made = restorer.copyAlone(before, to, 0);
         RestoreWriter.begin(tree, copyOnWrite, to.path(), then, before.number(), made.number());
+        linkAtOnce(to.path(), then, before.number(), made.number());
         return made;
+    }
+
+    private void linkAtOnce(FilePath path, SnapshotTree then, long source, long target) {
+        if (tree.has(Feature.POSIX)) {
+            RestoredLinks links = new Restorer(tree, path, then, true, Restorer.Bounds.NONE).links();
+            links.copyUp(path, then, source, target);
+            links.finish(target);
+        }
     }
 
     /** Changes an entry and what is below it, after taking a snapshot of a directory at or above it. */

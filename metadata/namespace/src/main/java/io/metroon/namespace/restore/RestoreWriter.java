@@ -107,8 +107,8 @@ final class RestoreWriter {
                 restoreEntry(new LookupResult(FilePath.ROOT, directory, name, tree.lookup(directory, name)), before);
             }
             rows.mark(new RestoreKey.Mark(pending.slot(), directory, name));
-            if (before != null) {
-                Dentry now = Objects.requireNonNull(tree.lookup(directory, name));
+            Dentry now = before == null ? null : tree.lookup(directory, name);
+            if (before != null && now != null) {
                 if (now.isDirectory() && now.inode() == before.inode() && differs(now.inode())) {
                     restorer.restoreDirectory(now.inode());
                 }
@@ -219,7 +219,7 @@ final class RestoreWriter {
     /** Returns whether anything was different. */
     private boolean restoreEntry(LookupResult place, @Nullable Dentry before) {
         Dentry now = place.dentry();
-        if (now != null && before != null && now.inode() == before.inode()) {
+        if (now != null && before != null && restorer.keeps(now, before)) {
             return !now.isDirectory() && restorer.restoreFile(place, then.inode(before));
         }
         if (now != null) {
@@ -227,12 +227,13 @@ final class RestoreWriter {
             restorer.countBytes(tree, inode);
             tree.unlink(place, inode, tree.fateOf(inode));
         }
-        if (before != null) {
-            Inode source = then.inode(before);
+        Inode source = before == null ? null : then.inode(before);
+        // The command of the restore links these.
+        if (source != null && !source.isLinked()) {
             Inode made = restorer.copyAlone(source, place, pending.numbers().ofCopy(source.number(), source.alias()));
             if (made.isDirectory()) {
 
-                enqueue(rows, pending, made.number(), before.inode(), NONE);
+                enqueue(rows, pending, made.number(), source.number(), NONE);
             }
         }
         return now != null || before != null;

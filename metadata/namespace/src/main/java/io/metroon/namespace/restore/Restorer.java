@@ -1,7 +1,6 @@
 package io.metroon.namespace.restore;
 
 import io.metroon.namespace.Feature;
-import io.metroon.namespace.extent.Extents;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Limits;
@@ -47,6 +46,7 @@ final class Restorer {
     private final SnapshotTree then;
     private final boolean inPlace;
     private final Bounds bounds;
+    private final RestoredLinks links;
     private int changes;
     private int visited;
     private long bytes;
@@ -64,6 +64,25 @@ final class Restorer {
         this.path = path;
         this.then = then;
         this.inPlace = inPlace;
+        links = new RestoredLinks(tree, this);
+    }
+
+    /** The files with several names, which are restored last. */
+    RestoredLinks links() {
+        return links;
+    }
+
+    /** Whether an entry of the tree stays as the entry of the snapshot with its name. See {@link RestoredLinks}. */
+    boolean keeps(Dentry now, Dentry before) {
+        if (now.inode() != before.inode()) {
+            return false;
+        }
+        if (now.isDirectory() || !tree.has(Feature.POSIX)) {
+            return true;
+        }
+        Inode file = tree.inode(now);
+        Inode earlier = then.inode(before);
+        return file.version() == earlier.version() || !(file.isLinked() || earlier.isLinked());
     }
 
     /** Counts a changed entry. */
@@ -123,7 +142,7 @@ final class Restorer {
     private void restoreContent(Inode.Draft draft, Inode before) {
         if (before.isChunked()) {
             tree.extents().share(before.contentNumber());
-            attributeRules.setChunked(draft, new Extents.Whole(before.contentNumber(), before.size()));
+            attributeRules.setChunked(draft, before.chunks());
         } else if (before.isFile()) {
             attributeRules.restore(path, draft, before, then.content(before));
         }
@@ -143,6 +162,7 @@ final class Restorer {
     private void restoreAttributes(Inode.Draft draft, Inode before) {
         countBytes(then, before);
         draft.mode = before.mode();
+        draft.nlink = before.isDirectory() ? before.nlink() : draft.nlink;
         draft.owner = before.owner();
         draft.group = before.group();
         draft.atimeNanos = before.atimeNanos();
@@ -198,9 +218,20 @@ final class Restorer {
         draft.bounds = before.bounds();
 
         draft.target = before.target();
+        draft.device = before.device();
         restoreContent(draft, before);
         restoreAttributes(draft, before);
         return tree.link(to, draft);
+    }
+
+    /** As {@link #copy}, but a file with several names is left to {@link #links}. */
+    void copyOrLink(Inode before, LookupResult to) {
+        if (before.isLinked()) {
+            countChange();
+            links.add(before, to);
+        } else {
+            copy(before, to);
+        }
     }
 
     /** Copies an entry of the snapshot, with everything below it. */
@@ -215,7 +246,7 @@ final class Restorer {
         Inode made = copyAlone(source.done(), to, 0);
         if (before.isDirectory()) {
             then.children(before.number(), new byte[0])
-                    .forEachRemaining(child -> copy(
+                    .forEachRemaining(child -> copyOrLink(
                             then.inode(Dentry.decode(child.value())),
                             new LookupResult(path, made.number(), Dentry.name(child.key()), null)));
         }

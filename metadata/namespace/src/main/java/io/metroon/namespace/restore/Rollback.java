@@ -89,6 +89,7 @@ final class Rollback {
             snapshots.requireNoneIn(path, inode);
             tree.unlink(null, inode, tree.fateOf(inode));
         }
+        restorer.links().finish(top);
     }
 
     /** The directories of the snapshot in which something has changed, the upper ones first. */
@@ -187,7 +188,7 @@ final class Rollback {
         Dentry now = tree.lookup(directory, name);
         Dentry before = then.lookup(directory, name);
         restorer.countChange();
-        if (now != null && before != null && now.inode() == before.inode()) {
+        if (now != null && before != null && restorer.keeps(now, before)) {
             return !now.isDirectory()
                     && restorer.restoreFile(new LookupResult(path, directory, name, now), then.inode(before));
         }
@@ -210,7 +211,7 @@ final class Rollback {
                 && !tree.isAttached(directory, before.inode())) {
             bringBack(before.inode(), free);
         } else if (before != null) {
-            restorer.copy(then.inode(before), free);
+            restorer.copyOrLink(then.inode(before), free);
         }
         return now != null || before != null;
     }
@@ -220,7 +221,7 @@ final class Rollback {
         byte[] name = loose.remove(directory) ? null : tree.nameOf(inode);
         if (name != null) {
             tree.move(new LookupResult(path, inode.parent(), name, inode.dentry()), inode, to);
-            tree.touch(inode.parent());
+            tree.touch(inode.parent(), 0);
         } else {
             // No snapshot needs this preimage, but replicas of the second release write it.
             snapshots.preserveEntry(inode.parent(), Checks.requireName(to));

@@ -312,7 +312,7 @@ public final class CopyOnWrite implements TreeObserver {
     }
 
     @Override
-    public void update(LookupResult place, Inode before, Inode.Draft after) {
+    public void willUpdate(LookupResult place, Inode before) {
         if (before.isDirectory()) {
             preserveDirectory(before.number());
         } else {
@@ -353,6 +353,9 @@ public final class CopyOnWrite implements TreeObserver {
             rowsOf(inode)
                     .forEach(row ->
                             rows.put(new SnapshotKey.Preimage(row, snapshot), Objects.requireNonNull(rows.get(row))));
+            if (inode.isLinked()) {
+                rows.add(new SnapshotKey.Names(inode.number(), snapshot), 1);
+            }
             if (inode.isChunked()) {
                 tree.extents().share(inode.contentNumber());
             }

@@ -353,7 +353,9 @@ public final class Differences {
         for (Found one : found) {
             Difference difference = one.difference();
             Found origin = deleted.get(difference.inode());
-            if (difference.kind() == Kind.CREATED && origin != null) {
+            Found arrival = created.get(difference.inode());
+            // Of a file with several names, one pair is a move.
+            if (origin != null && one.equals(arrival)) {
                 FilePath source = origin.difference().from();
                 differences.add(
                         new Difference(Kind.MOVED, difference.type(), difference.inode(), source, difference.to()));
@@ -361,7 +363,7 @@ public final class Differences {
                     differences.add(new Difference(
                             Kind.UPDATED, difference.type(), difference.inode(), source, difference.to()));
                 }
-            } else if (difference.kind() != Kind.DELETED || !created.containsKey(difference.inode())) {
+            } else if (arrival == null || !one.equals(origin)) {
                 differences.add(difference);
             }
         }

@@ -79,7 +79,8 @@ public record PreimageReclaimer(Rows rows, CopyOnWrite snapshots, Extents extent
         long heir = isInherited(rows, key, value, heirs) ? heirs.newest() : 0;
         Inode inode = inode(rows, key, value);
         if (inode != null) {
-            CopyOnWrite.rowsOf(inode).forEach(row -> move(new Preimage(row, key.snapshot()), heir));
+            boolean last = !inode.isLinked() || moveName(inode.number(), key.snapshot(), heir);
+            CopyOnWrite.rowsOf(inode).forEach(row -> move(new Preimage(row, key.snapshot()), heir, last));
             PreimageSum.add(rows, key.snapshot(), inode, -1);
             if (heir != 0) {
                 PreimageSum.add(rows, heir, inode, 1);
@@ -87,7 +88,7 @@ public record PreimageReclaimer(Rows rows, CopyOnWrite snapshots, Extents extent
                 extents.release(inode.contentNumber());
             }
         }
-        move(key, heir);
+        move(key, heir, true);
         if (heir != 0) {
             snapshots.remember(directory, heirs);
         }
@@ -113,8 +114,17 @@ public record PreimageReclaimer(Rows rows, CopyOnWrite snapshots, Extents extent
         return Inode.decode(dentry.inode(), Objects.requireNonNull(row));
     }
 
-    private void move(Preimage key, long heir) {
-        byte[] value = Objects.requireNonNull(rows.remove(key));
+    /** Counts a name of a file under the heir instead. Returns whether it was the last one that needs the file's rows here. */
+    private boolean moveName(long inode, long snapshot, long heir) {
+        rows.add(new SnapshotKey.Names(inode, snapshot), -1);
+        if (heir != 0) {
+            rows.add(new SnapshotKey.Names(inode, heir), 1);
+        }
+        return !rows.contains(new SnapshotKey.Names(inode, snapshot));
+    }
+
+    private void move(Preimage key, long heir, boolean remove) {
+        byte[] value = Objects.requireNonNull(remove ? rows.remove(key) : rows.get(key));
         if (heir != 0) {
             rows.put(key.in(heir), value);
         }

@@ -91,6 +91,14 @@ public interface SnapshotKey {
         }
     }
 
+    /** How many preimages of names share the other rows of a file that had several names. */
+    record Names(long inode, long snapshot) implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.PREIMAGE_NAMES.keyOf(inode, snapshot);
+        }
+    }
+
     /** A directory with preimages → its {@link PreimageDirectory}. */
     record Directory(long snapshot, long directory) implements RowKey {
         @Override

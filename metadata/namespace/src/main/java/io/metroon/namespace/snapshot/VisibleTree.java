@@ -42,6 +42,11 @@ public final class VisibleTree extends TreeView {
         return PathWalk.find(this, path, follow, limits.linksFollowedMax());
     }
 
+    /** As {@link PathWalk#findFile}. */
+    public PathWalk.Found findFile(FilePath path, boolean follow) {
+        return PathWalk.findFile(this, path, follow, limits.linksFollowedMax());
+    }
+
     /** A directory that the caller may list; symlinks are followed. */
     public PathWalk.Found findListable(FilePath path) {
         PathWalk.Found found = find(path, true);

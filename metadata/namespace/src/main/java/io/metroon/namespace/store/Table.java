@@ -50,7 +50,15 @@ public enum Table {
     /** {@code AccountKey}. */
     ACCOUNT_INDEX(56, 26),
     /** Single numbers of {@code AccountKey} and {@code RestoreKey}. */
-    COUNTER(57, 27);
+    COUNTER(57, 27),
+    /** {@code ExtentKey}. */
+    PIECE(58, 28),
+    /** {@code TreeKey}. */
+    NAME(59, 29),
+    /** {@code LeaseKey}. */
+    LEASE(60, 30),
+    /** {@code SnapshotKey}. */
+    PREIMAGE_NAMES(61, 31);
 
     /** Every snapshot has the tables up to this code. Later tables are left out while they are empty. */
     private static final int FIRST_VERSION_CODES = 8;

@@ -1,12 +1,16 @@
 package io.metroon.namespace.tree;
 
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.extent.Extents;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Piece;
 import io.metroon.namespace.model.Stat.ContentState;
 import java.util.Arrays;
+import java.util.List;
 import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the {@link Attributes} of a request to an inode. The caller has checked their values
@@ -14,15 +18,24 @@ import java.util.SortedMap;
  */
 public record AttributeRules(Tree tree) {
 
-    /** Sets what the request names. */
+    /** Sets what the request names, other than the size of an existing file. */
     public void apply(FilePath path, Inode.Draft draft, Attributes attributes) {
+        apply(path, null, draft, attributes);
+    }
+
+    /** Sets what the request names. {@code before} is absent for a new entry. */
+    public void apply(FilePath path, @Nullable Inode before, Inode.Draft draft, Attributes attributes) {
         if (attributes.layout() != null) {
             // A new layout means that the storage system has written bytes.
             draft.setLayout(attributes.layout().value());
             draft.bytesChanged();
         }
         if (attributes.size() != null && attributes.size() != draft.size) {
-            resize(path, draft, attributes.size());
+            if (before != null && tree.has(Feature.POSIX) && isWritable(before) && attributes.layout() == null) {
+                truncate(path, draft, attributes.size());
+            } else {
+                resize(path, draft, attributes.size());
+            }
         }
         if (!attributes.xattrs().isEmpty()) {
             setXattrs(path, draft, attributes);
@@ -32,6 +45,44 @@ public record AttributeRules(Tree tree) {
         draft.group = attributes.group() != null ? attributes.group() : draft.group;
         draft.atimeNanos = attributes.atimeNanos() != null ? attributes.atimeNanos() : draft.atimeNanos;
         draft.mtimeNanos = attributes.mtimeNanos() != null ? attributes.mtimeNanos() : draft.mtimeNanos;
+    }
+
+    /** Whether a file's bytes are kept here, and only here. */
+    public static boolean isWritable(Inode file) {
+        return file.content() != ContentState.ABSENT && !file.hasLayout();
+    }
+
+    /** Cuts content off, or extends it by a hole. */
+    private void truncate(FilePath path, Inode.Draft draft, long size) {
+        if (size == 0) {
+            setContent(path, draft, new byte[0]);
+        } else {
+            write(path, draft, size, Long.MAX_VALUE, List.of(), size);
+        }
+    }
+
+    /**
+     * Replaces the bytes from one offset up to another by pieces, and by zeros where there are none. Content stays inline while it can.
+     *
+     * @param size of the result
+     */
+    public void write(FilePath path, Inode.Draft draft, long from, long to, List<Piece> pieces, long size) {
+        Inode before = draft.done();
+        if (!before.isChunked()
+                && size <= tree.limits().contentBytesMax()
+                && pieces.stream().allMatch(Piece.Bytes.class::isInstance)) {
+            byte[] bytes = Arrays.copyOf(tree.content(before), (int) size);
+            Arrays.fill(bytes, (int) from, (int) Math.min(to, size), (byte) 0);
+            pieces.forEach(piece ->
+                    System.arraycopy(((Piece.Bytes) piece).bytes(), 0, bytes, (int) piece.start(), piece.length()));
+            setContent(path, draft, bytes);
+            return;
+        }
+        Extents extents = tree.extents();
+        long number = before.isChunked() ? before.contentNumber() : extents.editable(tree.content(before));
+        setChunked(draft, extents.write(number, from, to, pieces, size));
+        // The new content has taken the place of the old one.
+        draft.releasedContent = 0;
     }
 
     /**
@@ -75,6 +126,7 @@ public record AttributeRules(Tree tree) {
     public void setChunked(Inode.Draft draft, Extents.Whole content) {
         setSize(draft, content.size(), ContentState.CHUNKED);
         draft.contentNumber = content.number();
+        draft.holeBytes = content.holeBytes();
     }
 
     /** Drops the old content too. */
@@ -87,6 +139,7 @@ public record AttributeRules(Tree tree) {
             draft.payloads.put(new TreeKey.Content(draft.number()), null);
         }
         draft.size = size;
+        draft.holeBytes = 0;
         draft.content = content;
         draft.bytesChanged();
     }

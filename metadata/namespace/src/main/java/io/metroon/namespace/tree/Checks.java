@@ -178,6 +178,13 @@ public final class Checks {
         }
     }
 
+    /** Only a device has a number. */
+    public static void requireLegalDevice(EntryType type, long device) {
+        if (device != 0 && !type.isDevice()) {
+            throw invalid("only a block or character device has a device number");
+        }
+    }
+
     public static void requireContentFits(FilePath path, long bytes, Limits limits) {
         if (bytes > limits.contentBytesMax()) {
             throw refused(

@@ -2,6 +2,7 @@ package io.metroon.namespace.tree;
 
 import io.metroon.namespace.bytes.ByteReader;
 import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.extent.Extents;
 import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.FilePath;
@@ -24,16 +25,18 @@ import org.jspecify.annotations.Nullable;
  * every change increases it, also several changes in one batch.
  *
  * @param hasRow whether there is a row in {@link Table#INODE}
+ * @param nlink as in {@link Stat}; 0 for a file that only handles keep
  * @param parent the parent of a directory, for {@code ..} and to prevent moves into itself; otherwise 0
  * @param content where a file's bytes are; an INLINE file that isn't empty has a row in {@link Table#CONTENT}
  * @param hasXattrs whether there is a row in {@link Table#XATTR}
  * @param hasLayout whether there is a row in {@link Table#LAYOUT}
  * @param target the text of a symlink, otherwise absent
- * @param contentNumber the key of a CHUNKED file's content in {@link Table#EXTENT}, otherwise 0
+ * @param contentNumber the key of a CHUNKED file's content in {@link Table#EXTENT} or {@link Table#PIECE}, otherwise 0
  * @param bounds how long the paths below a directory are
  * @param holders whose snapshots need what is below a directory, apart from those at and above it
  * @param name of a directory; absent for the root, and for one that got it without {@code Feature.PATH_BOUNDS}
  * @param alias the number that users see, if a large restore made the inode ; otherwise 0
+ * @param device as in {@link Stat}, as the next
  */
 public record Inode(
         long number,
@@ -58,7 +61,9 @@ public record Inode(
         PathBounds bounds,
         Holders holders,
         byte @Nullable [] name,
-        long alias) {
+        long alias,
+        long device,
+        long holeBytes) {
     private static final int ABSENT = 1;
     private static final int XATTRS = 2;
     private static final int LAYOUT = 4;
@@ -67,6 +72,12 @@ public record Inode(
     private static final int HOLDERS = 32;
     private static final int NAMED = 64;
     private static final int ALIAS = 128;
+
+    /** In place of {@link #BOUNDS} in an embedded inode: it has several names, a device number or holes. */
+    private static final int EXTENDED = 16;
+
+    /** Added to the names of the bounds for {@link PathBounds#links}. */
+    private static final int LINKS = 0x8000;
 
     /** What an inode takes on the heap, without its texts and holders; and what a holder takes. */
     private static final int HEAP_BYTES = 250;
@@ -94,6 +105,11 @@ public record Inode(
         return type == EntryType.FILE;
     }
 
+    /** Whether it is a file with several names. */
+    public boolean isLinked() {
+        return nlink > 1 && !isDirectory();
+    }
+
     /** Whether there is a row in {@link Table#CONTENT}. */
     public boolean hasContentRow() {
         return isFile() && content == ContentState.INLINE && size > 0;
@@ -101,12 +117,17 @@ public record Inode(
 
     /** The size of the content that this cluster stores. */
     public long storedBytes() {
-        return content == ContentState.ABSENT ? 0 : size;
+        return content == ContentState.ABSENT ? 0 : size - holeBytes;
     }
 
     /** Whether the bytes are in chunks. */
     public boolean isChunked() {
         return content == ContentState.CHUNKED;
+    }
+
+    /** The content of a file that {@link #isChunked}. */
+    public Extents.Whole chunks() {
+        return new Extents.Whole(contentNumber, size, holeBytes);
     }
 
     /** An entry for this inode, without its attributes. */
@@ -117,7 +138,7 @@ public record Inode(
     /** The attributes for a reply. */
     public Stat stat(FilePath path, Map<String, byte[]> xattrs, byte @Nullable [] layout) {
         return new Stat(
-                path,
+                path.with(null),
                 shownNumber(),
                 type,
                 target != null ? target.length : size,
@@ -133,7 +154,9 @@ public record Inode(
                 content,
                 target,
                 xattrs,
-                layout);
+                layout,
+                device,
+                holeBytes);
     }
 
     private int flags() {
@@ -154,7 +177,9 @@ public record Inode(
             bytes.int64(contentNumber);
         }
         if ((flags & BOUNDS) != 0) {
-            bytes.int8(bounds.nameBytes()).int16(bounds.names()).int16(bounds.bytes());
+            bytes.int8(bounds.nameBytes())
+                    .int16(bounds.names() | (bounds.links() ? LINKS : 0))
+                    .int16(bounds.bytes());
         }
         if (!holders.isEmpty()) {
             holders.write(bytes);
@@ -164,6 +189,9 @@ public record Inode(
         }
         if (alias != 0) {
             bytes.varint(alias);
+        }
+        if (device != 0 || holeBytes != 0) {
+            bytes.varint(device).varint(holeBytes);
         }
         return bytes.toBytes();
     }
@@ -192,18 +220,27 @@ public record Inode(
                 (flags & LAYOUT) != 0,
                 in.optionalBytes(),
                 (flags & CHUNKED) != 0 ? in.int64() : 0,
-                (flags & BOUNDS) != 0 ? new PathBounds(in.int8(), in.int16(), in.int16()) : PathBounds.NONE,
+                (flags & BOUNDS) != 0 ? bounds(in) : PathBounds.NONE,
                 (flags & HOLDERS) != 0 ? Holders.read(in) : Holders.NONE,
                 (flags & NAMED) != 0 ? in.raw(in.int8()) : null,
-                (flags & ALIAS) != 0 ? in.varint() : 0);
+                (flags & ALIAS) != 0 ? in.varint() : 0,
+                in.atEnd() ? 0 : in.varint(),
+                in.atEnd() ? 0 : in.varint());
+    }
+
+    private static PathBounds bounds(ByteReader in) {
+        int nameBytes = in.int8();
+        int names = in.int16();
+        return new PathBounds(nameBytes, names & ~LINKS, in.int16(), (names & LINKS) != 0);
     }
 
     /**
-     * Writes the rest of a {@link Dentry}: what a file or symlink with one name has. Most of the differences are zero
+     * Writes the rest of a {@link Dentry}: what an inode other than a directory has. Most of the differences are zero
      * and take one byte.
      */
     void embed(ByteWriter bytes) {
-        bytes.int8(flags()).int16(mode).varint(size);
+        boolean extended = nlink != 1 || device != 0 || holeBytes != 0;
+        bytes.int8(flags() | (extended ? EXTENDED : 0)).int16(mode).varint(size);
         bytes.int64(ctimeNanos).varint(ctimeNanos - mtimeNanos).varint(ctimeNanos - atimeNanos);
         bytes.varint(version).varint(version - contentVersion);
         bytes.string(owner).string(group);
@@ -212,6 +249,9 @@ public record Inode(
         }
         if (alias != 0) {
             bytes.varint(alias);
+        }
+        if (extended) {
+            bytes.varint(nlink).varint(device).varint(holeBytes);
         }
         if (target != null) {
             bytes.raw(target);
@@ -232,12 +272,16 @@ public record Inode(
         String group = sibling == null ? in.string() : in.string(sibling.group);
         long contentNumber = (flags & CHUNKED) != 0 ? in.varint() : 0;
         long alias = (flags & ALIAS) != 0 ? in.varint() : 0;
+        boolean extended = (flags & EXTENDED) != 0;
+        int nlink = extended ? (int) in.varint() : 1;
+        long device = extended ? in.varint() : 0;
+        long holeBytes = extended ? in.varint() : 0;
         return new Inode(
                 number,
                 type,
                 false,
                 mode,
-                1,
+                nlink,
                 size,
                 atimeNanos,
                 mtimeNanos,
@@ -255,7 +299,9 @@ public record Inode(
                 PathBounds.NONE,
                 Holders.NONE,
                 null,
-                alias);
+                alias,
+                device,
+                holeBytes);
     }
 
     private static ContentState contentState(int flags) {
@@ -296,7 +342,7 @@ public record Inode(
     /** A new inode, with all times now and both versions equal to the revision. */
     public static Draft create(long number, EntryType type, long revision, long nowNanos) {
         Draft draft = new Draft(number, type, false);
-        draft.mode = type == EntryType.FILE ? 0644 : type == EntryType.DIRECTORY ? 0755 : 0777;
+        draft.mode = type == EntryType.SYMLINK ? 0777 : type == EntryType.DIRECTORY ? 0755 : 0644;
         draft.version = revision;
         draft.atimeNanos = nowNanos;
         draft.ctimeNanos = nowNanos;
@@ -328,6 +374,8 @@ public record Inode(
         public PathBounds bounds = PathBounds.NONE;
         public Holders holders = Holders.NONE;
         public long alias;
+        public long device;
+        long holeBytes;
         byte @Nullable [] name;
 
         /** Payloads of {@link #dependentRows} that change; null for a row that goes. */
@@ -364,6 +412,8 @@ public record Inode(
             holders = inode.holders;
             name = inode.name;
             alias = inode.alias;
+            device = inode.device;
+            holeBytes = inode.holeBytes;
         }
 
         public long number() {
@@ -417,7 +467,9 @@ public record Inode(
                     bounds,
                     holders,
                     name,
-                    alias);
+                    alias,
+                    device,
+                    holeBytes);
         }
     }
 }

@@ -46,6 +46,20 @@ public record LookupResult(
         return name == null ? above : this;
     }
 
+    /** The place of a file that has lost its last name. */
+    static LookupResult nameless(FilePath path, Inode file) {
+        return new LookupResult(path, 0, null, file.dentry());
+    }
+
+    /** Whether its real path is known. A handle or another name of a file may lead into a deleted directory. */
+    public boolean hasPath() {
+        LookupResult top = this;
+        while (top.above != null) {
+            top = top.above;
+        }
+        return top.directory == TreeView.ROOT;
+    }
+
     boolean isSymlink() {
         return dentry != null && dentry.type() == EntryType.SYMLINK;
     }

@@ -1,6 +1,11 @@
 package io.metroon.namespace.tree;
 
+import static io.metroon.namespace.tree.Permissions.GROUP_EXECUTES;
+import static io.metroon.namespace.tree.Permissions.SET_GROUP;
+import static io.metroon.namespace.tree.Permissions.SET_USER;
+
 import io.metroon.namespace.Feature;
+import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.Attributes.Setting;
 import io.metroon.namespace.model.Caller;
@@ -21,9 +26,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Apply thread only.
  */
 public record OwnerRules(Tree tree) {
-    private static final int SET_USER = 04000;
-    private static final int SET_GROUP = 02000;
-    private static final int GROUP_EXECUTES = 010;
 
     // New entries
 
@@ -34,6 +36,7 @@ public record OwnerRules(Tree tree) {
         }
         Permissions permissions = tree.permissions();
         permissions.requireAddable(place);
+        permissions.require(place.path(), !type.isDevice() || permissions.isSuperuser());
         Inode directory = tree.directory(place.directory());
         Acl inherited = type == EntryType.SYMLINK ? null : Acl.of(tree, directory, Acl.DEFAULT);
         Attributes owned = permissions.caller() == null
@@ -61,7 +64,7 @@ public record OwnerRules(Tree tree) {
             return wanted.mode();
         }
         return switch (type) {
-            case FILE -> listed ? 0666 : 0644;
+            case FILE, FIFO, SOCKET, BLOCK_DEVICE, CHARACTER_DEVICE -> listed ? 0666 : 0644;
             case DIRECTORY -> listed ? 0777 : 0755;
             case SYMLINK -> 0777;
         };
@@ -84,7 +87,7 @@ public record OwnerRules(Tree tree) {
             return with(wanted, mode, owner, group, wanted.xattrs());
         }
         // As in Linux, before the umask.
-        boolean ineffective = type == EntryType.FILE && (mode & GROUP_EXECUTES) == 0;
+        boolean ineffective = type != EntryType.DIRECTORY && (mode & GROUP_EXECUTES) == 0;
         if (!ineffective && !permissions.isMember(group)) {
             mode &= ~SET_GROUP;
         }
@@ -97,6 +100,7 @@ public record OwnerRules(Tree tree) {
     public Attributes ofCopy(LookupResult place, Inode source) {
         Permissions permissions = tree.permissions();
         permissions.requireAddable(place);
+        permissions.require(place.path(), !source.type().isDevice() || permissions.isSuperuser());
         Caller caller = permissions.caller();
         if (caller == null || permissions.isSuperuser()) {
             return with(Attributes.NONE, source.mode(), source.owner(), source.group(), Map.of());
@@ -138,7 +142,7 @@ public record OwnerRules(Tree tree) {
 
     /** Requires that the caller may write a file and set these attributes with it; returns what is set. */
     public Attributes ofWrite(FilePath path, Inode file, Attributes wanted) {
-        tree.permissions().require(path, file, Permissions.WRITE);
+        tree.permissions().requireContent(path, file, Permissions.WRITE);
         return changed(path, file, wanted, true);
     }
 
@@ -152,6 +156,9 @@ public record OwnerRules(Tree tree) {
             return wanted;
         }
         Permissions permissions = tree.permissions();
+        if (wanted.size() != null && path.anchor() instanceof Anchor.Handle) {
+            permissions.requireContent(path, inode, Permissions.WRITE);
+        }
         if (permissions.caller() != null) {
             requireSettable(permissions, permissions.caller(), path, inode, wanted);
         }
@@ -180,7 +187,7 @@ public record OwnerRules(Tree tree) {
             permissions.require(path, inode, Permissions.WRITE);
         }
         if (wanted.size() != null) {
-            permissions.require(path, inode, Permissions.WRITE);
+            permissions.requireContent(path, inode, Permissions.WRITE);
         }
         wanted.xattrs().keySet().forEach(name -> permissions.requireSettable(path, inode, name));
     }

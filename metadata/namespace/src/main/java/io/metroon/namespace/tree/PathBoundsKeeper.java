@@ -24,6 +24,23 @@ public record PathBoundsKeeper(Tree tree) implements TreeObserver {
         if (tree.cause() == Tree.Cause.REQUEST || tree.cause() == Tree.Cause.RESTORE) {
             cover(to, after.bounds.names() + 1, after.bounds.bytes() + name.length + 1);
         }
+        if (after.type == EntryType.DIRECTORY ? after.bounds.links() : after.nlink > 1) {
+            noteLinks(to.directory());
+        }
+    }
+
+    @Override
+    public void update(LookupResult place, Inode before, Inode.Draft after) {
+        if (!before.isDirectory() && before.nlink() == 1 && after.nlink > 1) {
+            noteLinks(place.directory());
+        }
+    }
+
+    private void noteLinks(long directory) {
+        // The root is its own parent.
+        for (Inode above = tree.directory(directory); !above.bounds().links(); above = tree.directory(above.parent())) {
+            tree.annotate(above, draft -> draft.bounds = draft.bounds.withLinks());
+        }
     }
 
     private void cover(LookupResult place, int entryNames, int entryBytes) {

@@ -1,5 +1,6 @@
 package io.metroon.namespace.tree;
 
+import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The name {@code .snapshot} leads to the snapshots of a directory. There a relative symlink stays in its snapshot, while an absolute
  * one, and {@code ..} at the top, lead to the current tree.
+ * <p>A path with an {@link Anchor.Inode} is stale unless it passes that inode. One with an {@link Anchor.Handle} is not walked at all.
  *
  * <p>Follows at most {@link Limits#linksFollowedMax()} symlinks. Without {@code Feature.PATH_BOUNDS} entries can get
  * deeper than {@link FilePath#DEPTH_MAX}; such entries are reachable only through a symlink, or after a move.
@@ -95,8 +97,28 @@ public final class PathWalk {
         return new PathWalk(tree, path, linksMax, (directory, name) -> {}, UnaryOperator.identity()).walk(follow);
     }
 
+    /** The same, or the file of a handle. */
+    public static Found findFile(TreeView tree, FilePath path, boolean follow, int linksMax) {
+        if (!(path.anchor() instanceof Anchor.Handle handle)) {
+            return find(tree, path, follow, linksMax);
+        }
+        long number = tree.permissions().requireHandle(handle).inode();
+        LookupResult place = new FileNames(tree.view()).first(path, number);
+        Dentry shown = place.name() == null ? null : tree.lookup(place.directory(), place.name());
+        if (shown != null && shown.inode() == number) {
+            return new Found(tree, place.with(shown));
+        }
+        // It has no name, or a pending restore takes that away.
+        TreeView stored = new TreeView(tree.view());
+        stored.serve(tree.principal());
+        return new Found(stored, place);
+    }
+
     /** Outside the caller's scope nothing tells whether a name exists. */
     Found walk(boolean follow) {
+        if (path.anchor() instanceof Anchor.Handle) {
+            throw Checks.invalid("this operation needs a path, not a handle");
+        }
         try {
             LookupResult place = walkPath(follow);
             if (permissions.cover(place)) {
@@ -118,14 +140,35 @@ public final class PathWalk {
     }
 
     private LookupResult walkPath(boolean follow) {
-        LookupResult place = LookupResult.itself(path, TreeView.ROOT);
+        LookupResult place = anchored(LookupResult.itself(path, TreeView.ROOT));
         List<Name> names = path.names();
         for (int i = 0; i < names.size(); i++) {
             long directory = enter(place);
             depth = i + 1;
-            place = step(directory, names.get(i).bytes(), follow || depth < names.size(), place.named());
+            place = anchored(step(directory, names.get(i).bytes(), false, place.named()));
+            if (place.isSymlink() && (follow || depth < names.size())) {
+                place = followLink(place);
+            }
         }
         return place;
+    }
+
+    /** Requires that the names so far agree with the anchor. */
+    private LookupResult anchored(LookupResult place) {
+        if (path.anchor() instanceof Anchor.Inode anchor && depth <= anchor.depth()) {
+            Dentry dentry = place.dentry();
+            if (dentry == null
+                    || !(depth < anchor.depth()
+                            ? dentry.isDirectory() || place.isSymlink()
+                            : isInode(dentry, anchor.number()))) {
+                throw refused(ErrorCode.ESTALE, "the path doesn't lead to inode " + anchor.number());
+            }
+        }
+        return place;
+    }
+
+    private boolean isInode(Dentry dentry, long number) {
+        return tree.inode(dentry).shownNumber() == number;
     }
 
     private LookupResult step(long directory, byte[] name, boolean follow, @Nullable LookupResult above) {

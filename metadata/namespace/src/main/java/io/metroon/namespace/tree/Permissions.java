@@ -1,6 +1,9 @@
 package io.metroon.namespace.tree;
 
 import io.metroon.namespace.Feature;
+import io.metroon.namespace.LeaseChange;
+import io.metroon.namespace.lease.Leases;
+import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
@@ -31,7 +34,9 @@ public record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
 
     private static final String TRUSTED = "trusted.";
     private static final String SECURITY = "security.";
-    private static final int SET_GROUP = 02000;
+    static final int SET_USER = 04000;
+    static final int SET_GROUP = 02000;
+    static final int GROUP_EXECUTES = 010;
     private static final int STICKY = 01000;
     private static final int GROUP_CLASS = 070;
 
@@ -126,6 +131,7 @@ public record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
             return;
         }
         if (!isOwner(inode)
+                || inode.type().isDevice()
                 || (has(inode.mode(), SET_GROUP) && !isMember(inode.group()))
                 || tree.xattrs(inode).keySet().stream().anyMatch(Permissions::isPrivileged)) {
             throw Checks.refused(
@@ -204,6 +210,36 @@ public record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
         if (!allows(inode, wanted)) {
             throw denied(path);
         }
+    }
+
+    /** Requires the right to {@link #READ} or {@link #WRITE} a file's content. A handle has the rights of its open: EBADF. */
+    public void requireContent(FilePath path, Inode file, int wanted) {
+        if (!(path.anchor() instanceof Anchor.Handle handle)) {
+            require(path, file, wanted);
+        } else if (!has(rights(requireHandle(handle).access()), wanted)) {
+            throw Checks.refused(
+                    ErrorCode.EBADF, path, wanted == READ ? "not open for reading" : "not open for writing");
+        }
+    }
+
+    /** The rights that an open needs, and gives. */
+    public static int rights(LeaseChange.Access access) {
+        return switch (access) {
+            case READ -> READ;
+            case WRITE -> WRITE;
+            case READ_WRITE -> READ | WRITE;
+        };
+    }
+
+    /** Requires a handle of the caller. */
+    public Leases.Opened requireHandle(Anchor.Handle handle) {
+        return new Leases(tree.view()).require(handle, user(), scope);
+    }
+
+    /** Requires a further name for an inode, as Linux with {@code protected_hardlinks}: a link must not keep another's program: EPERM. */
+    public void requireLinkable(FilePath path, Inode inode) {
+        boolean privileged = has(inode.mode(), SET_USER) || has(inode.mode(), SET_GROUP | GROUP_EXECUTES);
+        require(path, isOwner(inode) || (inode.isFile() && !privileged && allows(inode, READ | WRITE)));
     }
 
     RefusedException denied(FilePath path) {

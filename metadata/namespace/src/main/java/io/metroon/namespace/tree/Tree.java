@@ -3,11 +3,17 @@ package io.metroon.namespace.tree;
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.dump.RevisionJump;
 import io.metroon.namespace.extent.Extents;
+import io.metroon.namespace.lease.Leases;
+import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Limits;
+import io.metroon.namespace.store.Row;
+import io.metroon.namespace.store.RowKey;
 import io.metroon.namespace.store.Rows;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -18,8 +24,13 @@ import org.jspecify.annotations.Nullable;
  * The current tree, and the only way to change it: {@link #link}, {@link #unlink}, {@link #move} and {@link #update}. Each tells the
  * {@link TreeObserver}s, writes the rows, and sets the times of the directories whose names change. So a handler decides whether a change
  * is allowed, and nothing else. Apply thread only.
+ *
+ * <p>A file with several names is embedded in each of its entries, and every change rewrites them all. So listings, snapshots, diffs and
+ * the change feed treat each name as they treat any other.
  */
 public final class Tree extends TreeView {
+    private static final int COUNTED_MAX = 1000;
+
     private final Rows rows;
     private final Limits limits;
     private final Extents extents;
@@ -50,6 +61,8 @@ public final class Tree extends TreeView {
         FREED,
         /** It has other names. */
         LINKED,
+        /** It has no name, and stays until its last handle is closed. */
+        ORPHANED,
         /** Housekeeping frees the directory and its entries. */
         DETACHED,
         TRASHED,
@@ -158,6 +171,27 @@ public final class Tree extends TreeView {
         return open(this, path, follow, UnaryOperator.identity()).place();
     }
 
+    /** The same, or the file of a handle. */
+    public LookupResult openFile(FilePath path, boolean follow) {
+        if (!(path.anchor() instanceof Anchor.Handle handle)) {
+            return open(path, follow);
+        }
+        long number = permissions().requireHandle(handle).inode();
+        if (overlay().isPending()) {
+            copyUp(new FileNames(rows).first(path, number));
+        }
+        return new FileNames(rows).first(path, number);
+    }
+
+    private void copyUp(LookupResult place) {
+        if (place.above() != null) {
+            copyUp(place.above());
+        }
+        if (place.name() != null) {
+            overlay().copyUp(this, place.directory(), place.name());
+        }
+    }
+
     /** The same in another view of this tree; {@code missing} may create missing parents. */
     public PathWalk.Found open(TreeView shown, FilePath path, boolean follow, UnaryOperator<LookupResult> missing) {
         PathWalk.BeforeLookup copyUp = (directory, name) -> overlay().copyUp(this, directory, name);
@@ -168,7 +202,9 @@ public final class Tree extends TreeView {
     public Inode.Draft create(EntryType type) {
         long number = RevisionJump.nextNumber(rows.counters(), rows.revision());
         rows.count(rows.counters().withNextInode(number + 1));
-        return Inode.create(number, type, rows.revision(), nowNanos);
+        Inode.Draft draft = Inode.create(number, type, rows.revision(), nowNanos);
+        draft.nlink = type == EntryType.DIRECTORY && has(Feature.POSIX) ? 2 : 1;
+        return draft;
     }
 
     /** Gives a new inode a free name. */
@@ -184,19 +220,75 @@ public final class Tree extends TreeView {
         return linked;
     }
 
+    /** Gives a file a free name besides those that it has. */
+    public Inode link(LookupResult from, Inode file, LookupResult to) {
+        Inode linked = update(from, file, draft -> draft.nlink++);
+        rows.mark(nameOf(from, file));
+        rows.mark(nameOf(to, file));
+        return link(to, null, linked.draft());
+    }
+
     private Inode link(LookupResult to, @Nullable Inode before, Inode.Draft after) {
         observers.forEach(observer -> observer.link(to, before, after));
         Inode linked = write(to, after, true);
-        namesChanged(to, to);
+        namesChanged(to, directories(linked));
         return linked;
     }
 
     /** The fate of an inode that is deleted for good. */
     public Fate fateOf(Inode inode) {
         if (!inode.isDirectory()) {
-            return inode.nlink() > 1 ? Fate.LINKED : Fate.FREED;
+            return inode.isLinked() ? Fate.LINKED : isOpen(inode) ? Fate.ORPHANED : Fate.FREED;
         }
         return overlay().isOpen(inode.number()) || !super.isEmpty(inode.number()) ? Fate.DETACHED : Fate.FREED;
+    }
+
+    private boolean isOpen(Inode inode) {
+        return has(Feature.POSIX) && inode.isFile() && new Leases(rows).isOpen(inode.number());
+    }
+
+    /** To be called when a file gets its first handle. From then on {@link FileNames} finds it. */
+    public void opened(LookupResult place, Inode file) {
+        rows.mark(nameOf(place, file));
+    }
+
+    /** To be called when a file has lost its last handle. Frees it if it has no name. */
+    public void closed(long number) {
+        List<LookupResult> names = new FileNames(rows).of(FilePath.ROOT, number);
+        if (names.isEmpty()) {
+            free(directory(number));
+        } else if (names.size() == 1) {
+            rows.remove(new TreeKey.NameOf(number, names.get(0).directory(), Checks.requireName(names.get(0))));
+        }
+    }
+
+    private static RowKey nameOf(LookupResult place, Inode file) {
+        return new TreeKey.NameOf(file.number(), place.directory(), Checks.requireName(place));
+    }
+
+    /** The names of a file apart from one. */
+    private List<LookupResult> otherNames(LookupResult place, Inode inode) {
+        if (!inode.isLinked()) {
+            return List.of();
+        }
+        FileNames names = new FileNames(rows);
+        return names.of(place.path(), inode.number()).stream()
+                .filter(other -> other.directory() != place.directory() || !Arrays.equals(other.name(), place.name()))
+                .map(other -> cause.isVisible() ? names.resolve(other) : other)
+                .toList();
+    }
+
+    /** Writes the next state of a file under some of its names, whose observers were told {@link TreeObserver#willUpdate}. */
+    private void updateNames(List<LookupResult> names, Inode before, Inode.Draft after) {
+        for (LookupResult name : names) {
+            observers.forEach(observer -> observer.update(name, before, after));
+            writeEntry(name, after.done(), true);
+        }
+    }
+
+    private List<LookupResult> announce(List<LookupResult> names, Inode before) {
+        names.forEach(name -> observers.forEach(observer -> observer.willUpdate(name, before)));
+        return names;
     }
 
     /** Takes the name from an inode. Without a place it is a directory that has lost its name before. */
@@ -204,7 +296,7 @@ public final class Tree extends TreeView {
         release(from, inode, fate);
         if (from != null) {
             removeEntry(from);
-            namesChanged(from, from);
+            namesChanged(from, -directories(inode));
         } else {
             rows.remove(new TreeKey.Trashed(inode.number()));
         }
@@ -217,14 +309,23 @@ public final class Tree extends TreeView {
         observers.forEach(observer -> observer.unlink(from, inode, fate));
         switch (fate) {
             case FREED -> free(inode);
-            case LINKED -> {
-                Inode.Draft draft = inode.change(rows.revision(), nowNanos);
-                draft.nlink--;
-                rows.put(new TreeKey.Attributes(inode.number()), draft.done().encode(rows.revision()));
-            }
+            case LINKED, ORPHANED -> loseName(Objects.requireNonNull(from), inode);
             case DETACHED -> rows.mark(new TreeKey.Detached(inode.number()));
             case TRASHED -> rows.mark(new TreeKey.Trashed(inode.number()));
             case UNDECIDED -> {}
+        }
+    }
+
+    private void loseName(LookupResult from, Inode file) {
+        List<LookupResult> others = announce(otherNames(from, file), file);
+        Inode.Draft after = file.change(rows.revision(), nowNanos);
+        after.nlink--;
+        updateNames(others, file, after);
+        rows.remove(nameOf(from, file));
+        if (others.isEmpty()) {
+            rows.put(new TreeKey.Attributes(file.number()), after.done().encode(rows.revision()));
+        } else if (others.size() == 1 && !isOpen(file)) {
+            rows.remove(nameOf(others.get(0), file));
         }
     }
 
@@ -240,18 +341,33 @@ public final class Tree extends TreeView {
 
     /** Gives an inode a free name instead of its own. */
     public Inode move(LookupResult from, Inode inode, LookupResult to) {
-        Inode.Draft after = moved(inode, to);
-        observers.forEach(observer -> observer.move(from, inode, to, after));
-        Inode moved = write(to, after, true);
-        removeEntry(from);
-        namesChanged(from, to);
-        return moved;
+        return move(from, inode, to, 0);
     }
 
     /** Gives an inode the name of another one, which meets a fate. */
     public Inode move(LookupResult from, Inode inode, LookupResult to, Inode replaced, Fate fate) {
         release(to, replaced, fate);
-        return move(from, inode, to);
+        return move(from, inode, to, directories(replaced));
+    }
+
+    private Inode move(LookupResult from, Inode inode, LookupResult to, int replacedDirectories) {
+        Move move = new Move(from, inode, to, moved(inode, to));
+        observers.forEach(observer -> observer.move(from, inode, to, move.after()));
+        moveName(move);
+        Inode moved = write(to, move.after(), true);
+        removeEntry(from);
+        namesChanged(from, -directories(inode), to, directories(inode) - replacedDirectories);
+        return moved;
+    }
+
+    /** Keeps {@link FileNames} in step, and gives the other names of a file its new change time. */
+    private void moveName(Move move) {
+        Inode file = move.before();
+        if (file.isLinked() || isOpen(file)) {
+            updateNames(announce(otherNames(move.from(), file), file), file, move.after());
+            rows.remove(nameOf(move.from(), file));
+            rows.mark(nameOf(move.to(), file));
+        }
     }
 
     /** Moves two inodes, each to the name of the other. Returns the first. */
@@ -259,9 +375,12 @@ public final class Tree extends TreeView {
         Move there = new Move(from, inode, to, moved(inode, to));
         Move back = new Move(to, other, from, moved(other, from));
         observers.forEach(observer -> observer.exchange(there, back));
+        moveName(there);
+        moveName(back);
         write(from, back.after(), true);
         Inode moved = write(to, there.after(), true);
-        namesChanged(from, to);
+        int difference = directories(inode) - directories(other);
+        namesChanged(from, -difference, to, difference);
         return moved;
     }
 
@@ -280,8 +399,15 @@ public final class Tree extends TreeView {
     }
 
     private Inode update(LookupResult place, Inode before, Inode.Draft after, Consumer<Inode.Draft> edit) {
+        if (before.nlink() == 0) {
+            edit.accept(after);
+            return write(place, after, false);
+        }
+        observers.forEach(observer -> observer.willUpdate(place, before));
+        List<LookupResult> others = announce(otherNames(place, before), before);
         edit.accept(after);
         observers.forEach(observer -> observer.update(place, before, after));
+        updateNames(others, before, after);
         return write(place, after, false);
     }
 
@@ -293,20 +419,47 @@ public final class Tree extends TreeView {
                         LookupResult.itself(FilePath.ROOT, directory.number()), directory, directory.draft(), edit));
     }
 
-    /** Sets version and times of a directory whose names have changed. */
-    public void touch(long directory) {
+    /** Sets version and times of a directory whose names have changed, and which has got so many more subdirectories. */
+    public void touch(long directory, int subdirectories) {
         LookupResult itself = LookupResult.itself(FilePath.ROOT, directory);
         during(
                 Cause.BACKGROUND,
-                () -> update(itself, directory(directory), draft -> draft.mtimeNanos = draft.ctimeNanos));
+                () -> update(itself, directory(directory), draft -> {
+                    draft.mtimeNanos = draft.ctimeNanos;
+                    if (subdirectories != 0 && has(Feature.POSIX)) {
+                        draft.nlink = draft.nlink > 1 ? draft.nlink + subdirectories : countLinks(directory);
+                    }
+                }));
     }
 
-    private void namesChanged(LookupResult from, LookupResult to) {
+    /** The {@code nlink} of a directory from before {@link Feature#POSIX}; 1 if it has too many entries to count. */
+    public int countLinks(long directory) {
+        List<Row> entries = withOverlay().children(directory, new byte[0], COUNTED_MAX + 1);
+        return entries.size() > COUNTED_MAX
+                ? 1
+                : 2
+                        + (int) entries.stream()
+                                .filter(row -> Dentry.decode(row.value()).isDirectory())
+                                .count();
+    }
+
+    private static int directories(@Nullable Inode inode) {
+        return inode != null && inode.isDirectory() ? 1 : 0;
+    }
+
+    /** A restore takes the times and counts of directories from its snapshot. */
+    private void namesChanged(LookupResult place, int subdirectories) {
         if (cause.isVisible()) {
-            touch(from.directory());
-            if (to.directory() != from.directory()) {
-                touch(to.directory());
-            }
+            touch(place.directory(), subdirectories);
+        }
+    }
+
+    private void namesChanged(LookupResult from, int fromSubdirectories, LookupResult to, int toSubdirectories) {
+        if (to.directory() == from.directory()) {
+            namesChanged(from, fromSubdirectories + toSubdirectories);
+        } else {
+            namesChanged(from, fromSubdirectories);
+            namesChanged(to, toSubdirectories);
         }
     }
 
@@ -319,7 +472,7 @@ public final class Tree extends TreeView {
     public void restore(LookupResult place, @Nullable Inode before, Supplier<Inode> changes) {
         Inode after = during(Cause.RESTORE, changes);
         if (before == null || before.number() != after.number()) {
-            touch(place.directory());
+            touch(place.directory(), directories(after) - directories(before));
         }
         observers.forEach(observer -> observer.restored(place, before, after));
     }
@@ -362,19 +515,23 @@ public final class Tree extends TreeView {
             extents.release(draft.releasedContent);
         }
         Inode inode = draft.done();
-        boolean embedded = has(Feature.EMBEDDED_INODES) && !inode.isDirectory() && inode.nlink() == 1;
+        boolean embedded = has(Feature.EMBEDDED_INODES) && !inode.isDirectory() && inode.nlink() > 0;
         if (!embedded) {
             rows.put(new TreeKey.Attributes(inode.number()), inode.encode(rows.revision()));
         } else if (inode.hasRow()) {
             rows.remove(new TreeKey.Attributes(inode.number()));
         }
         if (embedded || newName) {
-            Dentry dentry = new Dentry(inode.number(), inode.type(), embedded ? inode : null);
-            TreeKey.Entry key = new TreeKey.Entry(place.directory(), Checks.requireName(place));
-            byte[] before = rows.put(key, dentry.encode(rows.revision()));
-            observers.forEach(observer -> observer.entryWritten(key, before, true));
+            writeEntry(place, inode, embedded);
         }
         return inode;
+    }
+
+    private void writeEntry(LookupResult place, Inode inode, boolean embedded) {
+        Dentry dentry = new Dentry(inode.number(), inode.type(), embedded ? inode : null);
+        TreeKey.Entry key = new TreeKey.Entry(place.directory(), Checks.requireName(place));
+        byte[] before = rows.put(key, dentry.encode(rows.revision()));
+        observers.forEach(observer -> observer.entryWritten(key, before, true));
     }
 
     private void removeEntry(LookupResult place) {

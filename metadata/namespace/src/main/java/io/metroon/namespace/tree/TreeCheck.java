@@ -5,6 +5,7 @@ import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.dump.SnapshotReader;
 import io.metroon.namespace.extent.ExtentKey;
 import io.metroon.namespace.extent.Extents;
+import io.metroon.namespace.extent.PieceNode;
 import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.Usage;
 import io.metroon.namespace.store.Counters;
@@ -18,7 +19,7 @@ import java.util.concurrent.ThreadLocalRandom;
 /**
  * Checks that the rows of the tree are consistent, and helps the checks of other tables. Whether two tables refer to the same objects is
  * checked by sums of hashes with a random salt, so crafted rows can't pass by collisions. Each sum must end at zero. Needs 20 bytes of
- * memory for each directory and 4 for each other inode.
+ * memory for each directory, 4 for each other inode, and 8 more for each name of a file that has several.
  */
 public final class TreeCheck implements SnapshotReader.RowCheck {
     private final long salt = ThreadLocalRandom.current().nextLong();
@@ -26,6 +27,12 @@ public final class TreeCheck implements SnapshotReader.RowCheck {
     private final Numbers holders = new Numbers();
     private final Numbers directories = new Numbers();
     private final Numbers parents = new Numbers();
+
+    /** The files with several names, once for each. Sorted when all names were read. */
+    private final Numbers linked = new Numbers();
+
+    private boolean linkedSorted;
+    private long links;
     private long names;
     private long dependentRows;
     private long chunks;
@@ -41,6 +48,19 @@ public final class TreeCheck implements SnapshotReader.RowCheck {
         void add(long value) {
             values = size == values.length ? Arrays.copyOf(values, 2 * size) : values;
             values[size++] = value;
+        }
+
+        int count(long value) {
+            int index = indexOf(value);
+            int first = index;
+            int last = index;
+            while (first > 0 && values[first - 1] == value) {
+                first--;
+            }
+            while (last >= 0 && last + 1 < size && values[last + 1] == value) {
+                last++;
+            }
+            return index < 0 ? 0 : last - first + 1;
         }
 
         int indexOf(long value) {
@@ -88,7 +108,13 @@ public final class TreeCheck implements SnapshotReader.RowCheck {
         switch (table) {
             case DENTRY -> addName(row);
             case INODE -> addInode(Inode.decode(row.keyNumber(0), row.value()));
-            case CONTENT, XATTR, LAYOUT -> dependentRows -= hash(table, row);
+            case CONTENT, XATTR, LAYOUT ->
+                dependentRows -= Math.max(1, linkedNames(row.keyNumber(0))) * hash(table, row);
+            case NAME -> links -= linkedNames(row.keyNumber(0)) == 0 ? 0 : hash(table, row);
+            case PIECE ->
+                PieceNode.decode(row.value())
+                        .chunks()
+                        .forEach(chunk -> chunks += hash(new ExtentKey.References(chunk)));
             case DETACHED -> addDetached(row.keyNumber(0));
             case EXTENT ->
                 Extents.chunks(row.value()).forEach(chunk -> chunks += hash(new ExtentKey.References(chunk)));
@@ -96,6 +122,19 @@ public final class TreeCheck implements SnapshotReader.RowCheck {
                 chunks -= hash(table, row) * RowFormat.payload(row.value()).int64();
             case SHARED -> require(RowFormat.payload(row.value()).int64() > 0, "a shared content has no further owner");
             default -> {}
+        }
+    }
+
+    /** How many names a file has; 0 unless there are several. Only after the names were read. */
+    public int linkedNames(long inode) {
+        sortLinked();
+        return linked.count(inode);
+    }
+
+    private void sortLinked() {
+        if (!linkedSorted) {
+            Arrays.sort(linked.values, 0, linked.size);
+            linkedSorted = true;
         }
     }
 
@@ -114,22 +153,30 @@ public final class TreeCheck implements SnapshotReader.RowCheck {
         if (embedded != null) {
             require(!embedded.isDirectory(), "directory " + embedded.number() + " is embedded in a name");
             embedsInodes = true;
+            require(embedded.nlink() > 0, "inode " + embedded.number() + " has a name, and counts none");
+            if (embedded.isLinked()) {
+                linked.add(embedded.number());
+                links += hash(new TreeKey.NameOf(embedded.number(), directory, name.bytes()))
+                        + hash(embedded.number(), embedded.nlink());
+            }
             addInode(embedded);
         }
     }
 
     private void addInode(Inode inode) {
-        inodes.add(inode.number());
+        if (inode.hasRow() || !inode.isLinked()) {
+            inodes.add(inode.number());
+        }
         lastInode = Math.max(lastInode, inode.number());
-        usage = usage.plus(inode.type(), 1).plusBytes(inode.size());
+        usage = inode.nlink() == 0 ? usage : usage.plus(inode.type(), 1).plusBytes(inode.size());
         if (inode.isDirectory()) {
-            require(inode.nlink() == 1, "directory " + inode.number() + " has " + inode.nlink() + " names");
+            require(inode.nlink() > 0, "directory " + inode.number() + " counts no name");
             directories.add(inode.number());
             parents.add(inode.parent());
             names -= inode.number() == TreeView.ROOT ? 0 : hash(inode.number(), inode.parent());
         } else {
-            require(inode.nlink() > 0, "inode " + inode.number() + " has no name");
-            names -= inode.nlink() * hash(inode.number(), -inode.type().code());
+            names -= (inode.hasRow() ? inode.nlink() : 1)
+                    * hash(inode.number(), -inode.type().code());
         }
         inode.dependentRows().forEach(key -> dependentRows += hash(key));
     }
@@ -174,6 +221,14 @@ public final class TreeCheck implements SnapshotReader.RowCheck {
         for (int i = 0; i < holders.size; i++) {
             requireDirectory(holders.values[i]);
         }
+        sortLinked();
+        for (int i = 0; i < linked.size; ) {
+            int count = linked.count(linked.values[i]);
+            inodes.add(linked.values[i]);
+            links -= count * hash(linked.values[i], count);
+            i += count;
+        }
+        require(links == 0, "the names of a file don't match its link count, or their index");
         require(inodes.areDistinct(), "two inodes have the same number");
         require(
                 !embedsInodes || Feature.EMBEDDED_INODES.isIn(counters.level()),

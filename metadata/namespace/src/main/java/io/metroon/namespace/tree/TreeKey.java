@@ -1,5 +1,6 @@
 package io.metroon.namespace.tree;
 
+import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.store.RowKey;
 import io.metroon.namespace.store.Table;
 
@@ -18,6 +19,17 @@ public interface TreeKey {
         @Override
         public Encoded encode() {
             return Table.INODE.keyOf(inode);
+        }
+    }
+
+    /** Marks a name of a file that has several, or a handle. Only such files can be found by their numbers. */
+    record NameOf(long inode, long directory, byte[] name) implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.NAME.keyOf(new ByteWriter(16 + name.length)
+                    .int64(inode)
+                    .int64(directory)
+                    .raw(name));
         }
     }
 

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * state. An observer may add to the draft, and may refuse the command. Apply thread only.
  */
 public interface TreeObserver {
-    /** An inode gets a free name. {@code before} is absent for a new one. */
+    /** An inode gets a free name. {@code before} is absent for a new one, and for a further name of a file. */
     default void link(LookupResult to, @Nullable Inode before, Inode.Draft after) {}
 
     /** An inode loses its name. {@code from} is absent for a directory that has lost it earlier, and meets another fate now. */
@@ -16,7 +16,10 @@ public interface TreeObserver {
     /** An inode gets another name. An inode that had this name was unlinked. */
     default void move(LookupResult from, Inode before, LookupResult to, Inode.Draft after) {}
 
-    /** An inode gets other attributes or content. */
+    /** Precedes an {@link #update}, before even the draft is edited, which may change content in place. */
+    default void willUpdate(LookupResult place, Inode before) {}
+
+    /** An inode gets other attributes or content. A file is told under each of its names; one without any is not told. */
     default void update(LookupResult place, Inode before, Inode.Draft after) {}
 
     /** Two moves at once. */

@@ -2,12 +2,8 @@ package io.metroon.namespace.tree;
 
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.FeatureLevel;
-import io.metroon.namespace.Reply;
 import io.metroon.namespace.bytes.ByteReader;
-import io.metroon.namespace.extent.Extents;
-import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
-import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.store.Counters;
 import io.metroon.namespace.store.Lookahead;
@@ -237,16 +233,6 @@ public class TreeView {
     /** The content of an inline file. */
     public byte[] content(Inode file) {
         return file.hasContentRow() ? required(new TreeKey.Content(file.number())) : new byte[0];
-    }
-
-    /** The extent of a content that covers an offset. */
-    public Reply.Extent extent(long number, long offset) {
-        Row extent = Extents.extentAt(view, number, offset);
-        if (extent == null) {
-            throw new RefusedException(
-                    ErrorCode.ESTALE, "the content was replaced or deleted, and is no longer available");
-        }
-        return new Reply.Extent(Extents.start(extent.value()), Extents.chunks(extent.value()));
     }
 
     /** The extended attributes, sorted by name. */

@@ -7,10 +7,10 @@ import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.store.Rows;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the inodes and their bytes in {@code Usage}. A deleted directory and its entries count until they are freed. */
+/** Counts the entries and their bytes in {@code Usage}, a file for each name. A deleted directory and its entries count until they are freed. */
 public record UsageCounter(Rows rows) implements TreeObserver {
     /** Refuses a sum of sizes above 63 bits with ENOSPC, except for a restore that has taken effect already. */
-    static void requireCountable(Tree tree, long growth) {
+    public static void requireCountable(Tree tree, long growth) {
         long bytes = tree.rows().counters().usage().bytes();
         boolean granted = tree.cause() == Tree.Cause.BACKGROUND && tree.has(Feature.BOUNDED_RESTORES);
         if (growth > 0 && bytes + growth < bytes && !granted) {
@@ -27,7 +27,7 @@ public record UsageCounter(Rows rows) implements TreeObserver {
 
     @Override
     public void unlink(@Nullable LookupResult from, Inode before, Tree.Fate fate) {
-        if (fate == Tree.Fate.FREED) {
+        if (fate == Tree.Fate.FREED || !before.isDirectory()) {
             add(before.type(), -1, -before.size());
         }
     }

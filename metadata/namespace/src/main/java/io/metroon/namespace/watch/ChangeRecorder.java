@@ -127,7 +127,7 @@ final class ChangeRecorder implements TreeObserver {
     }
 
     private void note(Kind kind, @Nullable LookupResult from, @Nullable LookupResult to, Supplier<Inode> inode) {
-        if (cause.get().isVisible()) {
+        if (cause.get().isVisible() && (kind != Kind.UPDATED || to == null || to.hasPath())) {
             ChangeEvent change =
                     new ChangeEvent(kind, from == null ? null : spot(from), to == null ? null : spot(to), inode.get());
             add(change);

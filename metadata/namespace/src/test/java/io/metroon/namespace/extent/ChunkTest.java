@@ -16,6 +16,7 @@ import io.metroon.namespace.machine.Tester;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.Piece;
 import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.model.Stat.ContentState;
 import io.metroon.namespace.model.UploadId;
@@ -67,12 +68,15 @@ class ChunkTest {
         List<Chunk> chunks = new ArrayList<>();
         long offset = 0;
         while (offset < file.stat().size()) {
-            Reply.Extent extent = (Reply.Extent) tester.ask(new Query.GetExtent(file.number(), offset));
-            assertThat(extent.start()).isEqualTo(offset);
-            chunks.addAll(extent.chunks());
-            offset += extent.chunks().stream().mapToLong(Chunk::length).sum();
+            Reply.Extent extent = (Reply.Extent) tester.ask(extent(file, offset));
+            extent.pieces().forEach(piece -> chunks.add(((Piece.Slice) piece).chunk()));
+            offset = extent.end();
         }
         return chunks;
+    }
+
+    private Query extent(Reply.Chunked file, long offset) {
+        return new Query.GetExtent(file.number(), offset, file.stat().size() - offset, tester.namespace.revision());
     }
 
     private void pass(long millis) {
@@ -102,12 +106,10 @@ class ChunkTest {
         tester.must(put("/f", second, chunk(4)));
 
         assertThat(chunks(open("/f"))).containsExactly(chunk(1), chunk(2), chunk(3), chunk(4));
-        Reply.Extent inTheMiddle =
-                (Reply.Extent) tester.ask(new Query.GetExtent(open("/f").number(), 2_003));
-        assertThat(inTheMiddle).isEqualTo(new Reply.Extent(2_003, List.of(chunk(3))));
-        Reply.Extent before =
-                (Reply.Extent) tester.ask(new Query.GetExtent(open("/f").number(), 2_002));
-        assertThat(before.start()).isZero();
+        assertThat(tester.ask(extent(open("/f"), 2_003)))
+                .isEqualTo(new Reply.Extent(List.of(new Piece.Slice(2_003, chunk(3))), 3_006));
+        assertThat(tester.ask(extent(open("/f"), 2_002)))
+                .isEqualTo(new Reply.Extent(List.of(new Piece.Slice(2_002, 1, chunk(2), 1_001)), 2_003));
         assertThat(tester.refused(put("/g", first)).code()).isEqualTo(ErrorCode.ESTALE);
         assertThat(tester.refused(put("/g", second)).code()).isEqualTo(ErrorCode.ESTALE);
     }
@@ -156,7 +158,7 @@ class ChunkTest {
         pass(1);
         assertThat(tester.held()).containsExactly(chunk(2), chunk(3));
         assertThat(tester.namespace.holds(chunk(1))).isFalse();
-        assertThat(tester.refused(new Query.GetExtent(old.number(), 0)).code()).isEqualTo(ErrorCode.ESTALE);
+        assertThat(tester.refused(extent(old, 0)).code()).isEqualTo(ErrorCode.ESTALE);
     }
 
     @Test
@@ -312,10 +314,10 @@ class ChunkTest {
         tester.reclaim();
         Reply.Chunked old = (Reply.Chunked)
                 tester.namespace.query(new Query.GetContent(path("/f")), state).reply();
-        Query extent = new Query.GetExtent(old.number(), 0);
+        Query extent = extent(old, 0);
 
-        assertThat(((Reply.Extent) tester.namespace.query(extent, state).reply()).chunks())
-                .containsExactly(chunk(1));
+        assertThat(((Reply.Extent) tester.namespace.query(extent, state).reply()).pieces())
+                .containsExactly(new Piece.Slice(0, chunk(1)));
         assertThat(tester.namespace.holds(chunk(1))).isFalse();
     }
 

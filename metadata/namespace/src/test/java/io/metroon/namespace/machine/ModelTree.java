@@ -131,6 +131,7 @@ public final class ModelTree implements Command.Handler<String> {
     ModelRights rights = ModelRights.SYSTEM;
     private @Nullable Seen seen;
     private boolean lastWritten;
+    private boolean posix;
     private Spot entered = new Spot(root, null, root);
     long revision;
     long now;
@@ -411,13 +412,18 @@ public final class ModelTree implements Command.Handler<String> {
         }
     }
 
-    private void set(Node node, Attributes attributes) {
+    private void set(Node node, Attributes attributes, boolean existed) {
+        boolean truncates = posix
+                && existed
+                && node.layout == null
+                && attributes.layout() == null
+                && (node.chunked || node.content != null);
         if (attributes.layout() != null) {
             node.layout = attributes.layout().value();
             bytes(node);
         }
         if (attributes.size() != null && attributes.size() != node.size) {
-            resize(node, attributes.size());
+            resize(node, attributes.size(), truncates);
         }
         attributes.xattrs().forEach((name, setting) -> {
             if (setting.value() == null) {
@@ -437,11 +443,14 @@ public final class ModelTree implements Command.Handler<String> {
         node.mtime = attributes.mtimeNanos() == null ? node.mtime : attributes.mtimeNanos();
     }
 
-    private void resize(Node node, long size) {
+    private void resize(Node node, long size, boolean truncates) {
         boolean here = node.content != null && node.size > 0;
         if (size == 0) {
             node.content = new byte[0];
             node.chunked = false;
+        } else if (truncates) {
+            node.chunked |= size > limits.contentBytesMax();
+            node.content = node.chunked || node.content == null ? null : Arrays.copyOf(node.content, (int) size);
         } else if (node.chunked) {
             throw new Refused(ErrorCode.EINVAL);
         } else if (!here) {
@@ -470,7 +479,7 @@ public final class ModelTree implements Command.Handler<String> {
         rights.own(spot.directory(), node, create.attributes());
         int mode = node.mode;
         node.target = create.target() == null ? "" : new String(create.target(), StandardCharsets.UTF_8);
-        set(node, create.attributes());
+        set(node, create.attributes(), false);
         node.mode = rights.system() ? node.mode : mode;
         spot.directory().children.put(spot.name(), node);
         names(spot.directory());
@@ -483,6 +492,7 @@ public final class ModelTree implements Command.Handler<String> {
 
     @Override
     public String handle(Command.RaiseLevel raiseLevel) {
+        posix |= Feature.POSIX.isIn(raiseLevel.level());
         trash.enabled |= Feature.TRASH.isIn(raiseLevel.level());
         snapshots.narrow |= Feature.STRICT_RIGHTS.isIn(raiseLevel.level());
         return DONE;
@@ -548,6 +558,21 @@ public final class ModelTree implements Command.Handler<String> {
     }
 
     @Override
+    public String handle(Command.Link link) {
+        throw new UnsupportedOperationException("see ModelFiles");
+    }
+
+    @Override
+    public String handle(Command.Write write) {
+        throw new UnsupportedOperationException("see ModelFiles");
+    }
+
+    @Override
+    public String handle(Command.Lease lease) {
+        throw new UnsupportedOperationException("see ModelFiles");
+    }
+
+    @Override
     public String handle(Command.SetAttributes change) {
         Node node = there(walk(change.path(), change.follow(), false));
         if (change.mustBeDirectory() && !node.isDirectory()) {
@@ -565,7 +590,7 @@ public final class ModelTree implements Command.Handler<String> {
             boolean written = wanted.size() != null || wanted.layout() != null;
             touch(node);
             Attributes all = ModelRights.inStep(node, wanted);
-            set(node, all);
+            set(node, all, true);
             node.mode = rights.afterwards(node, before, written, all.mode() != null);
         }
         return saw(change.path(), node);

@@ -1,0 +1,50 @@
+package io.metroon.namespace;
+
+import io.metroon.namespace.model.Anchor;
+import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.RangeLock;
+import org.jspecify.annotations.Nullable;
+
+/** A change of a client's {@link Lease}, or of the handles and advisory locks that hang on it. EFENCED once the lease has ended. */
+public sealed interface LeaseChange {
+    /** What a handle may do with the content. The ordinals are stored. */
+    enum Access {
+        READ,
+        WRITE,
+        READ_WRITE
+    }
+
+    /** Takes a new lease. The reply is {@link Reply.Leases} with it. */
+    record Acquire(String label) implements LeaseChange {}
+
+    /** Restarts its life. The reply is {@link Reply.Leases} with it. */
+    record Renew(long id) implements LeaseChange {}
+
+    /** Ends it: closes its handles and releases its locks. For its user, and for operators. */
+    record End(long id) implements LeaseChange {}
+
+    /**
+     * Opens a regular file. While it has a handle, a file outlives its last name.
+     *
+     * @param handle with an id that the lease doesn't use yet
+     * @param path symlinks are followed, in the last name unless {@code exclusive}
+     * @param create the attributes with which a missing file is created; absent if it must exist
+     * @param exclusive whether an existing name is refused with EEXIST
+     * @param truncate whether an existing file is emptied
+     */
+    record Open(
+            Anchor.Handle handle,
+            FilePath path,
+            Access access,
+            @Nullable Attributes create,
+            boolean exclusive,
+            boolean truncate)
+            implements LeaseChange {}
+
+    /** Closes a handle. The last one that its lease has of a file takes the lease's locks on that file along. */
+    record Close(Anchor.Handle handle) implements LeaseChange {}
+
+    /** Takes, changes or releases a lock on the file of a handle. ELOCKED if another one conflicts. */
+    record Lock(Anchor.Handle handle, RangeLock lock) implements LeaseChange {}
+}

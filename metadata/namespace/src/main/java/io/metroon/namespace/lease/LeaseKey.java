@@ -1,0 +1,83 @@
+package io.metroon.namespace.lease;
+
+import io.metroon.namespace.store.RowKey;
+import io.metroon.namespace.store.Table;
+
+/** The rows of leases. The first byte of a key tells its kind. */
+public interface LeaseKey {
+    char COUNT = 'C';
+    char ENDED = 'E';
+    char HANDLE = 'H';
+    char LEASE = 'L';
+    char OPENED = 'O';
+    char OPENED_BY = 'P';
+    char LOCKS = 'R';
+    char EXPIRY = 'X';
+
+    /** The kind and the first number. */
+    int PREFIX_BYTES = 1 + Long.BYTES;
+
+    /** How many leases there are. */
+    record Count() implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.LEASE.tagged(COUNT);
+        }
+    }
+
+    /** A {@link LeaseRow}. */
+    record Held(long lease) implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.LEASE.tagged(LEASE, lease);
+        }
+    }
+
+    /** Marks when housekeeping has to look at a lease, by the log clock. */
+    record Expiry(long millis, long lease) implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.LEASE.tagged(EXPIRY, millis, lease);
+        }
+    }
+
+    /** Marks a lease that has ended, and whose handles are not all closed yet. */
+    record Ended(long lease) implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.LEASE.tagged(ENDED, lease);
+        }
+    }
+
+    /** A handle → its inode, and its access. */
+    record Handle(long lease, long id) implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.LEASE.tagged(HANDLE, lease, id);
+        }
+    }
+
+    /** How many handles a file has. */
+    record Opened(long inode) implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.LEASE.tagged(OPENED, inode);
+        }
+    }
+
+    /** How many of them belong to one lease. */
+    record OpenedBy(long inode, long lease) implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.LEASE.tagged(OPENED_BY, inode, lease);
+        }
+    }
+
+    /** The {@link FileLocks} of a file. */
+    record Locks(long inode) implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.LEASE.tagged(LOCKS, inode);
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.metroon.namespace.lease;
+
+import io.metroon.namespace.LeaseChange;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.bytes.ByteReader;
+import io.metroon.namespace.model.Anchor;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.Lease;
+import io.metroon.namespace.model.RefusedException;
+import io.metroon.namespace.store.Row;
+import io.metroon.namespace.store.RowFormat;
+import io.metroon.namespace.store.View;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The leases and their handles at one revision. As thread-safe as its view. */
+public record Leases(View view) {
+    private static final int PAGE_MAX = 1000;
+
+    /** What a handle stands for. */
+    public record Opened(long inode, LeaseChange.Access access) {
+        public static Opened decode(byte[] value) {
+            ByteReader in = RowFormat.payload(value);
+            return new Opened(in.int64(), LeaseChange.Access.values()[in.int8()]);
+        }
+
+        @SuppressWarnings("EnumOrdinal")
+        public byte[] encode(long revision) {
+            return RowFormat.begin(revision, 9)
+                    .int64(inode)
+                    .int8(access.ordinal())
+                    .toBytes();
+        }
+    }
+
+    /** The lease with an id: EFENCED if there is none. */
+    public LeaseRow require(long id) {
+        byte[] value = view.get(new LeaseKey.Held(id));
+        if (value == null) {
+            throw new RefusedException(
+                    ErrorCode.EFENCED,
+                    "lease " + id + " has expired or was evicted: its files are closed and its locks released");
+        }
+        return LeaseRow.decode(id, value);
+    }
+
+    /** The same for a user who has a token with this scope: EPERM if it is another's. */
+    public LeaseRow require(long id, String user, long scope) {
+        LeaseRow lease = require(id);
+        if (!lease.user().equals(user) || lease.scope() != scope) {
+            throw new RefusedException(
+                    ErrorCode.EPERM, "lease " + id + " belongs to another user, or to a token for another path");
+        }
+        return lease;
+    }
+
+    /** What a handle of this user stands for: EBADF if there is none. */
+    public Opened require(Anchor.Handle handle, String user, long scope) {
+        require(handle.lease(), user, scope);
+        byte[] value = view.get(new LeaseKey.Handle(handle.lease(), handle.id()));
+        if (value == null) {
+            throw new RefusedException(ErrorCode.EBADF, "lease " + handle.lease() + " has no handle " + handle.id());
+        }
+        return Opened.decode(value);
+    }
+
+    /** Whether a file has a handle. */
+    public boolean isOpen(long inode) {
+        return view.contains(new LeaseKey.Opened(inode));
+    }
+
+    /** A page of the leases after an id that somebody may see. */
+    public Reply.Leases page(long after, Predicate<LeaseRow> visible, long clockMillis) {
+        List<Lease> found = view.scan(new LeaseKey.Held(after + 1), 1).stream()
+                .map(row -> LeaseRow.decode(row.lastKeyNumber(), row.value()))
+                .filter(visible)
+                .limit(PAGE_MAX + 1)
+                .map(lease -> lease.at(clockMillis))
+                .toList();
+        return new Reply.Leases(found.subList(0, Math.min(PAGE_MAX, found.size())), found.size() > PAGE_MAX);
+    }
+
+    /** The first lease whose life or grace is over at a time of the log clock; null if there is none. */
+    public @Nullable LeaseRow firstExpired(long clockMillis) {
+        Row first = view.scan(new LeaseKey.Expiry(0, 0), 1).peek();
+        return first != null && first.keyNumber(1) <= clockMillis ? require(first.lastKeyNumber()) : null;
+    }
+
+    /** The first lease that has ended and still has handles; 0 if there is none. */
+    public long firstEnded() {
+        Row first = view.scan(new LeaseKey.Ended(0), 1).peek();
+        return first == null ? 0 : first.lastKeyNumber();
+    }
+
+    /** Whether housekeeping has something to do at a time of the log clock. */
+    public boolean hasWork(long clockMillis) {
+        return firstEnded() != 0 || firstExpired(clockMillis) != null;
+    }
+}

@@ -1,0 +1,14 @@
+/**
+ * The rows of leases: what running clients hold. A lease has handles of files, and the advisory locks on these. {@code LeaseHandler}
+ * changes them.
+ *
+ * <p>A lease ends only by a log entry: its client's, an operator's, or one of housekeeping. Every later command that names it is refused,
+ * so fencing needs no clock on the client. Housekeeping first marks a lease as overdue and ends it only after a grace, because the log
+ * clock also runs while the cluster has no majority and nobody can renew.
+ *
+ * <p>Invariants: the counts match the handles; each lock belongs to a lease with a handle of its file; a file without a name has a handle.
+ */
+@NullMarked
+package io.metroon.namespace.lease;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,21 @@
+package io.metroon.namespace.model;
+
+/** Ties a {@link FilePath} to an inode, for clients that remember entries while others rename them. */
+public sealed interface Anchor {
+    /**
+     * The beginning of the path must lead to this inode, without following a symlink at its end. ESTALE otherwise.
+     *
+     * @param depth how many names the beginning has
+     * @param number as in {@link Stat#inode}
+     */
+    record Inode(int depth, long number) implements Anchor {}
+
+    /**
+     * An open file, wherever it is now: also in the trash, or without a name. The names of the path only appear in the reply. For
+     * attributes and content, and as the source of a link. Content is read and written with the rights of the open.
+     *
+     * @param lease EFENCED once it has ended
+     * @param id chosen by the client; EBADF if the lease has no such handle
+     */
+    record Handle(long lease, long id) implements Anchor {}
+}

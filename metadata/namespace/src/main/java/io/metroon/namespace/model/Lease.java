@@ -1,0 +1,20 @@
+package io.metroon.namespace.model;
+
+/**
+ * What a running client holds its open files and advisory locks by.
+ *
+ * @param id never reused
+ * @param user who took it; empty while the cluster has no users
+ * @param label how the client describes itself to operators
+ * @param handles how many files it has open
+ * @param remainingMillis until it must be renewed, by the log clock; 0 if it is overdue
+ */
+public record Lease(long id, String user, String label, long handles, long remainingMillis) {
+    /** How long it lasts after a renewal. */
+    public static final long LIFE_MILLIS = 20_000;
+
+    /** How long it can still be renewed after housekeeping has found it overdue. So it outlasts an outage of the cluster. */
+    public static final long GRACE_MILLIS = 10_000;
+
+    public static final int LABEL_BYTES_MAX = 255;
+}

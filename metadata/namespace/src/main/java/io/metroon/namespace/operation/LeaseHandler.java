@@ -1,0 +1,223 @@
+package io.metroon.namespace.operation;
+
+import io.metroon.namespace.LeaseChange;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.dump.RevisionJump;
+import io.metroon.namespace.lease.FileLocks;
+import io.metroon.namespace.lease.LeaseKey;
+import io.metroon.namespace.lease.LeaseRow;
+import io.metroon.namespace.lease.Leases;
+import io.metroon.namespace.lock.LockRules;
+import io.metroon.namespace.model.Anchor;
+import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Lease;
+import io.metroon.namespace.model.RefusedException;
+import io.metroon.namespace.store.Row;
+import io.metroon.namespace.store.RowKey;
+import io.metroon.namespace.store.Rows;
+import io.metroon.namespace.tree.AttributeRules;
+import io.metroon.namespace.tree.Checks;
+import io.metroon.namespace.tree.Inode;
+import io.metroon.namespace.tree.LookupResult;
+import io.metroon.namespace.tree.OwnerRules;
+import io.metroon.namespace.tree.Permissions;
+import io.metroon.namespace.tree.Tree;
+import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
+import java.util.List;
+
+/** Grants, renews and ends leases, and opens, locks and closes their files. Apply thread only. */
+public final class LeaseHandler {
+    private static final int LEASES_MAX = 10_000;
+    private static final int HANDLES_MAX = 100_000;
+
+    /** Handles that the end of a lease closes itself. Housekeeping closes the others. */
+    private static final int CLOSED_AT_ONCE = 100;
+
+    private final Rows rows;
+    private final Tree tree;
+    private final LockRules locks;
+    private final Leases leases;
+
+    public LeaseHandler(Tree tree, LockRules locks) {
+        rows = tree.rows();
+        this.tree = tree;
+        this.locks = locks;
+        leases = new Leases(rows);
+    }
+
+    public Reply handle(LeaseChange change) {
+        if (change instanceof LeaseChange.Acquire acquire) {
+            return acquire(acquire.label());
+        } else if (change instanceof LeaseChange.Renew renew) {
+            return reply(extend(own(renew.id()), Lease.LIFE_MILLIS, false));
+        } else if (change instanceof LeaseChange.Open open) {
+            return open(open);
+        } else if (change instanceof LeaseChange.End end) {
+            end(tree.permissions().isOperator() ? leases.require(end.id()) : own(end.id()));
+            closeEnded(end.id(), CLOSED_AT_ONCE);
+        } else if (change instanceof LeaseChange.Lock lock) {
+            long inode = tree.permissions().requireHandle(lock.handle()).inode();
+            FileLocks.of(rows, inode)
+                    .with(new FileLocks.Held(lock.handle().lease(), lock.lock()))
+                    .save(rows, inode);
+        } else {
+            Anchor.Handle handle = ((LeaseChange.Close) change).handle();
+            close(
+                    handle.lease(),
+                    handle.id(),
+                    tree.permissions().requireHandle(handle).inode());
+            LeaseRow lease = leases.require(handle.lease());
+            save(lease.withHandles(lease.handles() - 1));
+        }
+        return new Reply.Done();
+    }
+
+    private LeaseRow own(long id) {
+        return leases.require(id, tree.permissions().user(), tree.permissions().scope());
+    }
+
+    private Reply acquire(String label) {
+        if (label.getBytes(StandardCharsets.UTF_8).length > Lease.LABEL_BYTES_MAX
+                || label.chars().anyMatch(Character::isISOControl)) {
+            throw Checks.invalid(
+                    "the label of a lease has at most " + Lease.LABEL_BYTES_MAX + " bytes, and no control characters");
+        }
+        if (rows.number(new LeaseKey.Count()) >= LEASES_MAX) {
+            throw new RefusedException(ErrorCode.ENOSPC, "all " + LEASES_MAX + " leases are in use");
+        }
+        long id = RevisionJump.nextNumber(rows.counters(), rows.revision());
+        rows.count(rows.counters().withNextInode(id + 1));
+        Permissions caller = tree.permissions();
+        LeaseRow lease = new LeaseRow(
+                id, caller.user(), caller.scope(), label, tree.clockMillis() + Lease.LIFE_MILLIS, false, 0);
+        save(lease);
+        rows.mark(lease.expiryKey());
+        rows.add(new LeaseKey.Count(), 1);
+        return reply(lease);
+    }
+
+    private Reply reply(LeaseRow lease) {
+        return new Reply.Leases(List.of(lease.at(tree.clockMillis())), false);
+    }
+
+    private LeaseRow extend(LeaseRow lease, long millis, boolean overdue) {
+        LeaseRow extended = lease.until(tree.clockMillis() + millis, overdue);
+        rows.remove(lease.expiryKey());
+        rows.mark(extended.expiryKey());
+        save(extended);
+        return extended;
+    }
+
+    private void save(LeaseRow lease) {
+        rows.put(new LeaseKey.Held(lease.id()), lease.encode(rows.revision()));
+    }
+
+    private Reply open(LeaseChange.Open open) {
+        LeaseRow lease = own(open.handle().lease());
+        RowKey key = new LeaseKey.Handle(lease.id(), open.handle().id());
+        if (rows.contains(key)) {
+            throw Checks.invalid(
+                    "lease " + lease.id() + " has a handle " + open.handle().id() + " already");
+        }
+        if (lease.handles() >= HANDLES_MAX) {
+            throw new RefusedException(ErrorCode.E2BIG, "a lease has at most " + HANDLES_MAX + " handles");
+        }
+        LookupResult place = tree.openFile(open.path(), !open.exclusive());
+        boolean creates = place.dentry() == null;
+        Inode file = creates ? create(open, place) : openExisting(open, place);
+        rows.put(key, new Leases.Opened(file.number(), open.access()).encode(rows.revision()));
+        if (!leases.isOpen(file.number())) {
+            tree.opened(place, file);
+        }
+        rows.add(new LeaseKey.Opened(file.number()), 1);
+        rows.add(new LeaseKey.OpenedBy(file.number(), lease.id()), 1);
+        save(lease.withHandles(lease.handles() + 1));
+        return new Reply.Stated(tree.stat(open.path(), file), creates);
+    }
+
+    /** Whoever creates a file may use it, whatever its mode. */
+    private Inode create(LeaseChange.Open open, LookupResult place) {
+        if (open.create() == null) {
+            throw Checks.refused(ErrorCode.ENOENT, open.path(), "no such file or directory");
+        }
+        Checks.requireLegal(open.create(), EntryType.FILE, tree.limits());
+        return new CreateHandler(tree, locks).make(place, EntryType.FILE, open.create(), draft -> {});
+    }
+
+    private Inode openExisting(LeaseChange.Open open, LookupResult place) {
+        FilePath path = open.path();
+        if (open.exclusive()) {
+            throw Checks.refused(ErrorCode.EEXIST, path, "exists already");
+        }
+        Checks.requireFile(place);
+        Inode file = tree.inode(Checks.requireDentry(place));
+        tree.permissions().require(path, file, Permissions.rights(open.access()));
+        if (!open.truncate()) {
+            return file;
+        }
+        Attributes given = new OwnerRules(tree).ofWrite(path, file, Attributes.NONE);
+        locks.requireUnlocked(place);
+        return tree.update(place, file, draft -> {
+            AttributeRules rules = new AttributeRules(tree);
+            rules.setContent(path, draft, new byte[0]);
+            rules.apply(path, draft, given);
+        });
+    }
+
+    private void close(long lease, long id, long inode) {
+        rows.remove(new LeaseKey.Handle(lease, id));
+        rows.add(new LeaseKey.OpenedBy(inode, lease), -1);
+        rows.add(new LeaseKey.Opened(inode), -1);
+        if (!rows.contains(new LeaseKey.OpenedBy(inode, lease))) {
+            FileLocks.of(rows, inode).without(lease).save(rows, inode);
+        }
+        if (!leases.isOpen(inode)) {
+            tree.closed(inode);
+        }
+    }
+
+    private void end(LeaseRow lease) {
+        rows.remove(new LeaseKey.Held(lease.id()));
+        rows.remove(lease.expiryKey());
+        rows.add(new LeaseKey.Count(), -1);
+        rows.mark(new LeaseKey.Ended(lease.id()));
+    }
+
+    /** Closes handles of a lease that has ended. Returns how many. */
+    private int closeEnded(long lease, int handlesMax) {
+        Iterator<Row> handles = rows.scan(new LeaseKey.Handle(lease, 0), LeaseKey.PREFIX_BYTES);
+        int closed = 0;
+        for (; closed < handlesMax && !rows.isSpent() && handles.hasNext(); closed++) {
+            Row handle = handles.next();
+            close(
+                    lease,
+                    handle.lastKeyNumber(),
+                    Leases.Opened.decode(handle.value()).inode());
+        }
+        if (!handles.hasNext()) {
+            rows.remove(new LeaseKey.Ended(lease));
+        }
+        return closed;
+    }
+
+    /** Housekeeping for about so many leases and handles: begins and ends the grace of those that weren't renewed. */
+    public void expire(int entriesMax) {
+        for (int left = entriesMax; left > 0 && !rows.isSpent(); left--) {
+            long ended = leases.firstEnded();
+            LeaseRow late = leases.firstExpired(tree.clockMillis());
+            if (ended != 0) {
+                left -= closeEnded(ended, left);
+            } else if (late == null) {
+                return;
+            } else if (late.overdue()) {
+                end(late);
+            } else {
+                extend(late, Lease.GRACE_MILLIS, true);
+            }
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package io.metroon.namespace.tree;
+
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.store.Row;
+import io.metroon.namespace.store.View;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * Finds the names of a file by its number, if it has several or a handle. Reads the stored rows, so the names that a pending restore
+ * removes are among them. As thread-safe as its view.
+ */
+public record FileNames(View view) {
+    /** The names of a file, without their entries and real paths. */
+    public List<LookupResult> of(FilePath path, long inode) {
+        return rows(inode).map(row -> place(path, row)).toList();
+    }
+
+    /** One of them, with its entry and its real path as far as there is one. */
+    LookupResult first(FilePath path, long inode) {
+        return rows(inode)
+                .findFirst()
+                .map(row -> resolve(place(path, row)))
+                .orElseGet(() -> LookupResult.nameless(path, new TreeView(view).directory(inode)));
+    }
+
+    private Stream<Row> rows(long inode) {
+        return view.scan(new TreeKey.NameOf(inode, 0, new byte[0]), Long.BYTES).stream();
+    }
+
+    private static LookupResult place(FilePath path, Row row) {
+        return new LookupResult(
+                path, row.keyNumber(Long.BYTES), Arrays.copyOfRange(row.key(), 2 * Long.BYTES, row.key().length), null);
+    }
+
+    /** A place with its entry, and with the directories above it up to the root or to a deleted one. */
+    LookupResult resolve(LookupResult place) {
+        TreeView tree = new TreeView(view);
+        Deque<LookupResult> topFirst = new ArrayDeque<>();
+        topFirst.push(place.with(Objects.requireNonNull(tree.lookup(place.directory(), Checks.requireName(place)))));
+        while (topFirst.element().directory() != TreeView.ROOT) {
+            Inode directory = tree.directory(topFirst.element().directory());
+            byte[] name = tree.nameOf(directory);
+            if (name == null) {
+                break;
+            }
+            topFirst.push(new LookupResult(place.path(), directory.parent(), name, directory.dentry()));
+        }
+        LookupResult found = null;
+        for (LookupResult next : topFirst) {
+            found = new LookupResult(next.path(), next.directory(), next.name(), next.dentry(), found);
+        }
+        return Objects.requireNonNull(found);
+    }
+}
