@@ -127,7 +127,7 @@ public final class Gateway {
                 admission,
                 queue,
                 writer);
-        rest = new RestFacade(config.version(), registry, passwords, draining::get, bounds);
+        rest = new RestFacade(config.version(), node, registry, passwords, draining::get, bounds);
         DavFacade dav = new DavFacade(node);
         PageFacade page = new PageFacade(node);
         List<Facade> facades =

@@ -509,10 +509,9 @@ public final class BlockingMetroonClient implements AutoCloseable {
      */
     public Stat append(MetroonPath path, byte[] bytes) {
         try {
-            return write(path, Operation.Write.APPEND, bytes);
+            return operations.append(path, bytes).await().entry();
         } catch (RefusedException refused) {
-            boolean unknownToTheCluster =
-                    refused.code().equals("EINVAL") || refused.status() == 405 || refused.status() == 415;
+            boolean unknownToTheCluster = refused.status() == 400 || refused.status() == 405;
             if (!unknownToTheCluster || path.anchor() != null) {
                 throw refused;
             }

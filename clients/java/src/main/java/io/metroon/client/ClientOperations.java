@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -163,10 +164,10 @@ final class ClientOperations {
                 : answer;
     }
 
-    /** In a batch, a read ends after 1,024 pieces. */
+    /** In a batch, a read ends after 1,024 pieces, and isn't tried on another node if a chunk can't be read. */
     private static boolean isCutShort(Operation.Read read, OperationReply reply) {
         if (reply.isRefusal()) {
-            return false;
+            return reply.status() >= 500;
         }
         Bytes part = done(reply).bytes();
         return part.buffer().remaining() < Math.min(read.length(), part.stat().size() - read.offset());
@@ -279,6 +280,13 @@ final class ClientOperations {
                 inFlight.track(() -> calls.upload(path, key::set, timeout, source, executor)),
                 key::get,
                 reply -> done(OperationReply.of(reply)).stat().orElseThrow());
+    }
+
+    /** Appends in a request of its own, which a cluster below feature level 11 refuses at once. A batch would wait for that level. */
+    Pending<Outcome.Done> append(MetroonPath path, byte[] bytes) {
+        KeyedOperation keyed =
+                new KeyedOperation(new Operation.Write(path, Operation.Write.APPEND, ByteBuffer.wrap(bytes)));
+        return done(keyed, inFlight.track(() -> calls.atItsRoute(keyed, readMode, deadline())));
     }
 
     /** Writes behind the end of a file that has not changed since its attributes were read. */

@@ -117,6 +117,7 @@ final class OperationHttp implements Operation.Handler<HttpCall> {
         if (!write.attributes().equals(Attributes.NONE)) {
             query += "&attributes=" + PercentCode.encode(OperationJson.attributes(write.attributes()));
         }
+        headers.put("Content-Type", "application/octet-stream");
         return call("PATCH", content(write.path(), query), array(write.content()), "application/octet-stream");
     }
 

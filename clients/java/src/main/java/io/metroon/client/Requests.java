@@ -60,6 +60,12 @@ final class Requests {
         if (needsBatch(operation)) {
             return together(List.of(keyed), mode, deadlineNanos).get(0);
         }
+        return atItsRoute(keyed, mode, deadlineNanos);
+    }
+
+    /** Sends an operation that has a route of its own. */
+    CompletableFuture<OperationReply> atItsRoute(KeyedOperation keyed, ReadMode mode, long deadlineNanos) {
+        Operation operation = keyed.operation();
         Map<String, String> more = operation.changes() ? Map.of() : readHeaders(mode);
         return send(OperationHttp.render(operation, with(ACCEPT, more)), List.of(keyed), deadlineNanos)
                 .thenApply(reply -> operation instanceof Operation.Read && reply.protobuf()

@@ -4,6 +4,7 @@ import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.ProblemException;
 import io.metroon.gateway.http.SlicedBody;
 import io.metroon.namespace.Command;
+import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
@@ -15,6 +16,7 @@ import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.LockState;
 import io.metroon.namespace.model.PackedXattrs;
+import io.metroon.namespace.model.Piece;
 import io.metroon.namespace.model.Stat;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.List;
@@ -40,6 +42,12 @@ public final class HeapSize {
     private static final int URI_TO_HEAP = 16;
     /** The objects of a header field. */
     private static final int FIELD_BYTES = 96;
+    /** A piece with its chunk. */
+    private static final int PIECE_BYTES = 160;
+
+    /** The pieces of one reply, and the bytes in them. */
+    private static final long EXTENT_BYTES_MAX = (1 << 20) + (64 << 10) + 1024 * PIECE_BYTES;
+
     /** The namespace ends a page after this. */
     private static final long PAGE_BYTES_MAX = 8 << 20;
     /** And a batch of reads after this. */
@@ -63,7 +71,16 @@ public final class HeapSize {
         if (query instanceof Query.GetPage page) {
             return Math.min(PAGE_BYTES_MAX, (long) page.limit() * STAT_BYTES_MAX);
         }
+        if (query instanceof Query.GetRange range) {
+            return STAT_BYTES_MAX + Limits.DEFAULT.contentBytesMax() + extent(range.length());
+        }
         return STAT_BYTES_MAX + (query instanceof Query.GetContent ? Limits.DEFAULT.contentBytesMax() : 0L);
+    }
+
+    private static long extent(long length) {
+        return length > EXTENT_BYTES_MAX
+                ? EXTENT_BYTES_MAX
+                : Math.min(EXTENT_BYTES_MAX, length + Math.min(length, 1024) * PIECE_BYTES);
     }
 
     /** The same for a change. */
@@ -73,7 +90,9 @@ public final class HeapSize {
         } else if (command instanceof Command.Transaction all) {
             return Math.min(SplitBatch.REPLY_BYTES_MAX, (long) all.commands().size() * STAT_BYTES_MAX);
         } else if (command instanceof Command.Batch batch) {
-            boolean lists = batch.items().stream().anyMatch(item -> item.operation() instanceof Query.GetPage);
+            boolean lists = batch.items().stream()
+                    .anyMatch(item ->
+                            item.operation() instanceof Query.GetPage || item.operation() instanceof Query.GetRange);
             return lists
                     ? SplitBatch.REPLY_BYTES_MAX + PAGE_BYTES_MAX
                     : Math.min(SplitBatch.REPLY_BYTES_MAX, (long) batch.items().size() * STAT_BYTES_MAX);
@@ -115,6 +134,17 @@ public final class HeapSize {
         return of(stat) + (stat.content() == Stat.ContentState.INLINE ? stat.size() : 0);
     }
 
+    /** A stat with the pieces of a part of its content, at most. */
+    public static long withPart(Stat stat, long length) {
+        return withContent(stat)
+                + (stat.content() == Stat.ContentState.INLINE ? 0 : extent(Math.min(length, stat.size())));
+    }
+
+    /** Content that a batch returns once it is read. */
+    private static long toBeRead(Stat stat) {
+        return of(stat) + of(stat.path()) + Math.min(stat.size(), Limits.DEFAULT.contentBytesMax());
+    }
+
     /** A reply. */
     public static long of(Reply reply) {
         if (reply instanceof Reply.Stated stated) {
@@ -126,7 +156,14 @@ public final class HeapSize {
         } else if (reply instanceof Reply.Content content) {
             return of(content.stat()) + of(content.stat().path()) + content.bytes().length;
         } else if (reply instanceof Reply.Chunked chunked) {
-            return of(chunked.stat()) + of(chunked.stat().path());
+            return toBeRead(chunked.stat());
+        } else if (reply instanceof Reply.Range range) {
+            return toBeRead(range.stat())
+                    + sum(
+                            range.extent().pieces(),
+                            piece -> PIECE_BYTES + (piece instanceof Piece.Bytes ? piece.length() : 0L));
+        } else if (reply instanceof Reply.Leases page) {
+            return sum(page.leases(), lease -> RECORD_BYTES + of(lease.user()) + of(lease.label()));
         } else if (reply instanceof Refusal refusal) {
             return RECORD_BYTES + of(refusal.detail()) + of(refusal.path());
         } else if (reply instanceof Reply.Locked locked) {
@@ -217,6 +254,14 @@ public final class HeapSize {
             return names(delete.path());
         } else if (operation instanceof Command.Rename rename) {
             return names(rename.from()) + names(rename.to());
+        } else if (operation instanceof Command.Link link) {
+            return names(link.from()) + names(link.to());
+        } else if (operation instanceof Command.Write write) {
+            return names(write.path()) + of(write.attributes());
+        } else if (operation instanceof Command.Lease lease && lease.change() instanceof LeaseChange.Open open) {
+            return names(open.path()) + (open.create() == null ? 0 : of(open.create()));
+        } else if (operation instanceof Query.GetRange range) {
+            return names(range.path());
         } else if (operation instanceof Query.GetStat stat) {
             return names(stat.path());
         } else if (operation instanceof Query.GetContent content) {

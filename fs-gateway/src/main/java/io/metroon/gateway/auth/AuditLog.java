@@ -8,6 +8,7 @@ import io.metroon.gateway.http.Problem;
 import io.metroon.gateway.http.Response;
 import io.metroon.namespace.ChangeSummary;
 import io.metroon.namespace.Command;
+import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
@@ -83,11 +84,11 @@ public final class AuditLog {
     public static void changed(Sent by, Command command, AsyncResult<RevisionedReply> result) {
         Outcome whole = Outcome.of(result);
         if (command instanceof Command.Transaction transaction) {
-            transaction.commands().forEach(change -> write(by, ChangeSummary.of(change), whole));
+            transaction.commands().forEach(change -> record(by, change, whole));
             return;
         }
         if (!(command instanceof Command.Batch batch)) {
-            write(by, ChangeSummary.of(command), whole);
+            record(by, command, whole);
             return;
         }
         List<Reply.Result> each = result.succeeded() && result.result().reply() instanceof Reply.Results results
@@ -101,8 +102,16 @@ public final class AuditLog {
                                 whole.revision(),
                                 each.get(i).reply(),
                                 whole.replayed() || each.get(i).replayed());
-                write(by, ChangeSummary.of(change), own);
+                record(by, change, own);
             }
+        }
+    }
+
+    /** Leaves out renewals of leases, which a client with open files sends every few seconds. */
+    private static void record(Sent by, Command command, Outcome outcome) {
+        boolean renews = command instanceof Command.Lease lease && lease.change() instanceof LeaseChange.Renew;
+        if (!renews || !outcome.error().isEmpty()) {
+            write(by, ChangeSummary.of(command), outcome);
         }
     }
 

@@ -108,7 +108,7 @@ final class ChunkUpload {
 
     /** Appends parts of existing files; what follows finds the upload as if the client had sent them. */
     private Future<Void> takeParts(List<ContentWrite.Part> parts, boolean bodyFollows) {
-        return new ContentParts(this, service, config, context, parts, bodyFollows)
+        return new ContentParts(this, parts, bodyFollows)
                 .take()
                 .<Void>map(taken -> {
                     settle();
@@ -252,7 +252,8 @@ final class ChunkUpload {
         } else if (phase == Phase.ENDING) {
             takeEnding();
         } else if (phase == Phase.LAST_CHUNK) {
-            commit(new Command.PutContent(write.path(), inline.getBytes(), write.attributes(), write.condition()));
+            byte[] all = inline.getBytes();
+            commit(write.of(all), all);
         }
     }
 
@@ -278,8 +279,7 @@ final class ChunkUpload {
         } else if (phase == Phase.LAST_CHUNK && !buffer.isEmpty()) {
             flush();
         } else if (phase == Phase.LAST_CHUNK && !storing) {
-            commit(new Command.PutChunks(
-                    write.path(), upload, List.copyOf(chunks), write.attributes(), write.condition()));
+            commit(write.of(upload, List.copyOf(chunks)), fingerprint.digest());
         }
     }
 
@@ -364,20 +364,19 @@ final class ChunkUpload {
         });
     }
 
-    /** An upload whose chunks expired before it ended changed nothing, and may be retried. */
+    /** An upload whose chunks expired before it ended changed nothing, and may be retried. The ESTALE of an anchor has a path. */
     private static RevisionedReply requireInTime(RevisionedReply answer) {
-        if (answer.reply() instanceof Refusal refusal && refusal.code() == ErrorCode.ESTALE) {
+        if (answer.reply() instanceof Refusal refusal && refusal.code() == ErrorCode.ESTALE && refusal.path() == null) {
             throw HttpErrors.unavailable(refusal.detail());
         }
         return answer;
     }
 
     /** Executes the command that makes the content visible, and answers with its outcome. */
-    private void commit(Command command) {
+    private void commit(Command command, byte[] keyed) {
         phase = Phase.DONE;
         ContentWrite.Keyed key = write.key();
         try {
-            byte[] keyed = command instanceof Command.PutContent put ? put.content() : fingerprint.digest();
             here(service.execute(write.step(command), key == null ? null : key.of(keyed), write.timeout()))
                     .map(ChunkUpload::requireInTime)
                     .map(write::ofWriting)

@@ -1,58 +1,47 @@
 package io.metroon.gateway.content;
 
-import io.metroon.content.ContentStore;
 import io.metroon.gateway.admission.HeapBudget;
+import io.metroon.gateway.http.AsyncLoop;
 import io.metroon.gateway.http.BodyOutput;
-import io.metroon.gateway.http.HttpErrors;
-import io.metroon.namespace.NamespaceService;
-import io.metroon.namespace.Query;
-import io.metroon.namespace.ReadMode;
-import io.metroon.namespace.Refusal;
-import io.metroon.namespace.Reply;
-import io.metroon.namespace.model.Piece;
 import io.metroon.namespace.model.Stat;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
-import java.time.Duration;
-import java.util.List;
 
 /**
- * Reads content in chunks, piece by piece: one piece is sent while the next is read. Lists of chunks are requested as
- * needed, by content number, so the file may be replaced meanwhile.
+ * Reads content that is made of pieces and holes, window by window: one is sent while the next is read. The pieces are those of one
+ * revision, so the file may be changed or replaced meanwhile.
  */
 final class ChunkedRead implements ContentRead {
-    private static final int PIECE_BYTES = 2 << 16;
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final int WINDOW_BYTES = 2 << 16;
+    private static final int HELD_BYTES = 2 * WINDOW_BYTES + Pieces.INLINE_BYTES;
 
     private final Stat stat;
     private final long revision;
-    private final long number;
-    private final NamespaceService service;
-    private final ContentStore store;
+    private final Pieces.Source source;
+    private final Pieces.ChunkReader chunks;
     private final HeapBudget budget;
     private final Context context;
 
     ChunkedRead(
-            Reply.Chunked file,
+            Stat stat,
             long revision,
-            NamespaceService service,
-            ContentStore store,
+            Pieces.Source source,
+            Pieces.ChunkReader chunks,
             HeapBudget budget,
             Context context) {
-        stat = file.stat();
-        number = file.number();
+        this.stat = stat;
         this.revision = revision;
-        this.service = service;
-        this.store = store;
+        this.source = source;
+        this.chunks = chunks;
         this.budget = budget;
         this.context = context;
     }
 
-    /** Identifies the content in queries for its chunks. */
-    long number() {
-        return number;
+    /** A walk through the content, up to an offset. */
+    Pieces pieces(long end) {
+        return new Pieces(source, chunks, end);
     }
 
     @Override
@@ -66,85 +55,57 @@ final class ChunkedRead implements ContentRead {
     }
 
     @Override
+    public Future<Buffer> bytes(long first, int length) {
+        Pieces pieces = pieces(first + length);
+        Buffer all = Buffer.buffer(length);
+        return AsyncLoop.whileTrue(() -> all.length() == length
+                        ? Future.succeededFuture(false)
+                        : pieces.read(first + all.length(), WINDOW_BYTES)
+                                .map(all::appendBytes)
+                                .map(true))
+                .map(all);
+    }
+
+    @Override
     public Future<Void> writeTo(BodyOutput out, long first, long length) {
         if (length == 0) {
             return Future.succeededFuture();
         }
-        return budget.reserve(2 * PIECE_BYTES, context)
-                .compose(granted -> new Run(out, first, first + length)
-                        .start()
-                        .onComplete(done -> budget.release(2 * PIECE_BYTES)));
+        return budget.reserve(HELD_BYTES, context)
+                .compose(granted -> AsyncLoop.whileTrue(new Run(out, first, first + length)::step)
+                        .onComplete(done -> budget.release(HELD_BYTES)));
     }
 
     /** One range that is being sent. */
     private final class Run {
         private final BodyOutput out;
         private final long end;
-        private final Promise<Void> done = Promise.promise();
+        private final Pieces pieces;
         private long at;
-        private Reply.Extent extent = new Reply.Extent(List.of(), 0);
-        private int index;
         private Future<Void> written = Future.succeededFuture();
 
         Run(BodyOutput out, long first, long end) {
             this.out = out;
             this.end = end;
+            pieces = pieces(end);
             at = first;
         }
 
-        Future<Void> start() {
-            next();
-            return done.future();
+        /** At most two windows are in memory: the next one waits until the previous one is sent. */
+        Future<Boolean> step() {
+            if (at == end) {
+                return written.map(false);
+            }
+            return pieces.read(at, WINDOW_BYTES).compose(bytes -> written.compose(gone -> send(bytes)));
         }
 
-        private void next() {
-            piece().onFailure(done::tryFail).onSuccess(bytes -> {
-                // At most two pieces are in memory: the next one waits until the previous one is sent.
-                written.onFailure(done::tryFail).onSuccess(gone -> send(bytes));
-            });
-        }
-
-        private void send(byte[] bytes) {
+        private Future<Boolean> send(byte[] bytes) {
             at += bytes.length;
             written = out.write(Buffer.buffer(bytes));
-            if (at < end) {
-                next();
-            } else {
-                written.onComplete(done);
-            }
-        }
-
-        private Future<byte[]> piece() {
-            if (at >= extent.end()) {
-                return extent().compose(found -> piece());
-            }
-            List<Piece> pieces = extent.pieces();
-            while (index < pieces.size() && at >= pieces.get(index).end()) {
-                index++;
-            }
-            long data =
-                    index == pieces.size() ? extent.end() : pieces.get(index).start();
-            if (at < data) {
-                return Future.succeededFuture(new byte[(int) Math.min(PIECE_BYTES, data - at)]);
-            }
-            Piece part = pieces.get(index).within(at, at + PIECE_BYTES);
-            return part instanceof Piece.Slice slice
-                    ? Future.fromCompletionStage(
-                            store.read(slice.chunk(), slice.chunkOffset(), slice.length()), context)
-                    : Future.succeededFuture(((Piece.Bytes) part).bytes());
-        }
-
-        private Future<Void> extent() {
-            Query query = new Query.GetExtent(number, at, end - at, revision);
-            return Future.fromCompletionStage(service.query(query, new ReadMode.AtLeast(revision), TIMEOUT), context)
-                    .map(answer -> {
-                        if (answer.reply() instanceof Refusal refusal) {
-                            throw HttpErrors.refused(refusal, answer.revision(), List.of());
-                        }
-                        extent = (Reply.Extent) answer.reply();
-                        index = 0;
-                        return null;
-                    });
+            // Holes wait for nothing, so they would keep the event loop for as long as the client reads.
+            Promise<Boolean> later = Promise.promise();
+            context.runOnContext(turn -> later.complete(true));
+            return later.future();
         }
     }
 }

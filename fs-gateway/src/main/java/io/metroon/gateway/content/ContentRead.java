@@ -3,6 +3,7 @@ package io.metroon.gateway.content;
 import io.metroon.gateway.http.BodyOutput;
 import io.metroon.namespace.model.Stat;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 
 /**
  * The content of a file at one revision. It can be read several times, in whole or in part, on the event loop that
@@ -23,4 +24,7 @@ public interface ContentRead {
      * @param length number of bytes, within the size
      */
     Future<Void> writeTo(BodyOutput out, long first, long length);
+
+    /** A range of bytes within the size, in memory that the caller has charged. */
+    Future<Buffer> bytes(long first, int length);
 }

@@ -1,13 +1,10 @@
 package io.metroon.gateway.content;
 
 import io.metroon.namespace.NamespaceService;
-import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.RevisionedReply;
-import io.metroon.namespace.model.FilePath;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
-import java.time.Duration;
 
 /**
  * Reads and writes the content of files of any size; no file is on the heap as a whole. Façades use it through {@code
@@ -18,7 +15,7 @@ import java.time.Duration;
 public interface ContentService {
 
     /**
-     * Replaces the whole content of a file, or creates the file. Nothing is visible until all bytes are stored: if the
+     * Replaces the whole content of a file or creates the file, or writes a part. Nothing is visible until all bytes are stored: if the
      * stream fails, the old file is unchanged.
      *
      * <p>Reads the stream before this method returns, pauses it while storing is slower than the client, and stops
@@ -29,13 +26,8 @@ public interface ContentService {
      */
     Future<RevisionedReply> write(ContentWrite write, ReadStream<Buffer> bytes);
 
-    /**
-     * Looks up a file to read its content; symlinks are followed. Fails with the refusal of {@link
-     * io.metroon.namespace.Query.GetContent}.
-     *
-     * @param timeout how long to wait for the service
-     */
-    Future<ContentRead> read(FilePath path, ReadMode mode, Duration timeout);
+    /** Reads content. */
+    ContentReader reader();
 
     /** This service on another view of the namespace, such as that of a user. */
     ContentService through(NamespaceService view);

@@ -7,7 +7,11 @@ import io.metroon.namespace.IdempotencyKey;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Stat;
+import io.metroon.namespace.model.UploadId;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,7 +20,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write of a file's whole content, without the bytes that the client sends. Immutable.
+ * A write of a file's content or of a part, without the bytes that the client sends. Immutable.
  *
  * @param path the file; symlinks are followed
  * @param attributes set in the same step
@@ -28,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param ends parts of existing files that come after the bytes sent
  * @param together commands that take effect in the same step, or not at all
  * @param client address of the client, for its share of the heap budget; empty for none
+ * @param place where a part goes; absent for the whole content
  */
 public record ContentWrite(
         FilePath path,
@@ -39,7 +44,8 @@ public record ContentWrite(
         List<Part> begins,
         List<Part> ends,
         List<Command> together,
-        String client) {
+        String client,
+        @Nullable Place place) {
 
     /** Copies the lists. */
     public ContentWrite {
@@ -63,6 +69,14 @@ public record ContentWrite(
         }
     }
 
+    /**
+     * Where a part goes in its file.
+     *
+     * @param offset of its first byte, or {@link Command.Write#APPEND}
+     * @param creates whether a missing file is created in the same step
+     */
+    public record Place(long offset, boolean creates) {}
+
     /** Makes the idempotency key of a write. */
     @FunctionalInterface
     public interface Keyed {
@@ -77,48 +91,83 @@ public record ContentWrite(
     /** A write without attributes and key. */
     public static ContentWrite to(FilePath path, Condition condition, Duration timeout) {
         return new ContentWrite(
-                path, Attributes.NONE, condition, Guard.NONE, timeout, null, List.of(), List.of(), List.of(), "");
+                path, Attributes.NONE, condition, Guard.NONE, timeout, null, List.of(), List.of(), List.of(), "", null);
     }
 
     /** The same write, sent by this client. */
     public ContentWrite from(String sender) {
-        return new ContentWrite(path, attributes, condition, guard, timeout, key, begins, ends, together, sender);
+        return new ContentWrite(
+                path, attributes, condition, guard, timeout, key, begins, ends, together, sender, place);
     }
 
     /** The same write, which also sets attributes. */
     public ContentWrite with(Attributes set) {
-        return new ContentWrite(path, set, condition, guard, timeout, key, begins, ends, together, client);
+        return new ContentWrite(path, set, condition, guard, timeout, key, begins, ends, together, client, place);
     }
 
     /** The same write with an idempotency key. */
     public ContentWrite keyed(@Nullable Keyed once) {
-        return new ContentWrite(path, attributes, condition, guard, timeout, once, begins, ends, together, client);
+        return new ContentWrite(
+                path, attributes, condition, guard, timeout, once, begins, ends, together, client, place);
     }
 
     /** The same write with more locks and another condition. */
     public ContentWrite under(Guard more) {
         Guard both = more.with(guard.tokens());
-        return new ContentWrite(path, attributes, condition, both, timeout, key, begins, ends, together, client);
+        return new ContentWrite(path, attributes, condition, both, timeout, key, begins, ends, together, client, place);
     }
 
     /** The same write, with these parts before the bytes sent. */
     public ContentWrite beginningWith(List<Part> parts) {
-        return new ContentWrite(path, attributes, condition, guard, timeout, key, parts, ends, together, client);
+        return new ContentWrite(path, attributes, condition, guard, timeout, key, parts, ends, together, client, place);
     }
 
     /** The same write, with these parts after the bytes sent. */
     public ContentWrite endingWith(List<Part> parts) {
-        return new ContentWrite(path, attributes, condition, guard, timeout, key, begins, parts, together, client);
+        return new ContentWrite(
+                path, attributes, condition, guard, timeout, key, begins, parts, together, client, place);
     }
 
     /** The same write under another precondition. */
     public ContentWrite on(Condition other) {
-        return new ContentWrite(path, attributes, other, guard, timeout, key, begins, ends, together, client);
+        return new ContentWrite(path, attributes, other, guard, timeout, key, begins, ends, together, client, place);
     }
 
     /** The same write, in one step with these commands. */
     public ContentWrite togetherWith(List<Command> commands) {
-        return new ContentWrite(path, attributes, condition, guard, timeout, key, begins, ends, commands, client);
+        return new ContentWrite(
+                path, attributes, condition, guard, timeout, key, begins, ends, commands, client, place);
+    }
+
+    /** The same write of a part, which changes the file in place. */
+    public ContentWrite at(Place where) {
+        return new ContentWrite(
+                path, attributes, condition, guard, timeout, key, begins, ends, together, client, where);
+    }
+
+    /** The command that writes bytes which the namespace keeps. */
+    Command of(byte[] bytes) {
+        return place == null
+                ? new Command.PutContent(path, bytes, attributes, condition)
+                : inPlace(place, new Command.Data.Bytes(bytes));
+    }
+
+    /** The command that writes an upload. */
+    Command of(@Nullable UploadId upload, List<Chunk> chunks) {
+        return place == null
+                ? new Command.PutChunks(path, upload, chunks, attributes, condition)
+                : inPlace(place, new Command.Data.Chunks(upload, chunks));
+    }
+
+    private Command inPlace(Place where, Command.Data data) {
+        if (!where.creates()) {
+            return new Command.Write(path, where.offset(), data, attributes, condition);
+        }
+        // An existing file is kept: another part of it may have come first.
+        return new Command.Transaction(List.of(
+                new Command.Create(
+                        path, EntryType.FILE, null, false, Attributes.NONE, Command.IfExists.KEEP, condition),
+                new Command.Write(path, where.offset(), data, attributes, Condition.NONE)));
     }
 
     /** The command that makes the content visible: the given write with its guard and the other commands. */
@@ -134,8 +183,14 @@ public record ContentWrite(
 
     /** The reply to the write alone. */
     public RevisionedReply ofWriting(RevisionedReply answer) {
-        return answer.reply() instanceof Reply.Results results
-                ? new RevisionedReply(answer.revision(), results.items().get(0).reply(), answer.replayed())
-                : answer;
+        if (!(answer.reply() instanceof Reply.Results results)) {
+            return answer;
+        }
+        Reply reply = results.items().get(0).reply();
+        if (place != null) {
+            Stat written = ((Reply.Stated) results.items().get(1).reply()).stat();
+            reply = new Reply.Stated(written, ((Reply.Stated) reply).created());
+        }
+        return new RevisionedReply(answer.revision(), reply, answer.replayed());
     }
 }

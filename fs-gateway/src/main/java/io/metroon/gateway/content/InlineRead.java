@@ -15,4 +15,9 @@ record InlineRead(Stat stat, long revision, Buffer bytes) implements ContentRead
     public Future<Void> writeTo(BodyOutput out, long first, long length) {
         return out.write(bytes.slice((int) first, (int) (first + length)));
     }
+
+    @Override
+    public Future<Buffer> bytes(long first, int length) {
+        return Future.succeededFuture(bytes.slice((int) first, (int) first + length));
+    }
 }

@@ -18,6 +18,7 @@ import io.metroon.gateway.http.Sender;
 import io.metroon.namespace.AccountChange;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.Guard;
 import io.metroon.namespace.IdempotencyKey;
 import io.metroon.namespace.NamespaceService;
@@ -428,7 +429,7 @@ public final class Exchange {
         return keyed ? write.keyed(this::keyOf) : write;
     }
 
-    /** Writes the whole content of a file; see {@link ContentService#write}. */
+    /** Writes the content of a file, or a part; see {@link ContentService#write}. */
     public Future<RevisionedReply> write(ContentWrite write, ReadStream<Buffer> bytes) {
         return audited(
                 permit.memory()
@@ -441,7 +442,7 @@ public final class Exchange {
                 (by, result) -> AuditLog.wrote(by, write, result));
     }
 
-    /** Looks up a file to read its content, at the read level of the request; see {@link ContentService#read}. */
+    /** Looks up a file to read its content, at the read level of the request; see {@link ContentReader#read}. */
     public Future<ContentRead> read(FilePath path) {
         return read(path, readMode());
     }
@@ -451,10 +452,33 @@ public final class Exchange {
         return permit.memory()
                 .read(
                         0,
-                        () -> contents.read(path, mode, timeout()).toCompletionStage(),
+                        () -> contents.reader().read(path, mode, timeout()).toCompletionStage(),
                         found -> HeapSize.withContent(found.stat()),
                         context,
                         memoryWait());
+    }
+
+    /** Looks up a file to read only this part of it, at the read level of the request. */
+    public Future<ContentRead> read(FilePath path, long offset, long length) {
+        return permit.memory()
+                .read(
+                        0,
+                        () -> contents.reader()
+                                .read(path, offset, length, readMode(), timeout())
+                                .toCompletionStage(),
+                        found -> HeapSize.withPart(found.stat(), length),
+                        context,
+                        memoryWait());
+    }
+
+    /** The content in a reply that the request holds; see {@link ContentReader#of}. */
+    public ContentRead contentOf(Reply reply, long revision) {
+        return contents.reader().of(reply, revision);
+    }
+
+    /** Whether the cluster changes content in place, as far as this node knows. */
+    public boolean writesInPlace() {
+        return service.featureLevel() >= Feature.POSIX.level();
     }
 
     private @Nullable IdempotencyKey idempotencyKey(Buffer body) {
@@ -501,7 +525,8 @@ public final class Exchange {
         }
     }
 
-    void requireAcceptable(String mediaType) {
+    /** Refuses the request if its {@code Accept} excludes this type. */
+    public void requireAcceptable(String mediaType) {
         if (RequestHeaders.weight(accept(), mediaType) == 0) {
             throw HttpErrors.notAcceptable(mediaType);
         }

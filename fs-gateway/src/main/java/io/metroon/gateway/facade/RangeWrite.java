@@ -10,9 +10,12 @@ import io.metroon.gateway.http.Preconditions;
 import io.metroon.gateway.http.ProblemException;
 import io.metroon.namespace.Condition;
 import io.metroon.namespace.Condition.Tag;
+import io.metroon.namespace.Query;
 import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.Refusal;
+import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
+import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.Stat;
 import io.vertx.core.Future;
@@ -24,9 +27,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Writes the part of a file that {@code Content-Range} names (RFC 9110, 14.4 and 14.5), within the file or at its end.
- * The new content is the old bytes before the part, the bytes sent, and the old bytes after it. It becomes visible in
- * one step, and only if the file hasn't changed meanwhile.
+ * Writes the part of a file that {@code Content-Range} names (RFC 9110, 14.4 and 14.5), in one step. A missing file is created.
+ *
+ * <p>A cluster below feature level 11 can't write in place. There the part must be within the file or at its end. The new content is
+ * the old bytes before the part, the bytes sent, and the old bytes after it, and counts only if the file hasn't changed meanwhile.
  */
 public final class RangeWrite {
     private static final Pattern RANGE = Pattern.compile("(?i)bytes\\s+(\\d{1,18})-(\\d{1,18})/(\\*|\\d{1,18})");
@@ -69,7 +73,7 @@ public final class RangeWrite {
         if (Long.parseLong(length) != range.length()) {
             throw HttpErrors.invalid("Content-Range has " + range.length() + " bytes, but Content-Length is " + length);
         }
-        if (exchange.headers().contains(HeaderNames.IDEMPOTENCY_KEY)) {
+        if (exchange.headers().contains(HeaderNames.IDEMPOTENCY_KEY) && !exchange.writesInPlace()) {
             throw HttpErrors.invalid(
                     "Idempotency-Key is not supported with Content-Range: writing the same part again is harmless");
         }
@@ -77,6 +81,32 @@ public final class RangeWrite {
     }
 
     private Future<RevisionedReply> from(ReadStream<Buffer> bytes) {
+        return exchange.writesInPlace() ? inPlace(bytes) : asWhole(bytes);
+    }
+
+    private Future<RevisionedReply> inPlace(ReadStream<Buffer> bytes) {
+        return stat(true).compose(found -> {
+            if (found instanceof Reply.Stated file) {
+                requireTotal(Math.max(file.stat().size(), range.last() + 1));
+                return exchange.write(write.at(new ContentWrite.Place(range.first(), false)), bytes);
+            }
+            requireTotal(range.last() + 1);
+            // Only a write of the whole content creates the target of a dangling symlink.
+            return stat(false)
+                    .compose(name ->
+                            name instanceof Reply.Stated link && link.stat().type() == EntryType.SYMLINK
+                                    ? asWhole(bytes)
+                                    : exchange.write(write.at(new ContentWrite.Place(range.first(), true)), bytes));
+        });
+    }
+
+    private Future<Reply> stat(boolean follow) {
+        return exchange.query(
+                        new Query.GetStat(write.path(), follow, false), new ReadMode.Linearizable(), exchange.timeout())
+                .map(RevisionedReply::reply);
+    }
+
+    private Future<RevisionedReply> asWhole(ReadStream<Buffer> bytes) {
         return exchange.read(write.path(), new ReadMode.Linearizable())
                 .map(this::within)
                 .recover(failure -> isAbsent(failure) ? Future.succeededFuture(asNew()) : Future.failedFuture(failure))
@@ -112,6 +142,10 @@ public final class RangeWrite {
         if (range.first() > size) {
             throw HttpErrors.rangeNotSatisfiable(size);
         }
+        requireTotal(becomes);
+    }
+
+    private void requireTotal(long becomes) {
         if (!total.equals("*") && Long.parseLong(total) != becomes) {
             throw HttpErrors.invalid(
                     "Content-Range says that the file will have " + total + " bytes, but it will have " + becomes);

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.metroon.gateway.admission.HeapSize;
+import io.metroon.gateway.http.Anchors;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.PathDecoder;
 import io.metroon.gateway.http.PercentCoding;
@@ -19,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -182,7 +184,26 @@ public final class StrictJsonObject {
         return text != null ? FilePath.parse(text) : PathDecoder.decodePlain(encoded == null ? "" : encoded);
     }
 
-    /** The same; absent if both members are missing. */
+    /** A required path, with the anchor in another member if that is given. */
+    public FilePath path(String name, String anchor) {
+        return Anchors.add(path(name), text(anchor));
+    }
+
+    /** A required integer from 0 to 2^53 - 1. */
+    public long requiredCount(String name) {
+        Long value = count(name);
+        if (value == null) {
+            throw HttpErrors.invalid("\"" + name + "\" is required");
+        }
+        return value;
+    }
+
+    /** An integer from 0 to 2^53 - 1. */
+    public long count(String name, long byDefault) {
+        return Objects.requireNonNullElse(count(name), byDefault);
+    }
+
+    /** A path without an anchor; absent if both members are missing. */
     public @Nullable FilePath optionalPath(String name) {
         return has(name) || has(name + "Bytes") ? path(name) : null;
     }

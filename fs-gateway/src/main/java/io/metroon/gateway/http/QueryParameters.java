@@ -4,6 +4,7 @@ import io.metroon.namespace.model.EntryType;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * percent-decoded once, with {@code +} for a space.
  */
 public final class QueryParameters {
+    private static final Pattern DIGITS = Pattern.compile("\\d{1,16}");
     private static final QueryParameters NONE = new QueryParameters(Map.of());
 
     private final Map<String, byte[]> values;
@@ -108,6 +110,18 @@ public final class QueryParameters {
         return value;
     }
 
+    /** The value as an integer from 0 to 2^53 - 1; absent if the parameter is missing. */
+    public @Nullable Long count(String name) {
+        String text = text(name);
+        if (text == null) {
+            return null;
+        }
+        if (!DIGITS.matcher(text).matches() || Long.parseLong(text) >> 53 != 0) {
+            throw HttpErrors.invalid("query parameter \"" + name + "\" must be an integer from 0 to 2^53 - 1");
+        }
+        return Long.parseLong(text);
+    }
+
     /** The parameter {@code cursor} of a listing that is ordered by a number; 0 for the first page. */
     public long numericCursor() {
         String cursor = text("cursor");
@@ -129,7 +143,13 @@ public final class QueryParameters {
             case "file" -> EntryType.FILE;
             case "directory" -> EntryType.DIRECTORY;
             case "symlink" -> EntryType.SYMLINK;
-            default -> throw HttpErrors.invalid("\"" + name + "\" must be file, directory or symlink");
+            case "fifo" -> EntryType.FIFO;
+            case "socket" -> EntryType.SOCKET;
+            case "block-device" -> EntryType.BLOCK_DEVICE;
+            case "character-device" -> EntryType.CHARACTER_DEVICE;
+            default ->
+                throw HttpErrors.invalid("\"" + name
+                        + "\" must be file, directory, symlink, fifo, socket, block-device or character-device");
         };
     }
 }

@@ -54,6 +54,7 @@ final class AccountRoutes {
 
     List<Resource> resources() {
         return List.of(
+                Resource.at(Access.USERS, "/v1/me").reads(HttpMethod.GET, Json.MEDIA_TYPE, AccountRoutes::me),
                 Resource.at(Access.USERS, USERS)
                         .reads(HttpMethod.GET, Json.MEDIA_TYPE, AccountRoutes::users)
                         .changes(HttpMethod.POST, Json.MEDIA_TYPE, this::addUser),
@@ -67,18 +68,40 @@ final class AccountRoutes {
                         .changes(HttpMethod.DELETE, Json.MEDIA_TYPE, AccountRoutes::revokeToken));
     }
 
+    private static Future<Response> me(Exchange call) {
+        call.parameters().only(Set.of());
+        List<Query> both =
+                List.of(new Query.Account(new AccountQuery.Self()), new Query.Account(new AccountQuery.Superuser()));
+        return call.query(both).map(answer -> {
+            List<Reply.Result> results = ((Reply.Results) RestResponses.accepted(answer)).items();
+            Reply self = RestResponses.accepted(
+                    new RevisionedReply(answer.revision(), results.get(0).reply(), false));
+            return RestResponses.object(Response.OK, json -> {
+                        for (User user : ((Reply.Accounts) self).users()) {
+                            writeMembers(json, user);
+                        }
+                        json.writeBooleanField("superuser", results.get(1).reply() instanceof Reply.Done);
+                    })
+                    .at(answer);
+        });
+    }
+
+    private static void writeMembers(JsonGenerator json, User user) throws IOException {
+        json.writeStringField("name", user.name());
+        json.writeArrayFieldStart("groups");
+        for (String group : user.groups().isEmpty() ? List.of(user.name()) : user.groups()) {
+            json.writeString(group);
+        }
+        json.writeEndArray();
+    }
+
     private static Future<Response> users(Exchange call) {
         byte[] cursor = call.parameters().only(Set.of("cursor")).bytes("cursor");
         return visible(call, new AccountQuery.Visible(cursor == null ? "" : nameIn(cursor), 0), (json, accounts) -> {
             json.writeArrayFieldStart("users");
             for (User user : accounts.users()) {
                 json.writeStartObject();
-                json.writeStringField("name", user.name());
-                json.writeArrayFieldStart("groups");
-                for (String group : user.groups().isEmpty() ? List.of(user.name()) : user.groups()) {
-                    json.writeString(group);
-                }
-                json.writeEndArray();
+                writeMembers(json, user);
                 json.writeEndObject();
             }
             json.writeEndArray();

@@ -57,7 +57,10 @@ final class AttributesJson {
 
     private static @Nullable Long time(StrictJsonObject members, String name) {
         String text = members.text(name);
-        return text == null ? null : Timestamps.parse(name, text);
+        if (text == null) {
+            return null;
+        }
+        return text.equals("now") ? Attributes.NOW : Timestamps.parse(name, text);
     }
 
     private static Map<String, Setting> xattrs(StrictJsonObject members) {

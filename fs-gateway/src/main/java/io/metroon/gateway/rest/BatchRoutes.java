@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.io.SerializedString;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.metroon.gateway.admission.HeapSize;
 import io.metroon.gateway.auth.Access;
+import io.metroon.gateway.content.ContentRead;
 import io.metroon.gateway.facade.Exchange;
 import io.metroon.gateway.facade.JsonBodies;
 import io.metroon.gateway.facade.Resource;
@@ -30,6 +31,7 @@ import io.vertx.core.http.HttpMethod;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +45,11 @@ final class BatchRoutes {
     // Limits of one response: one full page of entries, or a few megabytes of content.
     private static final int ENTRIES_LISTED_MAX = FileRoutes.PAGE_ENTRIES_MAX;
     private static final int CONTENTS_READ_MAX = 100;
+    /** The namespace answers a question for data ranges with up to 1 MiB of pieces. */
+    private static final int CONTENTS_OF_RANGES = 16;
+
+    /** The most bytes of one read. */
+    static final int READ_BYTES_MAX = 64 << 10;
 
     List<Resource> resources() {
         return List.of(
@@ -51,7 +58,8 @@ final class BatchRoutes {
                         .changes(HttpMethod.POST, Json.MEDIA_TYPE, this::batch)
                         .orAs(Format.PROTOBUF.mediaType()),
                 Resource.at(Access.USERS, "/v1/transactions")
-                        .changes(HttpMethod.POST, Json.MEDIA_TYPE, this::transaction));
+                        .changes(HttpMethod.POST, Json.MEDIA_TYPE, this::transaction)
+                        .orAs(Format.PROTOBUF.mediaType()));
     }
 
     private static void requireOnlyBody(Exchange call) {
@@ -61,8 +69,9 @@ final class BatchRoutes {
 
     private Future<Response> transaction(Exchange call) {
         requireOnlyBody(call);
-        return JsonBodies.read(call)
-                .compose(body -> call.parse(body, () -> changes(call, body))
+        Format format = Format.ofRequest(call);
+        return body(call, format)
+                .compose(body -> call.parse(body, () -> changes(call, format, body))
                         .compose(changes -> {
                             call.hold(
                                     changes.stream().map(Operation.class::cast).toList());
@@ -71,10 +80,9 @@ final class BatchRoutes {
                         .map(answer -> response(Format.ofResponse(call), answer)));
     }
 
-    private static List<Command> changes(Exchange call, Buffer body) {
+    private static List<Command> changes(Exchange call, Format format, Buffer body) {
         List<Command> changes = new ArrayList<>();
-        for (Command.Keyed item :
-                listed("do", call.client(), body, call.limits().batchItemsMax())) {
+        for (Command.Keyed item : parse(call, format, "do", body)) {
             if (!(item.operation() instanceof Command change)) {
                 throw HttpErrors.invalid("operation " + changes.size() + " reads: a transaction has only changes");
             }
@@ -90,17 +98,25 @@ final class BatchRoutes {
     private Future<Response> batch(Exchange call) {
         requireOnlyBody(call);
         Format format = Format.ofRequest(call);
-        Future<Buffer> whole = format == Format.PROTOBUF ? call.metadataBody() : JsonBodies.read(call);
-        return whole.compose(body -> call.parse(body, () -> items(call, format, body))
-                .compose(items -> decide(call, items, body))
-                .map(answer -> response(Format.ofResponse(call), answer)));
+        return body(call, format)
+                .compose(body -> call.parse(body, () -> items(call, format, body))
+                        .compose(items -> decide(call, items, body).compose(answer -> withBytes(call, items, answer)))
+                        .map(answer -> response(Format.ofResponse(call), answer)));
+    }
+
+    private static Future<Buffer> body(Exchange call, Format format) {
+        return format == Format.PROTOBUF ? call.metadataBody() : JsonBodies.read(call);
+    }
+
+    private static List<Command.Keyed> parse(Exchange call, Format format, String member, Buffer body) {
+        int itemsMax = call.limits().batchItemsMax();
+        return format == Format.PROTOBUF
+                ? OperationProtobuf.parse(body.getBytes(), itemsMax, call.client())
+                : listed(member, call.client(), body, itemsMax);
     }
 
     private static List<Command.Keyed> items(Exchange call, Format format, Buffer body) {
-        int itemsMax = call.limits().batchItemsMax();
-        List<Command.Keyed> items = format == Format.PROTOBUF
-                ? OperationProtobuf.parse(body.getBytes(), itemsMax, call.client())
-                : items(call.client(), body, itemsMax);
+        List<Command.Keyed> items = parse(call, format, "operations", body);
         requireBoundedAnswer(items);
         return items;
     }
@@ -116,12 +132,55 @@ final class BatchRoutes {
         return queries.size() == items.size() ? call.query(queries) : call.execute(new Command.Batch(items), body);
     }
 
-    /** The operations of a body in JSON. */
-    static List<Command.Keyed> items(String client, Buffer body, int itemsMax) {
-        return listed("operations", client, body, itemsMax);
+    /** Turns the pieces that reads have found into bytes. */
+    private static Future<RevisionedReply> withBytes(Exchange call, List<Command.Keyed> items, RevisionedReply answer) {
+        if (!(answer.reply() instanceof Reply.Results all)) {
+            return Future.succeededFuture(answer);
+        }
+        List<Reply.Result> results = new ArrayList<>(all.items());
+        List<Future<?>> reads = new ArrayList<>();
+        for (int i = 0; i < results.size(); i++) {
+            int index = i;
+            Reply.Result result = results.get(i);
+            bytes(call, items.get(i).operation(), result.reply(), answer.revision())
+                    .ifPresent(read -> reads.add(
+                            read.map(reply -> results.set(index, new Reply.Result(reply, result.replayed())))));
+        }
+        return reads.isEmpty()
+                ? Future.succeededFuture(answer)
+                : Future.all(reads)
+                        .map(done ->
+                                new RevisionedReply(answer.revision(), new Reply.Results(results), answer.replayed()));
     }
 
-    private static List<Command.Keyed> listed(String member, String client, Buffer body, int itemsMax) {
+    private static Optional<Future<Reply>> bytes(Exchange call, Operation operation, Reply reply, long revision) {
+        if (operation instanceof Query.GetRange part
+                && part.length() <= READ_BYTES_MAX
+                && reply instanceof Reply.Range range) {
+            return Optional.of(read(
+                    call.contentOf(range, revision),
+                    part.offset(),
+                    range.extent().end()));
+        }
+        return reply instanceof Reply.Chunked file
+                        && file.stat().size() <= call.limits().contentBytesMax()
+                ? Optional.of(
+                        read(call.contentOf(file, revision), 0, file.stat().size()))
+                : Optional.empty();
+    }
+
+    /** A failure is the result of this read alone: the batch may have changed something. */
+    private static Future<Reply> read(ContentRead content, long from, long to) {
+        return content.bytes(from, (int) Math.max(0, Math.min(to, content.stat().size()) - from))
+                .<Reply>map(bytes -> new Reply.Content(content.stat(), bytes.getBytes()))
+                .otherwise(failure -> new Refusal(
+                        ErrorCode.EIO,
+                        HttpErrors.of(failure).detail(),
+                        content.stat().path()));
+    }
+
+    /** The operations in a member of a body in JSON. */
+    static List<Command.Keyed> listed(String member, String client, Buffer body, int itemsMax) {
         JsonNode operations = StrictJsonObject.parse(body, Set.of(member)).value(member);
         if (operations == null || !operations.isArray() || operations.isEmpty()) {
             throw HttpErrors.invalid("\"" + member + "\" must be an array of at least one operation");
@@ -145,6 +204,9 @@ final class BatchRoutes {
         for (Command.Keyed item : items) {
             entries += item.operation() instanceof Query.GetPage page ? page.limit() : 0;
             contents += item.operation() instanceof Query.GetContent ? 1 : 0;
+            if (item.operation() instanceof Query.GetRange range) {
+                contents += range.length() <= READ_BYTES_MAX ? 1 : CONTENTS_OF_RANGES;
+            }
         }
         if (entries > ENTRIES_LISTED_MAX) {
             throw HttpErrors.tooMany("entries listed", ENTRIES_LISTED_MAX);
@@ -191,7 +253,7 @@ final class BatchRoutes {
         json.writeEndObject();
     }
 
-    /** The refusal in a reply, if any. Content in chunks is refused too, as it can only be streamed. */
+    /** The refusal in a reply, if any. Large content is refused too, as it can only be streamed. */
     static @Nullable Refusal refusal(Reply reply) {
         if (reply instanceof Reply.Chunked chunked) {
             FilePath path = chunked.stat().path();
@@ -215,6 +277,17 @@ final class BatchRoutes {
             json.writeFieldName("stat");
             StatJson.write(json, content.stat());
             json.writeStringField("content", StatJson.base64(content.bytes()));
+        } else if (reply instanceof Reply.Range range) {
+            json.writeNumberField("status", Response.OK);
+            ContentRoutes.writeRanges(json, range);
+        } else if (reply instanceof Reply.Leases lease) {
+            json.writeNumberField("status", Response.OK);
+            json.writeFieldName("lease");
+            LeaseRoutes.write(json, LeaseRoutes.only(lease));
+        } else if (reply instanceof Reply.Conflict conflict && conflict.lock() != null) {
+            json.writeNumberField("status", Response.OK);
+            json.writeFieldName("conflict");
+            LeaseRoutes.write(json, conflict.lock());
         } else {
             json.writeNumberField("status", Response.NO_CONTENT);
         }

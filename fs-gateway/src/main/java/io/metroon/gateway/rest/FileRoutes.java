@@ -4,6 +4,7 @@ import io.metroon.gateway.auth.Access;
 import io.metroon.gateway.facade.Exchange;
 import io.metroon.gateway.facade.JsonBodies;
 import io.metroon.gateway.facade.Resource;
+import io.metroon.gateway.http.Anchors;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.Json;
 import io.metroon.gateway.http.PathDecoder;
@@ -29,10 +30,11 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/fs/PATH}: entries and their attributes. */
 final class FileRoutes {
-    private static final Set<String> STAT_PARAMETERS = Set.of("follow");
-    private static final Set<String> LIST_PARAMETERS = Set.of("list", "limit", "cursor", "glob");
-    private static final Set<String> CREATE_PARAMETERS = Set.of("type", "target", "parents", "exists");
-    private static final Set<String> DELETE_PARAMETERS = Set.of("recursive");
+    private static final Set<String> STAT_PARAMETERS = Set.of("follow", "anchor");
+    private static final Set<String> LIST_PARAMETERS = Set.of("list", "limit", "cursor", "glob", "anchor");
+    private static final Set<String> CREATE_PARAMETERS =
+            Set.of("type", "target", "parents", "exists", "major", "minor", "anchor");
+    private static final Set<String> DELETE_PARAMETERS = Set.of("recursive", "anchor");
     static final int PAGE_ENTRIES_MAX = 10_000;
     static final int PAGE_ENTRIES_DEFAULT = 1_000;
 
@@ -54,7 +56,7 @@ final class FileRoutes {
     }
 
     private Future<Response> stat(Exchange call, QueryParameters parameters) {
-        Target target = PathDecoder.decode(call.tail());
+        Target target = target(call);
         Preconditions conditions = Preconditions.of(call.headers(), false);
         Query query = new Query.GetStat(target.path(), parameters.flag("follow", true), target.mustBeDirectory());
         return call.query(query).map(answer -> stat(Format.ofResponse(call), answer, conditions));
@@ -77,7 +79,7 @@ final class FileRoutes {
     private Future<Response> list(Exchange call, QueryParameters parameters) {
         Preconditions.requireNone(call.headers(), "they apply to an entry, not to a listing");
         Query.GetPage page = new Query.GetPage(
-                PathDecoder.decode(call.tail()).path(),
+                target(call).path(),
                 parameters.integer("limit", 1, PAGE_ENTRIES_MAX, PAGE_ENTRIES_DEFAULT),
                 cursor(parameters.text("cursor")),
                 parameters.text("glob"));
@@ -96,7 +98,7 @@ final class FileRoutes {
 
     private Future<Response> create(Exchange call) {
         QueryParameters parameters = call.parameters().only(CREATE_PARAMETERS);
-        Target target = PathDecoder.decode(call.tail());
+        Target target = target(call);
         EntryType type = parameters.entryType("type");
         requireAgreement(type, target.mustBeDirectory(), parameters.has("target"));
         return change(
@@ -110,7 +112,28 @@ final class FileRoutes {
                         parameters.flag("parents", false),
                         AttributesJson.parse(body),
                         ifExists(parameters.text("exists")),
-                        condition));
+                        condition,
+                        device(type, parameters.count("major"), parameters.count("minor"))));
+    }
+
+    /** The entry that a request names, with the anchor in its query. */
+    static Target target(Exchange call) {
+        Target plain = PathDecoder.decode(call.tail());
+        return new Target(Anchors.add(plain.path(), call.parameters().text("anchor")), plain.mustBeDirectory());
+    }
+
+    /** The number of a device; 0 for other types. */
+    static long device(EntryType type, @Nullable Long major, @Nullable Long minor) {
+        if (type.isDevice() != (major != null) || type.isDevice() != (minor != null)) {
+            throw HttpErrors.invalid("\"major\" and \"minor\" are required for a device, and allowed only there");
+        }
+        if (major == null || minor == null) {
+            return 0;
+        }
+        if (major > Integer.MAX_VALUE || minor >>> Integer.SIZE != 0) {
+            throw HttpErrors.invalid("\"major\" must be less than 2^31, and \"minor\" less than 2^32");
+        }
+        return major << Integer.SIZE | minor;
     }
 
     /** Refuses a combination of type, trailing slash and target that makes no sense. */
@@ -135,7 +158,7 @@ final class FileRoutes {
 
     private Future<Response> patch(Exchange call) {
         boolean follow = call.parameters().only(STAT_PARAMETERS).flag("follow", true);
-        Target target = PathDecoder.decode(call.tail());
+        Target target = target(call);
         return change(call, target, follow, (condition, body) -> {
             if (body.length() == 0) {
                 throw HttpErrors.invalid("PATCH requires a JSON object with the attributes to change");
@@ -147,7 +170,7 @@ final class FileRoutes {
 
     private Future<Response> delete(Exchange call) {
         boolean recursive = call.parameters().only(DELETE_PARAMETERS).flag("recursive", false);
-        Target target = PathDecoder.decode(call.tail());
+        Target target = target(call);
         return call.requireNoBody()
                 .compose(none -> call.condition(target.path(), false, false))
                 .compose(condition -> {

@@ -9,64 +9,106 @@ import io.metroon.gateway.http.RequestHeaders;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
 import io.metroon.namespace.IdempotencyKey;
+import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
+import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.FilePath;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Parses an operation of a batch. */
 final class OperationJson {
-    private static final Map<String, Kind> KINDS = Map.of(
-            "create",
-            new Kind(
+    private static final Map<String, Kind> KINDS = new TreeMap<>(Map.ofEntries(
+            onPath(
+                    "create",
                     OperationJson::create,
-                    Set.of(
-                            "path",
-                            "pathBytes",
-                            "type",
-                            "target",
-                            "targetBytes",
-                            "parents",
-                            "exists",
-                            "attributes",
-                            "ifMatch",
-                            "ifNoneMatch")),
-            "write",
-            new Kind(
-                    OperationJson::write,
-                    Set.of("path", "pathBytes", "content", "attributes", "ifMatch", "ifNoneMatch")),
-            "patch",
-            new Kind(
-                    OperationJson::patch,
-                    Set.of("path", "pathBytes", "follow", "attributes", "ifMatch", "ifNoneMatch")),
-            "delete",
-            new Kind(OperationJson::delete, Set.of("path", "pathBytes", "recursive", "ifMatch", "ifNoneMatch")),
-            "rename",
-            new Kind(
-                    RenameRoute::command,
-                    Set.of("from", "fromBytes", "to", "toBytes", "mode", "fromVersion", "toVersion")),
-            "stat",
-            new Kind(OperationJson::stat, Set.of("path", "pathBytes", "follow")),
-            "list",
-            new Kind(OperationJson::list, Set.of("path", "pathBytes", "limit", "cursor", "glob")),
-            "read",
-            new Kind(OperationJson::read, Set.of("path", "pathBytes")));
+                    "type",
+                    "target",
+                    "targetBytes",
+                    "parents",
+                    "exists",
+                    "major",
+                    "minor",
+                    "attributes",
+                    "ifMatch",
+                    "ifNoneMatch"),
+            onPath("write", OperationJson::write, "content", "attributes", "ifMatch", "ifNoneMatch"),
+            onPath(
+                    "writeAt",
+                    OperationJson::writeAt,
+                    "offset",
+                    "append",
+                    "content",
+                    "attributes",
+                    "ifMatch",
+                    "ifNoneMatch"),
+            onPath("punch", OperationJson::punch, "offset", "length"),
+            onPath("patch", OperationJson::patch, "follow", "attributes", "ifMatch", "ifNoneMatch"),
+            onPath("delete", OperationJson::delete, "recursive", "ifMatch", "ifNoneMatch"),
+            onPath("stat", OperationJson::stat, "follow"),
+            onPath("list", OperationJson::list, "limit", "cursor", "glob"),
+            onPath("read", OperationJson::read, "offset", "length"),
+            onPath("ranges", OperationJson::ranges, "offset"),
+            kind("rename", NameRoutes::rename, NameRoutes.RENAME_MEMBERS),
+            kind("link", NameRoutes::link, NameRoutes.LINK_MEMBERS),
+            kind("acquire", LeaseRoutes::acquire, Set.of("label")),
+            kind(
+                    "renew",
+                    members -> new Command.Lease(new LeaseChange.Renew(members.requiredCount("lease"))),
+                    Set.of("lease")),
+            kind(
+                    "end",
+                    members -> new Command.Lease(new LeaseChange.End(members.requiredCount("lease"))),
+                    Set.of("lease")),
+            kind("open", LeaseRoutes::open, LeaseRoutes.OPEN_MEMBERS),
+            kind(
+                    "close",
+                    members -> new Command.Lease(new LeaseChange.Close(LeaseRoutes.handle(members))),
+                    Set.of("lease", "handle")),
+            kind(
+                    "lock",
+                    members -> new Command.Lease(
+                            new LeaseChange.Lock(LeaseRoutes.handle(members), LeaseRoutes.lock(members))),
+                    LeaseRoutes.LOCK_MEMBERS),
+            kind(
+                    "conflict",
+                    members -> new Query.GetConflict(LeaseRoutes.handle(members), LeaseRoutes.lock(members)),
+                    LeaseRoutes.LOCK_MEMBERS)));
 
     private record Kind(Function<StrictJsonObject, Operation> reader, Set<String> members) {}
 
     private OperationJson() {}
+
+    private static Map.Entry<String, Kind> kind(
+            String word, Function<StrictJsonObject, Operation> reader, Set<String> members) {
+        return Map.entry(word, new Kind(reader, members));
+    }
+
+    private static Map.Entry<String, Kind> onPath(
+            String word, Function<StrictJsonObject, Operation> reader, String... more) {
+        Set<String> members = new HashSet<>(List.of(more));
+        members.addAll(List.of("path", "pathBytes", "anchor"));
+        return kind(word, reader, members);
+    }
+
+    private static FilePath path(StrictJsonObject members) {
+        return members.path("path", "anchor");
+    }
 
     /** Parses an operation of a client, with its idempotency key. */
     static Command.Keyed parse(JsonNode object, String what, String client) {
         String word = object.path("op").asText();
         Kind kind = KINDS.get(word);
         if (kind == null) {
-            throw HttpErrors.invalid(
-                    what + " must have \"op\": create, write, patch, delete, rename, stat, list or read");
+            throw HttpErrors.invalid(what + " must have \"op\", one of " + String.join(", ", KINDS.keySet()));
         }
         StrictJsonObject members = StrictJsonObject.of(object, what, kind.members(), Set.of("op", "key"));
         return new Command.Keyed(kind.reader().apply(members), key(members, client));
@@ -83,30 +125,49 @@ final class OperationJson {
         byte[] target = members.bytes("target");
         FileRoutes.requireAgreement(type, false, target != null);
         return new Command.Create(
-                members.path("path"),
+                path(members),
                 type,
                 target,
                 members.flag("parents"),
                 AttributesJson.of(members.value("attributes"), "attributes"),
                 FileRoutes.ifExists(members.text("exists")),
-                condition(members, false));
+                condition(members, false),
+                FileRoutes.device(type, members.count("major"), members.count("minor")));
     }
 
-    private static Command.PutContent write(StrictJsonObject members) {
+    private static byte[] content(StrictJsonObject members) {
         JsonNode content = members.value("content");
         if (content == null) {
             throw HttpErrors.invalid("\"content\" is required");
         }
+        return StrictJsonObject.base64("content", content);
+    }
+
+    private static Command.Write writeAt(StrictJsonObject members) {
+        return new Command.Write(
+                path(members),
+                ContentRoutes.offset(members.count("offset"), members.flag("append")),
+                new Command.Data.Bytes(content(members)),
+                AttributesJson.of(members.value("attributes"), "attributes"),
+                condition(members, true));
+    }
+
+    private static Command.Write punch(StrictJsonObject members) {
+        Command.Data hole = new Command.Data.Hole(members.requiredCount("length"));
+        return new Command.Write(path(members), members.requiredCount("offset"), hole, Attributes.NONE, Condition.NONE);
+    }
+
+    private static Command.PutContent write(StrictJsonObject members) {
         return new Command.PutContent(
-                members.path("path"),
-                StrictJsonObject.base64("content", content),
+                path(members),
+                content(members),
                 AttributesJson.of(members.value("attributes"), "attributes"),
                 condition(members, true));
     }
 
     private static Command.SetAttributes patch(StrictJsonObject members) {
         return new Command.SetAttributes(
-                members.path("path"),
+                path(members),
                 members.flag("follow", true),
                 false,
                 AttributesJson.of(members.value("attributes"), "attributes"),
@@ -114,7 +175,7 @@ final class OperationJson {
     }
 
     private static Command.Delete delete(StrictJsonObject members) {
-        return new Command.Delete(members.path("path"), members.flag("recursive"), false, condition(members, false));
+        return new Command.Delete(path(members), members.flag("recursive"), false, condition(members, false));
     }
 
     private static Condition condition(StrictJsonObject members, boolean content) {
@@ -122,12 +183,12 @@ final class OperationJson {
     }
 
     private static Query.GetStat stat(StrictJsonObject members) {
-        return new Query.GetStat(members.path("path"), members.flag("follow", true), false);
+        return new Query.GetStat(path(members), members.flag("follow", true), false);
     }
 
     private static Query.GetPage list(StrictJsonObject members) {
         return new Query.GetPage(
-                members.path("path"),
+                path(members),
                 limit(members.count("limit")),
                 FileRoutes.cursor(members.text("cursor")),
                 members.text("glob"));
@@ -142,7 +203,20 @@ final class OperationJson {
         return (int) limit;
     }
 
-    private static Query.GetContent read(StrictJsonObject members) {
-        return new Query.GetContent(members.path("path"));
+    private static Query.GetRange ranges(StrictJsonObject members) {
+        return new Query.GetRange(path(members), members.count("offset", 0), ContentRoutes.TO_THE_END);
+    }
+
+    private static Operation read(StrictJsonObject members) {
+        return read(path(members), members.count("offset", 0), members.count("length"));
+    }
+
+    /** The read of a part, or without a length of the whole content. */
+    static Operation read(FilePath path, long offset, @Nullable Long length) {
+        if (length == null ? offset != 0 : length > BatchRoutes.READ_BYTES_MAX) {
+            throw HttpErrors.invalid("the read of a part needs a \"length\" of at most " + BatchRoutes.READ_BYTES_MAX
+                    + "; GET /v1/content/PATH streams more");
+        }
+        return length == null ? new Query.GetContent(path) : new Query.GetRange(path, offset, length);
     }
 }

@@ -10,15 +10,20 @@ import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.PathDecoder;
 import io.metroon.gateway.http.Preconditions;
 import io.metroon.gateway.http.RequestHeaders;
+import io.metroon.gateway.wire.AnchorMessage;
 import io.metroon.gateway.wire.AttributesMessage;
 import io.metroon.gateway.wire.BatchMessage;
 import io.metroon.gateway.wire.CreateMessage;
 import io.metroon.gateway.wire.DeleteMessage;
+import io.metroon.gateway.wire.GetContentMessage;
 import io.metroon.gateway.wire.GetPageMessage;
 import io.metroon.gateway.wire.OperationMessage;
 import io.metroon.gateway.wire.PatchMessage;
+import io.metroon.gateway.wire.PunchMessage;
 import io.metroon.gateway.wire.RenameMessage;
+import io.metroon.gateway.wire.SpecialMessage;
 import io.metroon.gateway.wire.TypeMessage;
+import io.metroon.gateway.wire.WriteAtMessage;
 import io.metroon.gateway.wire.WriteMessage;
 import io.metroon.gateway.wire.XattrMessage;
 import io.metroon.namespace.Command;
@@ -26,6 +31,7 @@ import io.metroon.namespace.Command.IfExists;
 import io.metroon.namespace.Condition;
 import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
+import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.Attributes.Setting;
 import io.metroon.namespace.model.EntryType;
@@ -106,38 +112,130 @@ final class OperationProtobuf {
     }
 
     private static Operation operation(OperationMessage message, int index) {
-        return switch (message.getOperationCase()) {
-            case CREATE -> create(message.getCreate(), index);
-            case WRITE -> write(message.getWrite(), index);
-            case PATCH -> patch(message.getPatch(), index);
-            case DELETE -> delete(message.getDelete(), index);
-            case RENAME -> rename(message.getRename(), index);
-            case STAT -> {
-                requireKnown(message.getStat(), index);
-                yield new Query.GetStat(
-                        path(message.getStat().getPath()), !message.getStat().getNoFollow(), false);
-            }
-            case LIST -> list(message.getList(), index);
-            case READ -> {
-                requireKnown(message.getRead(), index);
-                yield new Query.GetContent(path(message.getRead().getPath()));
-            }
-            default ->
+        Paths paths = new Paths(message, index);
+        Operation operation = switch (message.getOperationCase()) {
+            case CREATE -> create(message.getCreate(), paths, index);
+            case WRITE -> write(message.getWrite(), paths, index);
+            case WRITE_AT -> writeAt(message.getWriteAt(), paths, index);
+            case PUNCH -> punch(known(message.getPunch(), index), paths);
+            case PATCH -> patch(message.getPatch(), paths, index);
+            case DELETE -> delete(message.getDelete(), paths, index);
+            case RENAME -> rename(message.getRename(), paths, index);
+            case LINK ->
+                new Command.Link(
+                        paths.first(known(message.getLink(), index).getFrom()),
+                        paths.second(message.getLink().getTo()));
+            case STAT ->
+                new Query.GetStat(
+                        paths.first(known(message.getStat(), index).getPath()),
+                        !message.getStat().getNoFollow(),
+                        false);
+            case LIST -> list(message.getList(), paths, index);
+            case READ -> read(known(message.getRead(), index), paths);
+            case RANGES ->
+                new Query.GetRange(
+                        paths.first(known(message.getRanges(), index).getPath()),
+                        count("offset", message.getRanges().getOffset()),
+                        ContentRoutes.TO_THE_END);
+            case OPEN ->
+                LeaseProtobuf.open(
+                        message.getOpen(), paths.first(message.getOpen().getPath()), index);
+            case ACQUIRE, RENEW, END, CLOSE, LOCK, CONFLICT -> LeaseProtobuf.withoutPath(message, index);
+            case OPERATION_NOT_SET ->
                 throw HttpErrors.invalid("operation " + index
-                        + " must have one of create, write, patch, delete, rename, stat, list and read");
+                        + " must have one of create, write, patch, delete and the other operations");
         };
+        paths.requireAnchorsUsed();
+        return operation;
     }
 
-    private static FilePath path(ByteString bytes) {
-        return PathDecoder.ofBytes(bytes.toByteArray());
-    }
-
-    private static Command.Create create(CreateMessage message, int index) {
+    /** The message, unless it has unknown fields. */
+    static <M extends Message> M known(M message, int index) {
         requireKnown(message, index);
-        EntryType type = type(message.getType());
+        return message;
+    }
+
+    /** Gives the paths of one operation their anchors. */
+    private static final class Paths {
+        private final int index;
+        private @Nullable Anchor first;
+        private @Nullable Anchor second;
+
+        Paths(OperationMessage message, int index) {
+            this.index = index;
+            first = message.hasAnchor() ? anchor(message.getAnchor(), index) : null;
+            second = message.hasToAnchor() ? anchor(message.getToAnchor(), index) : null;
+        }
+
+        FilePath first(ByteString names) {
+            FilePath path = PathDecoder.ofBytes(names.toByteArray()).with(first);
+            first = null;
+            return path;
+        }
+
+        FilePath second(ByteString names) {
+            FilePath path = PathDecoder.ofBytes(names.toByteArray()).with(second);
+            second = null;
+            return path;
+        }
+
+        void requireAnchorsUsed() {
+            if (first != null || second != null) {
+                throw HttpErrors.invalid("operation " + index + " has an anchor for a path that it doesn't have");
+            }
+        }
+    }
+
+    private static Anchor anchor(AnchorMessage message, int index) {
+        if (known(message, index).hasInode() == message.hasHandle()
+                || (message.hasHandle() && message.getDepth() != 0)) {
+            throw HttpErrors.invalid("an anchor must have either an inode and its depth, or a handle");
+        }
+        return message.hasHandle()
+                ? LeaseProtobuf.handle(message.getHandle(), index)
+                : new Anchor.Inode(message.getDepth(), count("inode", message.getInode()));
+    }
+
+    private static Command.Write writeAt(WriteAtMessage message, Paths paths, int index) {
+        requireKnown(message, index);
+        return new Command.Write(
+                paths.first(message.getPath()),
+                message.hasOffset() ? count("offset", message.getOffset()) : Command.Write.APPEND,
+                new Command.Data.Bytes(message.getContent().toByteArray()),
+                attributes(message.hasAttributes(), message.getAttributes(), index),
+                condition(
+                        message.hasIfMatch() ? message.getIfMatch() : null,
+                        message.hasIfNoneMatch() ? message.getIfNoneMatch() : null,
+                        true));
+    }
+
+    private static Command.Write punch(PunchMessage message, Paths paths) {
+        Command.Data hole = new Command.Data.Hole(count("length", message.getLength()));
+        return new Command.Write(
+                paths.first(message.getPath()),
+                count("offset", message.getOffset()),
+                hole,
+                Attributes.NONE,
+                Condition.NONE);
+    }
+
+    private static Operation read(GetContentMessage message, Paths paths) {
+        return OperationJson.read(
+                paths.first(message.getPath()),
+                count("offset", message.getOffset()),
+                message.hasLength() ? count("length", message.getLength()) : null);
+    }
+
+    private static Command.Create create(CreateMessage message, Paths paths, int index) {
+        requireKnown(message, index);
+        EntryType type =
+                message.getSpecial() == SpecialMessage.NOT_SPECIAL ? type(message.getType()) : special(message);
+        if (message.getDevice() < 0 || (message.getDevice() != 0 && !type.isDevice())) {
+            throw HttpErrors.invalid("\"device\" is only for devices, and less than 2^63");
+        }
         FileRoutes.requireAgreement(type, false, message.hasTarget());
         return new Command.Create(
-                path(message.getPath()),
+                paths.first(message.getPath()),
                 type,
                 message.hasTarget() ? message.getTarget().toByteArray() : null,
                 message.getParents(),
@@ -146,7 +244,16 @@ final class OperationProtobuf {
                 condition(
                         message.hasIfMatch() ? message.getIfMatch() : null,
                         message.hasIfNoneMatch() ? message.getIfNoneMatch() : null,
-                        false));
+                        false),
+                message.getDevice());
+    }
+
+    private static EntryType special(CreateMessage message) {
+        if (message.getSpecial() == SpecialMessage.UNRECOGNIZED || message.getType() != TypeMessage.FILE) {
+            throw HttpErrors.invalid(
+                    "\"special\" must be FIFO, SOCKET, BLOCK_DEVICE or CHARACTER_DEVICE, with the type FILE");
+        }
+        return EntryType.valueOf(message.getSpecial().name());
     }
 
     private static EntryType type(TypeMessage type) {
@@ -162,10 +269,10 @@ final class OperationProtobuf {
         return Preconditions.of(ifMatch, ifNoneMatch, content);
     }
 
-    private static Command.PutContent write(WriteMessage message, int index) {
+    private static Command.PutContent write(WriteMessage message, Paths paths, int index) {
         requireKnown(message, index);
         return new Command.PutContent(
-                path(message.getPath()),
+                paths.first(message.getPath()),
                 message.getContent().toByteArray(),
                 attributes(message.hasAttributes(), message.getAttributes(), index),
                 condition(
@@ -174,10 +281,10 @@ final class OperationProtobuf {
                         true));
     }
 
-    private static Command.SetAttributes patch(PatchMessage message, int index) {
+    private static Command.SetAttributes patch(PatchMessage message, Paths paths, int index) {
         requireKnown(message, index);
         return new Command.SetAttributes(
-                path(message.getPath()),
+                paths.first(message.getPath()),
                 !message.getNoFollow(),
                 false,
                 attributes(message.hasAttributes(), message.getAttributes(), index),
@@ -187,10 +294,10 @@ final class OperationProtobuf {
                         false));
     }
 
-    private static Command.Delete delete(DeleteMessage message, int index) {
+    private static Command.Delete delete(DeleteMessage message, Paths paths, int index) {
         requireKnown(message, index);
         return new Command.Delete(
-                path(message.getPath()),
+                paths.first(message.getPath()),
                 message.getRecursive(),
                 false,
                 condition(
@@ -199,11 +306,11 @@ final class OperationProtobuf {
                         false));
     }
 
-    private static Command.Rename rename(RenameMessage message, int index) {
+    private static Command.Rename rename(RenameMessage message, Paths paths, int index) {
         requireKnown(message, index);
         return new Command.Rename(
-                path(message.getFrom()),
-                path(message.getTo()),
+                paths.first(message.getFrom()),
+                paths.second(message.getTo()),
                 mode(message.getMode()),
                 message.hasFromVersion() ? count("from_version", message.getFromVersion()) : null,
                 message.hasToVersion() ? count("to_version", message.getToVersion()) : null);
@@ -218,23 +325,23 @@ final class OperationProtobuf {
         };
     }
 
-    private static long count(String field, long value) {
+    static long count(String field, long value) {
         if (value >>> 53 != 0) {
             throw HttpErrors.invalid("\"" + field + "\" must be an integer from 0 to 2^53 - 1");
         }
         return value;
     }
 
-    private static Query.GetPage list(GetPageMessage message, int index) {
+    private static Query.GetPage list(GetPageMessage message, Paths paths, int index) {
         requireKnown(message, index);
         return new Query.GetPage(
-                path(message.getPath()),
+                paths.first(message.getPath()),
                 OperationJson.limit(message.hasLimit() ? Integer.toUnsignedLong(message.getLimit()) : null),
                 FileRoutes.cursor(message.hasCursor() ? message.getCursor() : null),
                 message.hasGlob() ? message.getGlob() : null);
     }
 
-    private static Attributes attributes(boolean given, AttributesMessage message, int index) {
+    static Attributes attributes(boolean given, AttributesMessage message, int index) {
         if (!given) {
             return Attributes.NONE;
         }

@@ -59,9 +59,14 @@ final class ProtobufWriter {
     }
 
     void bytes(int field, byte[] value) {
-        tag(field, WireFormat.WIRETYPE_LENGTH_DELIMITED);
-        length = varint(length, value.length);
+        announce(field, value.length);
         raw(value);
+    }
+
+    /** Begins a field of this many bytes, which must follow. */
+    void announce(int field, int count) {
+        tag(field, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+        length = varint(length, count);
     }
 
     private void raw(byte[] value) {

@@ -6,8 +6,11 @@ import io.metroon.gateway.http.Problem;
 import io.metroon.gateway.http.Response;
 import io.metroon.gateway.wire.PageMessage;
 import io.metroon.gateway.wire.ProblemMessage;
+import io.metroon.gateway.wire.RangeMessage;
+import io.metroon.gateway.wire.RangesMessage;
 import io.metroon.gateway.wire.ResultMessage;
 import io.metroon.gateway.wire.ResultsMessage;
+import io.metroon.gateway.wire.SpecialMessage;
 import io.metroon.gateway.wire.StatMessage;
 import io.metroon.gateway.wire.XattrMessage;
 import io.metroon.namespace.EntryFormat;
@@ -118,6 +121,13 @@ final class ReplyProtobuf {
         if (stat.layout() != null) {
             out.bytes(StatMessage.LAYOUT_FIELD_NUMBER, stat.layout());
         }
+        if (stat.type().isSpecial()) {
+            out.number(
+                    StatMessage.SPECIAL_FIELD_NUMBER,
+                    SpecialMessage.valueOf(stat.type().name()).getNumber());
+            out.number(StatMessage.DEVICE_FIELD_NUMBER, stat.device());
+        }
+        out.number(StatMessage.HOLE_BYTES_FIELD_NUMBER, stat.holeBytes());
     }
 
     private static int type(EntryType type) {
@@ -177,9 +187,40 @@ final class ReplyProtobuf {
             outcome(out, Response.OK, result);
             embeddedStat(out, content.stat());
             out.bytes(ResultMessage.CONTENT_FIELD_NUMBER, content.bytes());
+        } else if (result.reply() instanceof Reply.Range range) {
+            outcome(out, Response.OK, result);
+            embeddedStat(out, range.stat());
+            ranges(out, range.extent());
+        } else if (result.reply() instanceof Reply.Leases lease) {
+            outcome(out, Response.OK, result);
+            out.bytes(ResultMessage.LEASE_FIELD_NUMBER, LeaseProtobuf.bytes(LeaseRoutes.only(lease)));
+        } else if (result.reply() instanceof Reply.Conflict conflict && conflict.lock() != null) {
+            outcome(out, Response.OK, result);
+            out.bytes(ResultMessage.CONFLICT_FIELD_NUMBER, LeaseProtobuf.bytes(conflict.lock()));
         } else {
             outcome(out, Response.NO_CONTENT, result);
         }
+    }
+
+    /** The {@link ResultMessage} of a read, up to its bytes. */
+    static Buffer beforeContent(Stat stat, int length) {
+        ProtobufWriter out = new ProtobufWriter();
+        out.number(ResultMessage.STATUS_FIELD_NUMBER, Response.OK);
+        embeddedStat(out, stat);
+        out.announce(ResultMessage.CONTENT_FIELD_NUMBER, length);
+        return Buffer.buffer(out.toBytes());
+    }
+
+    private static void ranges(ProtobufWriter out, Reply.Extent extent) {
+        int start = out.begin(ResultMessage.RANGES_FIELD_NUMBER);
+        for (ContentRoutes.DataRange data : ContentRoutes.dataRanges(extent)) {
+            int one = out.begin(RangesMessage.DATA_FIELD_NUMBER);
+            out.number(RangeMessage.OFFSET_FIELD_NUMBER, data.offset());
+            out.number(RangeMessage.LENGTH_FIELD_NUMBER, data.length());
+            out.end(one);
+        }
+        out.number(RangesMessage.END_FIELD_NUMBER, extent.end());
+        out.end(start);
     }
 
     private static void outcome(ProtobufWriter out, int status, Reply.Result result) {

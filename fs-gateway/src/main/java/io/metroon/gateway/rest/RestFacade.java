@@ -2,6 +2,7 @@ package io.metroon.gateway.rest;
 
 import io.metroon.gateway.auth.Passwords;
 import io.metroon.gateway.facade.Facade;
+import io.metroon.gateway.facade.NodeInfo;
 import io.metroon.gateway.facade.Resource;
 import io.metroon.gateway.http.Bounds;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -25,6 +26,7 @@ public final class RestFacade implements Facade {
      */
     public RestFacade(
             String version,
+            NodeInfo node,
             PrometheusMeterRegistry registry,
             Passwords passwords,
             BooleanSupplier draining,
@@ -32,7 +34,9 @@ public final class RestFacade implements Facade {
         streams = new ChangeStreams(bounds, registry);
         resources.add(new FileRoutes().resource());
         resources.add(new ContentRoutes().resource());
-        resources.add(new RenameRoute().resource());
+        resources.addAll(new NameRoutes().resources());
+        resources.addAll(new LeaseRoutes().resources());
+        resources.add(new UsageRoute(node).resource());
         resources.addAll(new BatchRoutes().resources());
         resources.add(new WatchRoute(streams).resource());
         resources.add(new LockRoutes().resource());

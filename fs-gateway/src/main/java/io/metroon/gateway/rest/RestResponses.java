@@ -86,6 +86,15 @@ final class RestResponses {
         return Preconditions.validated(response, stat, as.content);
     }
 
+    /** A response with a JSON object that has these members. */
+    static Response object(int status, Json.Piece members) {
+        return Response.whole(status, Json.MEDIA_TYPE, Json.document(json -> {
+            json.writeStartObject();
+            members.writeTo(json);
+            json.writeEndObject();
+        }));
+    }
+
     /** Tells the client that it has the current state. */
     static Response notModified(Stat stat, Representation as) {
         return Preconditions.validated(Response.empty(Response.NOT_MODIFIED), stat, as.content);

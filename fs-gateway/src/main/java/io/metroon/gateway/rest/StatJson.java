@@ -9,6 +9,7 @@ import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.model.Stat.ContentState;
 import java.io.IOException;
 import java.util.Base64;
+import java.util.Locale;
 import java.util.Map;
 
 /** Writes the attributes of an entry. */
@@ -48,6 +49,17 @@ final class StatJson {
     }
 
     private static void writeOptional(JsonGenerator json, Stat stat) throws IOException {
+        if (stat.type().isSpecial()) {
+            json.writeStringField(
+                    "special", stat.type().name().toLowerCase(Locale.ROOT).replace('_', '-'));
+        }
+        if (stat.type().isDevice()) {
+            json.writeNumberField("major", stat.device() >>> Integer.SIZE);
+            json.writeNumberField("minor", Integer.toUnsignedLong((int) stat.device()));
+        }
+        if (stat.holeBytes() != 0) {
+            json.writeNumberField("holeBytes", stat.holeBytes());
+        }
         if (stat.type() == EntryType.FILE && stat.content() == ContentState.ABSENT) {
             json.writeStringField("content", "absent");
         }
@@ -79,15 +91,12 @@ final class StatJson {
         }
     }
 
+    /** Special files are files here: released clients fail on a type that they don't know. */
     static String word(EntryType type) {
         return switch (type) {
-            case FILE -> "file";
+            case FILE, FIFO, SOCKET, BLOCK_DEVICE, CHARACTER_DEVICE -> "file";
             case DIRECTORY -> "directory";
             case SYMLINK -> "symlink";
-            case FIFO -> "fifo";
-            case SOCKET -> "socket";
-            case BLOCK_DEVICE -> "block-device";
-            case CHARACTER_DEVICE -> "character-device";
         };
     }
 

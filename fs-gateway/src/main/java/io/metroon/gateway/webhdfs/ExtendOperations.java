@@ -7,24 +7,32 @@ import io.metroon.gateway.http.HeaderNames;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.Preconditions;
 import io.metroon.gateway.http.Response;
+import io.metroon.namespace.Command;
+import io.metroon.namespace.Condition;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.RevisionedReply;
+import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.ErrorCode;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.util.List;
+import java.util.Map;
 
 /**
- * APPEND and TRUNCATE. The new content reuses the chunks of the old one and becomes visible in one log entry, unless
- * the file has changed since it was read. So of two concurrent appends one is refused, and nothing is lost.
+ * APPEND and TRUNCATE, each one log entry that changes the file in place. Concurrent appends follow each other.
+ *
+ * <p>A cluster below feature level 11 gets a new content that reuses the chunks of the old one, unless the file has changed since it
+ * was read. There, of two concurrent appends one is refused.
  */
 final class ExtendOperations {
     private ExtendOperations() {}
 
     static Future<Response> append(HdfsRequest request) {
-        requireNoKey(request.call());
+        if (!request.call().writesInPlace()) {
+            requireNoKey(request.call());
+        }
         return request.isSecondStep() ? appendBytes(request) : redirect(request);
     }
 
@@ -38,10 +46,15 @@ final class ExtendOperations {
     }
 
     private static Future<Response> appendBytes(HdfsRequest request) {
-        ReadStream<Buffer> bytes = request.call().bytes();
-        return OpenOperation.read(request)
-                .compose(old -> replace(request, old, old.stat().size(), bytes))
-                .map(answer -> HdfsResponses.empty().at(answer));
+        Exchange call = request.call();
+        ReadStream<Buffer> bytes = call.bytes();
+        ContentWrite.Place end = new ContentWrite.Place(Command.Write.APPEND, false);
+        Future<RevisionedReply> appended = call.writesInPlace()
+                ? call.write(call.contentWrite(request.path(), Condition.NONE).at(end), bytes)
+                        .compose(ExtendOperations::found)
+                : OpenOperation.read(request)
+                        .compose(old -> replace(request, old, old.stat().size(), bytes));
+        return appended.map(answer -> HdfsResponses.empty().at(answer));
     }
 
     static Future<Response> truncate(HdfsRequest request) {
@@ -63,9 +76,22 @@ final class ExtendOperations {
             }
             return length == size
                     ? Future.succeededFuture(HdfsResponses.bool(true).at(old.revision()))
-                    : replace(request, old, length, nothing)
+                    : cut(request, old, length, nothing)
                             .map(answer -> HdfsResponses.bool(true).at(answer));
         });
+    }
+
+    private static Future<RevisionedReply> cut(
+            HdfsRequest request, ContentRead old, long length, ReadStream<Buffer> nothing) {
+        if (!request.call().writesInPlace()) {
+            return replace(request, old, length, nothing);
+        }
+        // The condition keeps it from extending a file that has become shorter.
+        Attributes size = new Attributes(null, null, null, null, null, length, Map.of(), null);
+        Command set = new Command.SetAttributes(request.path(), true, false, size, Preconditions.unchanged(old.stat()));
+        return request.call()
+                .execute(set, Buffer.buffer())
+                .compose(answer -> isOfChange(answer) ? changed(request) : found(answer));
     }
 
     /** Replaces a file by the beginning of its old content and the bytes sent. */
@@ -102,7 +128,8 @@ final class ExtendOperations {
     /** An idempotency key is refused, since the effect of these operations depends on the current content. */
     static void requireNoKey(Exchange call) {
         if (call.headers().contains(HeaderNames.IDEMPOTENCY_KEY)) {
-            throw HttpErrors.invalid("APPEND, TRUNCATE and CONCAT don't support Idempotency-Key");
+            throw HttpErrors.invalid(
+                    "TRUNCATE and CONCAT don't support Idempotency-Key, nor does APPEND below feature level 11");
         }
     }
 }

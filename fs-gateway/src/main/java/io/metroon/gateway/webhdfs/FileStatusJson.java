@@ -31,7 +31,10 @@ final class FileStatusJson {
     static void write(JsonGenerator json, @Nullable Name name, Stat stat) throws IOException {
         boolean directory = stat.type() == EntryType.DIRECTORY;
         writeSuffix(json, name);
-        json.writeStringField("type", stat.type().name());
+        // Hadoop has no special files.
+        json.writeStringField(
+                "type",
+                stat.type().isSpecial() ? EntryType.FILE.name() : stat.type().name());
         json.writeNumberField("length", stat.type() == EntryType.FILE ? stat.size() : 0);
         writeRights(json, stat);
         if (stat.xattrs().containsKey(AclEntries.ACCESS) || stat.xattrs().containsKey(AclEntries.DEFAULT)) {

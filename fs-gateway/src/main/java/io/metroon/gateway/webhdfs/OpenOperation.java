@@ -16,6 +16,8 @@ import io.vertx.core.Future;
  * second step, on the same node, returns the content.
  */
 final class OpenOperation {
+    private static final long SIZE_MAX = (1L << 53) - 1;
+
     private OpenOperation() {}
 
     static Future<Response> open(HdfsRequest request) {
@@ -36,9 +38,9 @@ final class OpenOperation {
                 });
     }
 
-    /** Refuses everything but files. */
+    /** Refuses everything but files. Special files count as empty ones. */
     static void requireFile(HdfsRequest request, Stat stat, long revision) {
-        if (stat.type() != EntryType.FILE) {
+        if (stat.type() != EntryType.FILE && !stat.type().isSpecial()) {
             throw notAFile(request, revision);
         }
     }
@@ -48,7 +50,10 @@ final class OpenOperation {
     }
 
     private static Future<Response> bytes(HdfsRequest request, long offset, long length) {
-        return read(request).map(content -> part(request, content, offset, length));
+        return request.call()
+                .read(request.path(), Math.min(offset, SIZE_MAX), Math.min(length, SIZE_MAX))
+                .recover(failure -> Future.failedFuture(recast(request, failure)))
+                .map(content -> part(request, content, offset, length));
     }
 
     /** Looks up the content of the requested file. */

@@ -143,6 +143,9 @@ export function Entry({ path, name, nodes, onClose, onChange }) {
   const patch = (body) => attempt(async () => setStat(await (await send("PATCH", `/v1/fs${path}?follow=false`, body)).json()));
   const rows = () => [
     stat.type === "symlink" ? ["target", stat.target ?? stat.targetBytes] : ["size", bytes(stat.size)],
+    ...(stat.special ? [["type", stat.major === undefined ? stat.special : `${stat.special} ${stat.major}:${stat.minor}`]] : []),
+    ...(stat.holeBytes ? [["in holes", bytes(stat.holeBytes)]] : []),
+    ...(stat.type !== "directory" && stat.nlink > 1 ? [["hard links", `${stat.nlink}`]] : []),
     ["access", `${stat.mode} ${stat.owner}:${stat.group}`],
     ["modified", date(stat.mtime)],
     ["inode", `${stat.inode}, version ${stat.version} of ${date(stat.ctime)}`],
@@ -153,7 +156,7 @@ export function Entry({ path, name, nodes, onClose, onChange }) {
   return h(
     Dialog,
     { title: name, onClose },
-    stat !== null && stat.type === "file" && h(Preview, { path, name, stat }),
+    stat !== null && stat.type === "file" && !stat.special && h(Preview, { path, name, stat }),
     stat !== null && dl({ class: "attributes" }, rows().flatMap(([key, value]) => [dt({ key: `${key}:` }, key), dd({ key }, value)])),
     stat !== null && h(Editor, { stat, onPatch: patch }),
     form(

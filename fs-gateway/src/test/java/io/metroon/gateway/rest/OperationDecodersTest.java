@@ -22,7 +22,7 @@ class OperationDecodersTest extends DecoderContract {
         return List.of(
                 new Decoder(
                         "a batch in JSON",
-                        body -> apply(BatchRoutes.items("client", Buffer.buffer(body), ITEMS_MAX)),
+                        body -> apply(BatchRoutes.listed("operations", "client", Buffer.buffer(body), ITEMS_MAX)),
                         REFUSALS,
                         List.of(bytes(Golden.request("batch")))),
                 new Decoder(

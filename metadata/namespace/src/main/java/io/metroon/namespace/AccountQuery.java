@@ -33,6 +33,12 @@ public sealed interface AccountQuery {
      */
     record Operator(boolean changes) implements AccountQuery {}
 
+    /** The caller's user without secrets, as {@link Reply.Accounts}; none while the cluster has no users. */
+    record Self() implements AccountQuery {}
+
+    /** Whether permissions don't apply to the caller, whatever its token is limited to: {@link Reply.Done}, else EPERM. */
+    record Superuser() implements AccountQuery {}
+
     /** Whether the caller may read metrics: {@link Reply.Done} for an {@link Operator} and for members of one group, else EPERM. */
     record Monitor() implements AccountQuery {
         /** So that a scraper needs no token of a superuser, which reads all files. */

@@ -59,7 +59,7 @@ final class ForeignPageTest {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         resources = new ArrayList<>();
         for (Facade facade : List.of(
-                new RestFacade("0.1.0-test", registry, new Passwords(), () -> false, Bounds.DEFAULT),
+                new RestFacade("0.1.0-test", node, registry, new Passwords(), () -> false, Bounds.DEFAULT),
                 ADMIN,
                 new DavFacade(node),
                 new WebHdfsFacade(node))) {

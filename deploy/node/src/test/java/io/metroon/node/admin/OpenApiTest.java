@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.metroon.gateway.Answer;
+import io.metroon.gateway.OneNode;
 import io.metroon.gateway.RunningGateway;
 import io.metroon.gateway.auth.Passwords;
 import io.metroon.gateway.facade.Facade;
@@ -82,7 +83,7 @@ final class OpenApiTest {
     private static Set<String> routesServed() {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         List<Resource> resources = new ArrayList<>(
-                new RestFacade("x", registry, new Passwords(), () -> false, Bounds.DEFAULT).resources());
+                new RestFacade("x", new OneNode(), registry, new Passwords(), () -> false, Bounds.DEFAULT).resources());
         resources.addAll(administration().resources());
         resources.addAll(audit().resources());
         Set<String> routes = new TreeSet<>();

@@ -152,6 +152,14 @@ public record Accounts(View view) {
                     ? new Refusal(ErrorCode.EACCES, "the token only reads", null)
                     : new Reply.Done();
         }
+        if (about instanceof AccountQuery.Self) {
+            User self = permissions.caller() == null ? null : user(permissions.user());
+            return new Reply.Accounts(
+                    self == null ? List.of() : List.of(self.withoutSecret()), List.of(), clockMillis, false, false);
+        }
+        if (about instanceof AccountQuery.Superuser) {
+            return permissions.isSuperuser() ? new Reply.Done() : new Refusal(ErrorCode.EPERM, "not a superuser", null);
+        }
         if (about instanceof AccountQuery.Monitor) {
             Caller caller = permissions.caller();
             return permissions.isOperator() || (caller != null && caller.isIn(AccountQuery.Monitor.GROUP))

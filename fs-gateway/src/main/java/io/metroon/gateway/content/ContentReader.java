@@ -1,0 +1,139 @@
+package io.metroon.gateway.content;
+
+import io.metroon.content.ContentStore;
+import io.metroon.gateway.admission.HeapBudget;
+import io.metroon.gateway.http.HttpErrors;
+import io.metroon.gateway.http.ProblemException;
+import io.metroon.namespace.Feature;
+import io.metroon.namespace.NamespaceService;
+import io.metroon.namespace.Query;
+import io.metroon.namespace.ReadMode;
+import io.metroon.namespace.Refusal;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.RevisionedReply;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Stat;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Looks up the content of files. Thread-safe; called on an event loop, where its futures complete. */
+public final class ContentReader {
+    private static final Duration EXTENT_TIMEOUT = Duration.ofSeconds(10);
+
+    private final NamespaceService service;
+    private final @Nullable ContentStore store;
+    private final HeapBudget budget;
+
+    /**
+     * A reader.
+     *
+     * @param store absent if there are no chunks
+     * @param budget for what is being sent
+     */
+    ContentReader(NamespaceService service, @Nullable ContentStore store, HeapBudget budget) {
+        this.service = service;
+        this.store = store;
+        this.budget = budget;
+    }
+
+    ContentReader through(NamespaceService view) {
+        return new ContentReader(view, store, budget);
+    }
+
+    /**
+     * Looks up a file; symlinks are followed. Fails with the refusal of {@link Query.GetContent}. A special file is read
+     * as an empty one, which is what clients that know no special files take it for.
+     *
+     * @param timeout how long to wait for the service
+     */
+    public Future<ContentRead> read(FilePath path, ReadMode mode, Duration timeout) {
+        return query(new Query.GetContent(path), mode, timeout)
+                .map(answer -> of(answer.reply(), answer.revision()))
+                .recover(failure -> ofSpecialFile(path, failure, timeout));
+    }
+
+    /** The same for a caller that reads only this part. It usually takes one query, and the node need not hold the state. */
+    public Future<ContentRead> read(FilePath path, long offset, long length, ReadMode mode, Duration timeout) {
+        if (service.featureLevel() < Feature.POSIX.level()) {
+            return read(path, mode, timeout);
+        }
+        return query(new Query.GetRange(path, offset, length), mode, timeout)
+                .compose(
+                        answer -> {
+                            Reply.Range range = (Reply.Range) answer.reply();
+                            boolean complete = range.extent().end()
+                                    >= Math.min(offset + length, range.stat().size());
+                            return complete
+                                    ? Future.succeededFuture(of(range, answer.revision()))
+                                    : read(path, new ReadMode.AtLeast(answer.revision()), timeout);
+                        },
+                        failure -> ofSpecialFile(path, failure, timeout));
+    }
+
+    private Future<ContentRead> ofSpecialFile(FilePath path, Throwable failure, Duration timeout) {
+        if (!(failure instanceof ProblemException refused
+                && refused.problem().code().equals(ErrorCode.EINVAL.name()))) {
+            return Future.failedFuture(failure);
+        }
+        return query(new Query.GetStat(path, true, false), new ReadMode.AtLeast(refused.revision()), timeout)
+                .compose(answer -> {
+                    Stat stat = ((Reply.Stated) answer.reply()).stat();
+                    return stat.type().isSpecial()
+                            ? Future.succeededFuture(new InlineRead(stat, answer.revision(), Buffer.buffer()))
+                            : Future.failedFuture(failure);
+                });
+    }
+
+    private Future<RevisionedReply> query(Query query, ReadMode mode, Duration timeout) {
+        return Future.fromCompletionStage(service.query(query, mode, timeout), Vertx.currentContext())
+                .map(answer -> {
+                    if (answer.reply() instanceof Refusal refusal) {
+                        throw HttpErrors.refused(refusal, answer.revision(), List.of());
+                    }
+                    return answer;
+                });
+    }
+
+    /** The content in a reply to {@link Query.GetContent}, or that part of it which is in a reply to {@link Query.GetRange}. */
+    public ContentRead of(Reply reply, long revision) {
+        if (reply instanceof Reply.Content content) {
+            return new InlineRead(content.stat(), revision, Buffer.buffer(content.bytes()));
+        } else if (reply instanceof Reply.Range range) {
+            return inPieces(
+                    range.stat(), revision, (offset, length) -> Future.succeededFuture(after(range.extent(), offset)));
+        }
+        Reply.Chunked file = (Reply.Chunked) reply;
+        ReadMode here = new ReadMode.AtLeast(revision);
+        return inPieces(
+                file.stat(),
+                revision,
+                (offset, length) -> query(
+                                new Query.GetExtent(file.number(), offset, length, revision), here, EXTENT_TIMEOUT)
+                        .map(answer -> (Reply.Extent) answer.reply()));
+    }
+
+    private static Reply.Extent after(Reply.Extent extent, long offset) {
+        if (offset >= extent.end()) {
+            throw new IllegalArgumentException("the part that was looked up ends before " + offset);
+        }
+        return new Reply.Extent(
+                extent.pieces().stream()
+                        .dropWhile(piece -> piece.end() <= offset)
+                        .toList(),
+                extent.end());
+    }
+
+    private ContentRead inPieces(Stat stat, long revision, Pieces.Source source) {
+        Context context = Vertx.currentContext();
+        Pieces.ChunkReader chunks = (chunk, offset, length) -> store == null
+                ? Future.failedFuture(HttpErrors.unsupported("this gateway has no store for large content"))
+                : Future.fromCompletionStage(store.read(chunk, offset, length), context);
+        return new ChunkedRead(stat, revision, source, chunks, budget, context);
+    }
+}

@@ -1,0 +1,132 @@
+package io.metroon.gateway.content;
+
+import io.metroon.content.ContentStore;
+import io.metroon.gateway.http.AsyncLoop;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.Piece;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Walks through the pieces of one content, which it asks the namespace for as it goes, and makes bytes of them. Offsets must not
+ * decrease. Confined to one event loop.
+ */
+final class Pieces {
+    /** Of the bytes that the namespace keeps itself, about this many are held at a time. */
+    static final int INLINE_BYTES = 128 << 10;
+
+    private final Source source;
+    private final ChunkReader chunks;
+    private final long end;
+    private List<Piece> known = List.of();
+    private long knownEnd;
+    private boolean muchInline;
+
+    /** Tells the pieces of a part of the content. */
+    interface Source {
+        Future<Reply.Extent> extent(long offset, long length);
+    }
+
+    /** Reads a part of a chunk, up to {@link ContentStore#READ_BYTES_MAX}. */
+    interface ChunkReader {
+        Future<byte[]> read(Chunk chunk, int offset, int length);
+    }
+
+    /** The slices that one chunk has at one place of the file. Small writes cut a chunk into many, which one read serves. */
+    private record Placed(Chunk chunk, long start) {}
+
+    /** A walk up to an offset. */
+    Pieces(Source source, ChunkReader chunks, long end) {
+        this.source = source;
+        this.chunks = chunks;
+        this.end = end;
+    }
+
+    /** Makes the pieces at an offset known, and drops those before it. */
+    private Future<Void> advance(long offset) {
+        if (offset < knownEnd) {
+            int passed = 0;
+            while (passed < known.size() && known.get(passed).end() <= offset) {
+                passed++;
+            }
+            known = known.subList(passed, known.size());
+            return Future.succeededFuture();
+        }
+        long length = muchInline ? Math.min(INLINE_BYTES, end - offset) : end - offset;
+        return source.extent(offset, length).compose(extent -> {
+            keep(extent);
+            return advance(offset);
+        });
+    }
+
+    private void keep(Reply.Extent extent) {
+        List<Piece> all = extent.pieces();
+        int count = 0;
+        long inline = 0;
+        for (; count < all.size() && inline < INLINE_BYTES; count++) {
+            inline += all.get(count) instanceof Piece.Bytes bytes ? bytes.length() : 0;
+        }
+        muchInline = inline >= INLINE_BYTES / 2;
+        known = List.copyOf(all.subList(0, count));
+        knownEnd = count < all.size() ? all.get(count).start() : extent.end();
+    }
+
+    /** The piece that begins at an offset or has it; absent in a hole. */
+    Future<Optional<Piece>> at(long offset) {
+        return advance(offset).map(there -> known.stream().findFirst().filter(piece -> piece.start() <= offset));
+    }
+
+    /** The bytes from an offset on, holes as zeros: at least one, and at most {@code lengthMax}. */
+    Future<byte[]> read(long offset, int lengthMax) {
+        return advance(offset).compose(there -> {
+            long to = Math.min(offset + Math.min(lengthMax, ContentStore.READ_BYTES_MAX), Math.min(knownEnd, end));
+            List<Piece> parts = known.stream()
+                    .takeWhile(piece -> piece.start() < to)
+                    .map(piece -> piece.within(offset, to))
+                    .toList();
+            return assemble(parts, offset, (int) (to - offset));
+        });
+    }
+
+    private Future<byte[]> assemble(List<Piece> parts, long offset, int length) {
+        if (parts.size() == 1 && parts.get(0) instanceof Piece.Slice all && all.length() == length) {
+            return chunks.read(all.chunk(), all.chunkOffset(), length);
+        }
+        byte[] bytes = new byte[length];
+        Map<Placed, List<Piece.Slice>> slices = new LinkedHashMap<>();
+        for (Piece part : parts) {
+            if (part instanceof Piece.Slice slice) {
+                Placed place = new Placed(slice.chunk(), slice.start() - slice.chunkOffset());
+                slices.computeIfAbsent(place, first -> new ArrayList<>()).add(slice);
+            } else {
+                System.arraycopy(((Piece.Bytes) part).bytes(), 0, bytes, (int) (part.start() - offset), part.length());
+            }
+        }
+        Iterator<List<Piece.Slice>> rest = slices.values().iterator();
+        return AsyncLoop.whileTrue(() ->
+                        rest.hasNext() ? copy(rest.next(), bytes, offset).map(true) : Future.succeededFuture(false))
+                .map(bytes);
+    }
+
+    private Future<Void> copy(List<Piece.Slice> slices, byte[] into, long offset) {
+        Piece.Slice first = slices.get(0);
+        int span = (int) (slices.get(slices.size() - 1).end() - first.start());
+        return chunks.read(first.chunk(), first.chunkOffset(), span).map(read -> {
+            for (Piece.Slice slice : slices) {
+                System.arraycopy(
+                        read,
+                        (int) (slice.start() - first.start()),
+                        into,
+                        (int) (slice.start() - offset),
+                        slice.length());
+            }
+            return null;
+        });
+    }
+}
