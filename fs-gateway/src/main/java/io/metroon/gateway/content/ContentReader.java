@@ -81,7 +81,10 @@ public final class ContentReader {
                 && refused.problem().code().equals(ErrorCode.EINVAL.name()))) {
             return Future.failedFuture(failure);
         }
-        return query(new Query.GetStat(path, true, false), new ReadMode.AtLeast(refused.revision()), timeout)
+        return query(
+                        new Query.GetStat(path, true, false),
+                        new ReadMode.AtLeast(HttpErrors.revisionOf(failure)),
+                        timeout)
                 .compose(answer -> {
                     Stat stat = ((Reply.Stated) answer.reply()).stat();
                     return stat.type().isSpecial()
