@@ -11,7 +11,7 @@
   <dependencies>
     <dependency>
       <groupId>io.metroon</groupId>
-      <artifactId>metroon-client</artifactId>
+      <artifactId>metroon-files</artifactId>
     </dependency>
     <!-- Java 17 can't call mount(2), or read a descriptor that it has not opened. -->
     <dependency>

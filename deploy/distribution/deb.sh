@@ -31,7 +31,9 @@ for part in lib conf monitoring; do
     done
 done
 file 755 "$1/bin/metroon" usr/share/metroon/bin/metroon
-mkdir -p "$root/usr/bin"
+file 755 "$here/mount.metroon" usr/share/metroon/bin/mount.metroon
+mkdir -p "$root/usr/bin" "$root/usr/sbin"
+ln -s ../share/metroon/bin/mount.metroon "$root/usr/sbin/mount.metroon"
 ln -s ../share/metroon/bin/metroon "$root/usr/bin/metroon"
 # node.yaml is not in the package: an upgrade would offer to replace the settings of the node by the sample.
 mkdir -p "$root/etc/metroon"

@@ -53,9 +53,9 @@ class MountTest {
     }
 
     @Test
-    void mountWithoutWebdavOption_isAUsageError() {
-        assertThat(metroon.run("mount", "/", directory.toString())).isEqualTo(ExitCode.USAGE);
-        assertThat(metroon.err()).contains("--webdav");
+    void webdavWithAnOptionOfTheOwnMount_isAUsageError() {
+        assertThat(mount("--read-only", "/", directory.toString())).isEqualTo(ExitCode.USAGE);
+        assertThat(metroon.err()).contains("--webdav takes none of --read-only");
     }
 
     @Test

@@ -113,6 +113,11 @@ public final class ClusterOptions {
         return builder().discovery(false).timeout(timeout(seconds)).build();
     }
 
+    /** As {@link #builder()}, with another default for {@code --timeout}. */
+    public MetroonClient.Builder builder(int seconds) {
+        return builder().timeout(timeout(seconds));
+    }
+
     private Duration timeout(int seconds) {
         return Duration.ofSeconds(timeoutSeconds == null ? seconds : timeoutSeconds);
     }

@@ -30,6 +30,13 @@ final class MountTable {
                 .reduce((lower, upper) -> upper);
     }
 
+    /** The real path. Resolves only the parent, because access to a mount whose server is down would block. */
+    static Path place(Path directory) throws IOException {
+        Path absolute = directory.toAbsolutePath().normalize();
+        Path parent = absolute.getParent();
+        return parent == null ? absolute : parent.toRealPath().resolve(absolute.getFileName());
+    }
+
     private static String plain(String field) {
         return OCTAL.matcher(field)
                 .replaceAll(octal -> java.util.regex.Matcher.quoteReplacement(

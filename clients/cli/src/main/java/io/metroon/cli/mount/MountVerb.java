@@ -5,26 +5,33 @@ import io.metroon.cli.console.Output;
 import io.metroon.cli.console.Terminal;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
+import io.metroon.fuse.Mount;
+import io.metroon.fuse.kernel.MountPoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code mount}. */
 @Command(
         name = "mount",
         description = {
             "Mount a directory of the namespace on this machine.",
-            "Uses davfs2, or rclone for a read-only mount. docs/mounting.md says what each can do."
+            "Without a majority, programs wait for --timeout, 120 s by default, and then get EIO. docs/mounting.md says"
+ + " what differs from a local disk."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class MountVerb implements Callable<Integer> {
@@ -48,6 +55,8 @@ public final class MountVerb implements Callable<Integer> {
         }
     }
 
+    private static final int WAIT_SECONDS = 120;
+
     private final Terminal terminal;
 
     @Mixin
@@ -56,17 +65,19 @@ public final class MountVerb implements Callable<Integer> {
     @Mixin
     private Output print;
 
-    @Option(
-            names = "--webdav",
-            required = true,
-            description = "Mount through WebDAV. Required: there is no other way yet.")
-    @SuppressWarnings("UnusedVariable") // picocli asks for it
+    @Mixin
+    private FuseOptions fuse;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Option(names = "--webdav", description = "Mount through WebDAV instead, with davfs2, or with rclone for reading.")
     private boolean webdav;
 
     @Option(
             names = "--with",
             paramLabel = "PROGRAM",
-            description = "Program to mount with: ${COMPLETION-CANDIDATES}. Default: the first that works here.")
+            description = "Program to mount WebDAV with: ${COMPLETION-CANDIDATES}. Default: the first that works here.")
     private @Nullable With with;
 
     @Parameters(index = "0", paramLabel = "PATH", description = "A directory of the namespace.")
@@ -80,30 +91,76 @@ public final class MountVerb implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, InterruptedException {
+        boolean throughWebDav = webdav || with != null;
+        if (throughWebDav && fuse.areGiven()) {
+            throw new ParameterException(spec.commandLine(), "--webdav takes none of --read-only, --foreground, --read, --allow-other and --options");
+        }
         if (cluster.hasPassword()) {
             throw new IOException("a mount needs a token instead of a password: \"metroon token create --path " + path
                     + " > FILE\", then --token-file FILE");
         }
         MountSupport machine = MountSupport.here(terminal.environment());
+        if (machine.lacks().isPresent()) {
+            throw new IOException(machine.lacks().get());
+        }
+        return throughWebDav ? mountWebDav(machine) : mountFuse(machine);
+    }
+
+    private int mountFuse(MountSupport machine) throws IOException, InterruptedException {
+        if (MountPoint.missing().isPresent()) {
+            throw new IOException(MountPoint.missing().get());
+        }
+        MountPoint former = new MountPoint(MountTable.place(directory));
+        if (MountTable.typeAt(former.directory()).equals(Optional.of(MountPoint.TYPE)) && former.isAbandoned()) {
+            former.unmount(true);
+        }
+        Path target = emptyDirectory();
+        MountProcess process = new MountProcess(new MountPoint(target), MountState.of(terminal.home(), target).toAbsolutePath());
+        if (!fuse.isForeground()) {
+            int code = process.startInBackground(terminal, machine, spec.commandLine().getParseResult().originalArgs());
+            if (code == 0) {
+                tell(target, "fuse", cluster.listener(), "");
+            }
+            return code;
+        }
+        String node = cluster.listener();
+        // Nothing that the mount does when a future completes can block, so the answer goes straight to its thread.
+        try (MetroonClient client = cluster.builder(WAIT_SECONDS).readMode(fuse.readMode()).executor(Runnable::run).build()) {
+            Mount.Settings settings = new Mount.Settings(
+                    path, target, fuse.flags(), label(target), Runtime.getRuntime().maxMemory(), new MountLog(terminal.err(), process.log()));
+            process.serve(Mount.start(client, settings), terminal, () -> tell(target, "fuse", node, ""));
+        }
+        return 0;
+    }
+
+    /** The machine, the directory and the process. */
+    private static String label(Path target) throws IOException {
+        String host = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+        String place = target.toString().replaceAll("[^ -~]", "?");
+        return host + ":" + place.substring(Math.max(0, place.length() - 100)) + " pid " + ProcessHandle.current().pid();
+    }
+
+    private int mountWebDav(MountSupport machine) throws IOException {
         MountDriver driver = driver(machine);
         Path target = emptyDirectory();
         String node = node();
         mount(machine, driver, node + "/dav" + path.encoded(), target);
-        print.json(json -> json.put("path", path.encoded())
-                .put("directory", target.toString())
-                .put("with", driver.name())
-                .put("node", node));
-        print.line(path + " is mounted at " + target + " by " + driver.name() + ", through " + node);
-        driver.caution().ifPresent(print::line);
-        print.line("Show: findmnt " + target + "    Unmount: metroon unmount " + target);
+        tell(target, driver.name(), node, " by " + driver.name() + ", through " + node + driver.caution().map(text -> "\n" + text).orElse(""));
         return 0;
     }
 
+    private void tell(Path target, String program, String node, String more) {
+        print.json(json -> json.put("path", path.encoded())
+                .put("directory", target.toString())
+                .put("with", program)
+                .put("node", node));
+        print.line(path + " is mounted at " + target + more);
+        print.line("Show: findmnt " + target + "    Unmount: metroon unmount " + target);
+        print.out().flush();
+    }
+
     private MountDriver driver(MountSupport machine) throws IOException {
-        if (machine.lacks().isPresent()) {
-            throw new IOException(machine.lacks().get());
-        }
         List<MountDriver> wanted =
                 with == null ? Arrays.stream(With.values()).map(With::driver).toList() : List.of(with.driver());
         for (MountDriver driver : wanted) {

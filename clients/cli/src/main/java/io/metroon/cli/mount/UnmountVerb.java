@@ -3,6 +3,7 @@ package io.metroon.cli.mount;
 import io.metroon.cli.console.LocalTrees;
 import io.metroon.cli.console.Output;
 import io.metroon.cli.console.Terminal;
+import io.metroon.fuse.kernel.MountPoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,25 +36,26 @@ public final class UnmountVerb implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Path target = place();
+        Path target = MountTable.place(directory);
         String type =
                 MountTable.typeAt(target).orElseThrow(() -> new IOException(target + ": nothing is mounted there"));
         Path state = MountState.of(terminal.home(), target);
+        if (type.equals(MountPoint.TYPE)) {
+            new MountProcess(new MountPoint(target), state).unmount();
+        } else {
+            unmountWebDav(target, type, state);
+        }
+        print.json(json -> json.put("directory", target.toString()));
+        print.line(target + " is unmounted");
+        return 0;
+    }
+
+    private static void unmountWebDav(Path target, String type, Path state) throws IOException {
         if (!Files.isDirectory(state)) {
             throw new IOException(target + ": \"metroon mount\" did not mount it; use \"umount\"");
         }
         MountDriver driver = type.equals("fuse.rclone") ? new Rclone() : new Davfs2();
         ExternalProgram.run(driver.unmount(target), Map.of(), state.resolve("output"));
         LocalTrees.delete(state);
-        print.json(json -> json.put("directory", target.toString()));
-        print.line(target + " is unmounted");
-        return 0;
-    }
-
-    /** The real path. Resolves only the parent, because access to a mount whose server is down would block. */
-    private Path place() throws IOException {
-        Path absolute = directory.toAbsolutePath().normalize();
-        Path parent = absolute.getParent();
-        return parent == null ? absolute : parent.toRealPath().resolve(absolute.getFileName());
     }
 }

@@ -1,4 +1,4 @@
-/** {@code mount} and {@code unmount}: mounts the namespace on this machine with davfs2 or rclone. */
+/** {@code mount} and {@code unmount}: mounts the namespace on this machine, by itself or with davfs2 or rclone. */
 @NullMarked
 package io.metroon.cli.mount;
 

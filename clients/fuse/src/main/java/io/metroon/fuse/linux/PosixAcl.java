@@ -154,6 +154,22 @@ public record PosixAcl(List<Entry> entries) {
         return out.array();
     }
 
+    /** Whether a user who is not the owner has all these rights. */
+    public boolean allowsOther(String user, List<String> groups, String owningGroup, int rights) {
+        List<Entry> matching = entries.stream()
+                .filter(entry -> entry.tag == Tag.USER && entry.name.equals(user))
+                .toList();
+        if (matching.isEmpty()) {
+            matching = entries.stream()
+                    .filter(entry -> (entry.tag == Tag.GROUP && groups.contains(entry.name))
+                            || (entry.tag == Tag.OWNING_GROUP && groups.contains(owningGroup)))
+                    .toList();
+        }
+        return matching.isEmpty()
+                ? (of(Tag.OTHER) & rights) == rights
+                : matching.stream().anyMatch(entry -> (entry.rights & of(Tag.MASK) & rights) == rights);
+    }
+
     /** Whether a mode says as much. */
     public boolean isMinimal() {
         return entries.stream().noneMatch(entry -> entry.tag == Tag.MASK);

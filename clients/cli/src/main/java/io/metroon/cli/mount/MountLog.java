@@ -1,0 +1,50 @@
+package io.metroon.cli.mount;
+
+import io.metroon.client.MetroonException;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.function.BiConsumer;
+
+/** Says on standard error why programs get EIO, once a second at most. */
+final class MountLog implements BiConsumer<String, Throwable> {
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final long BYTES_MAX = 1 << 20;
+
+    private final PrintStream err;
+    private final Path file;
+    private long lastNanos = System.nanoTime() - PAUSE.toNanos();
+    private long skipped;
+
+    /** The file is where standard error goes in the background. It is emptied when it is full. */
+    MountLog(PrintStream err, Path file) {
+        this.err = err;
+        this.file = file;
+    }
+
+    @Override
+    public synchronized void accept(String what, Throwable failure) {
+        if (System.nanoTime() - lastNanos < PAUSE.toNanos()) {
+            skipped++;
+            return;
+        }
+        lastNanos = System.nanoTime();
+        if (file.toFile().length() > BYTES_MAX) {
+            try {
+                Files.write(file, new byte[0]);
+            } catch (IOException unwritable) {
+                return;
+            }
+        }
+        err.println(Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + what + " failed: " + failure.getMessage()
+                + (skipped == 0 ? "" : " (after " + skipped + " failures that are not shown)"));
+        skipped = 0;
+        if (!(failure instanceof MetroonException)) {
+            failure.printStackTrace(err);
+        }
+    }
+}

@@ -1,0 +1,138 @@
+package io.metroon.cli.mount;
+
+import io.metroon.cli.console.ExitCode;
+import io.metroon.cli.console.Terminal;
+import io.metroon.fuse.Mount;
+import io.metroon.fuse.kernel.MountPoint;
+import java.io.File;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * The process that serves a mount. Its state directory has the file {@code pid}, which it writes when the mount is ready
+ * and holds locked until it has sent everything, and in the background its output in {@code log}.
+ *
+ * @param state see {@link MountState}
+ */
+record MountProcess(MountPoint point, Path state) {
+    private static final long POLL_MILLIS = 20;
+
+    Path log() {
+        return state.resolve("log");
+    }
+
+    private Path pid() {
+        return state.resolve("pid");
+    }
+
+    /**
+     * Runs this command again in the foreground of another process, and waits until that has mounted or ended.
+     *
+     * @return its exit code, after its output was shown; 0 if it has mounted
+     */
+    int startInBackground(Terminal terminal, MountSupport machine, List<String> arguments)
+            throws IOException, InterruptedException {
+        String launcher = System.getProperty("metroon.launcher", "");
+        if (launcher.isEmpty()) {
+            throw new IOException("can't find the launcher: run \"metroon mount\", or add --foreground");
+        }
+        List<String> command = new ArrayList<>();
+        // Out of reach of the terminal's signals. A child of Java leads no group, so setsid doesn't fork.
+        machine.program("setsid").ifPresent(setsid -> command.add(setsid.toString()));
+        command.addAll(List.of(launcher, "mount", "--foreground"));
+        command.addAll(arguments.subList(1, arguments.size()));
+        Files.createDirectories(state);
+        Files.deleteIfExists(pid());
+        Files.deleteIfExists(log());
+        Process process = new ProcessBuilder(command)
+                .redirectInput(new File("/dev/null"))
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(ProcessBuilder.Redirect.appendTo(log().toFile()))
+                .start();
+        while (pid().toFile().length() == 0) {
+            if (process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+                terminal.err().writeBytes(Files.exists(log()) ? Files.readAllBytes(log()) : new byte[0]);
+                Files.deleteIfExists(log());
+                tidy();
+                return process.exitValue() == 0 ? ExitCode.REFUSED : process.exitValue();
+            }
+        }
+        return ExitCode.DONE;
+    }
+
+    /** Serves a mount in this process until it is unmounted, or the process is told to end. */
+    void serve(Mount mount, Terminal terminal, Runnable ready) throws IOException {
+        AtomicBoolean ended = new AtomicBoolean();
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+            if (!ended.get()) {
+                stop(mount, terminal);
+            }
+        }));
+        Files.createDirectories(state);
+        Files.deleteIfExists(pid());
+        try (FileChannel file = FileChannel.open(pid(), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            var unused = file.lock();
+            MountPoint.leaveWorkingDirectory();
+            file.write(StandardCharsets.US_ASCII.encode(ProcessHandle.current().pid() + "\n"));
+            ready.run();
+            mount.awaitEnd();
+            ended.set(true);
+            tidyIfLast();
+        }
+    }
+
+    private void stop(Mount mount, Terminal terminal) {
+        try {
+            if (!mount.isUnmounted() && MountTable.typeAt(point.directory()).isPresent()) {
+                point.unmount(true);
+            }
+            mount.close();
+            tidyIfLast();
+        } catch (IOException failed) {
+            terminal.err().println("metroon: " + failed.getMessage());
+        }
+    }
+
+    /** After a lazy unmount, the state may be that of a later mount. */
+    private void tidyIfLast() throws IOException {
+        if (MountTable.typeAt(point.directory()).isEmpty()) {
+            Files.deleteIfExists(pid());
+            tidy();
+        }
+    }
+
+    /** Leaves a log that has something to say. */
+    private void tidy() throws IOException {
+        if (log().toFile().length() == 0) {
+            Files.deleteIfExists(log());
+            // It stays if a WebDAV mount has left files in it.
+            boolean unused = state.toFile().delete();
+        }
+    }
+
+    /** Unmounts, and waits until the process has ended its lease, if it is one of this user. */
+    void unmount() throws IOException {
+        FileChannel file;
+        try {
+            file = FileChannel.open(pid(), StandardOpenOption.WRITE);
+        } catch (NoSuchFileException ofAnother) {
+            point.unmount(false);
+            return;
+        }
+        try (file) {
+            // Nothing can work in a mount whose process is dead, so programs that are still in it don't count.
+            point.unmount(file.tryLock(0, 1, false) != null);
+            var unused = file.lock(1, 1, false);
+        }
+        tidyIfLast();
+    }
+}

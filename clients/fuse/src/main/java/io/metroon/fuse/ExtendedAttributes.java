@@ -1,0 +1,121 @@
+package io.metroon.fuse;
+
+import io.metroon.client.Attributes;
+import io.metroon.client.Octets;
+import io.metroon.client.Stat;
+import io.metroon.fuse.kernel.Caller;
+import io.metroon.fuse.kernel.Errno;
+import io.metroon.fuse.kernel.ErrnoException;
+import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.linux.PosixAcl;
+import io.metroon.fuse.linux.PosixAcl.Use;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** The attributes in {@code user.}, {@code trusted.} and {@code security.}, and access control lists in the form of Linux. */
+record ExtendedAttributes(Cache cache, Remote remote, Inodes inodes) implements Operations.Xattrs {
+    private static final int XATTR_CREATE = 1;
+    private static final int XATTR_REPLACE = 2;
+    private static final int SPECIAL_BITS = 07000;
+
+    @Override
+    public byte[] get(long node, byte[] name) {
+        String stored = stored(name);
+        Octets value = remote.stat(cache.node(node)).xattrs().get(stored);
+        if (value == null) {
+            throw Errno.ENODATA.exception();
+        }
+        return acl(stored).isEmpty()
+                ? value.toBytes()
+                : PosixAcl.ofText(value).orElseThrow(Errno.ENODATA::exception).linux(inodes.owners()::id, unknown -> {});
+    }
+
+    @Override
+    public byte[] names(Caller caller, long node) {
+        return remote.stat(cache.node(node)).xattrs().keySet().stream()
+                .filter(name -> (isPlain(name) && (caller.uid() == 0 || !name.startsWith("trusted.")))
+                        || acl(name).isPresent())
+                .map(name -> acl(name).map(use -> use.inLinux).orElse(name) + '\0')
+                .sorted()
+                .collect(Collectors.joining())
+                .getBytes(StandardCharsets.UTF_8);
+    }
+
+    @Override
+    public void set(long id, byte[] name, byte[] value, int flags, boolean clearsSetGroupId) {
+        Node node = inodes.writable(id);
+        String stored = stored(name);
+        Attributes wanted = Attributes.NONE.xattr(stored, Octets.of(value));
+        if (acl(stored).isPresent()) {
+            PosixAcl list = list(value);
+            wanted = Attributes.NONE.xattr(stored, list.text());
+            if (clearsSetGroupId && stored.equals(Use.ACCESS.inNamespace)) {
+                wanted = wanted.mode((remote.stat(node).mode() & SPECIAL_BITS & ~Stats.SET_GROUP) | list.mode());
+            }
+        } else if (flags != 0) {
+            boolean exists = remote.refresh(node).xattrs().containsKey(stored);
+            if ((flags & (exists ? XATTR_CREATE : XATTR_REPLACE)) != 0) {
+                throw (exists ? Errno.EEXIST : Errno.ENODATA).exception();
+            }
+        }
+        try {
+            inodes.set(node, wanted);
+        } catch (ErrnoException refused) {
+            // E2BIG is for one value, which the kernel has checked.
+            throw refused.errno() == Errno.E2BIG ? Errno.ENOSPC.exception() : refused;
+        }
+    }
+
+    @Override
+    public void remove(long id, byte[] name) {
+        Node node = inodes.writable(id);
+        String stored = stored(name);
+        Stat stat = remote.stat(node);
+        if (stat.xattrs().containsKey(stored)) {
+            Attributes wanted = Attributes.NONE.removeXattr(stored);
+            // Linux leaves the mask as the group's bits, and the namespace would not.
+            inodes.set(node, stored.equals(Use.ACCESS.inNamespace) ? wanted.mode(stat.mode()) : wanted);
+        } else if (acl(stored).isEmpty()) {
+            throw Errno.ENODATA.exception();
+        }
+    }
+
+    private PosixAcl list(byte[] value) {
+        try {
+            return PosixAcl.ofLinux(value, inodes.owners()::name);
+        } catch (IOException malformed) {
+            throw Errno.EINVAL.exception();
+        }
+    }
+
+    /** The name that the namespace has for an attribute. */
+    private static String stored(byte[] bytes) {
+        Octets octets = Octets.of(bytes);
+        String name = octets.toString();
+        for (Use use : Use.values()) {
+            if (use.inLinux.equals(name)) {
+                return use.inNamespace;
+            }
+        }
+        if (!isPlain(name)) {
+            throw Errno.EOPNOTSUPP.exception();
+        }
+        if (!octets.isUtf8() || name.indexOf('.') == name.length() - 1) {
+            throw Errno.EINVAL.exception();
+        }
+        return name;
+    }
+
+    private static boolean isPlain(String name) {
+        return name.startsWith("user.") || name.startsWith("trusted.") || name.startsWith("security.");
+    }
+
+    private static Optional<Use> acl(String stored) {
+        return Arrays.stream(Use.values())
+                .filter(use -> use.inNamespace.equals(stored))
+                .findAny();
+    }
+}

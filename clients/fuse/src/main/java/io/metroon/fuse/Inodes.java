@@ -1,0 +1,156 @@
+package io.metroon.fuse;
+
+import io.metroon.client.Attributes;
+import io.metroon.client.EntryType;
+import io.metroon.client.Operation;
+import io.metroon.client.Precondition;
+import io.metroon.client.Stat;
+import io.metroon.fuse.Cache.Found;
+import io.metroon.fuse.Cache.Ticket;
+import io.metroon.fuse.kernel.Caller;
+import io.metroon.fuse.kernel.Errno;
+import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.kernel.Operations.Changes;
+import io.metroon.fuse.kernel.Operations.Entry;
+import io.metroon.fuse.kernel.Operations.Status;
+import java.time.Instant;
+
+/** Shows the attributes of nodes to the kernel, and changes them. */
+record Inodes(Cache cache, Remote remote, Owners owners) {
+    static final long SIZE_MAX = (1L << 53) - 1;
+
+    /** The feed ends what the kernel caches. This limit is for the rare reply that overtakes it. */
+    private static final int TRUSTED_SECONDS = 60;
+
+    private static final int SNAPSHOT_SECONDS = 1;
+    private static final String CAPABILITY = "security.capability";
+    private static final int BLOCK_BYTES = 512;
+
+    /** The namespace keeps nanoseconds in 64 bits. Like a local file system, the mount moves other times into its range. */
+    private static final long SECONDS_MAX = Long.MAX_VALUE / 1_000_000_000 - 1;
+
+    /** A node that a request is about to change. */
+    Node writable(long id) {
+        Node node = cache.node(id);
+        if (!node.isLive()) {
+            throw Errno.EROFS.exception();
+        }
+        return node;
+    }
+
+    Entry entry(Found found) {
+        Node node = found.node();
+        return new Entry(
+                node.id, status(node, remote.merged(node, found.stat()), found.fresh()), seconds(node, found.trusted()));
+    }
+
+    Status status(Node node, Stat stat) {
+        return status(node, stat, cache.isFresh(node) && stat.version() >= node.stat.version());
+    }
+
+    private Status status(Node node, Stat stat, boolean fresh) {
+        long stored = Math.max(0, stat.size() - stat.holeBytes());
+        return new Status(
+                node.shown(node.inode),
+                stat.size(),
+                (stored + BLOCK_BYTES - 1) / BLOCK_BYTES,
+                stat.atime(),
+                stat.mtime(),
+                stat.ctime(),
+                Stats.typeBits(stat.type()) | stat.mode(),
+                stat.nlink(),
+                owners.idOrNobody(true, stat.owner()),
+                owners.idOrNobody(false, stat.group()),
+                Stats.kernelDevice(stat.device()),
+                seconds(node, fresh));
+    }
+
+    private static int seconds(Node node, boolean trusted) {
+        return trusted ? TRUSTED_SECONDS : node.isLive() ? 0 : SNAPSHOT_SECONDS;
+    }
+
+    Status change(Caller caller, Node node, Changes changes) {
+        Attributes wanted = Attributes.NONE;
+        if (changes.uid() != null) {
+            wanted = wanted.owner(owners.name(true, changes.uid()));
+        }
+        if (changes.gid() != null) {
+            wanted = wanted.group(owners.name(false, changes.gid()));
+        }
+        if (changes.atime() != null) {
+            wanted = wanted.atime(time(changes.atime()));
+        }
+        if (changes.mtime() != null) {
+            wanted = wanted.mtime(time(changes.mtime()));
+        }
+        if (changes.size() != null) {
+            requireSize(changes.size(), 0);
+            wanted = wanted.size(changes.size());
+        }
+        if (changes.mode() != null) {
+            wanted = wanted.mode(changes.mode() & Stats.PERMISSIONS);
+        } else if (!node.stat.isDirectory()) {
+            wanted = withoutPrivileges(caller, node, changes, wanted);
+        }
+        return status(node, set(node, wanted));
+    }
+
+    private Attributes withoutPrivileges(Caller caller, Node node, Changes changes, Attributes wanted) {
+        // A request without changes is chown(2) with two ids of -1, or comes before a change of the content.
+        boolean empty = wanted.equals(Attributes.NONE);
+        if (!empty && changes.size() == null && changes.uid() == null && changes.gid() == null) {
+            return wanted;
+        }
+        Stat stat = remote.stat(node);
+        boolean mayClear = caller.uid() == 0 || caller.uid() == owners.idOrNobody(true, stat.owner()) || node.writers > 0;
+        if (empty && !mayClear && owners.clearsSetId() && owners.withoutSetId(caller, stat) != stat.mode()) {
+            throw Errno.EPERM.exception();
+        }
+        return withoutPrivileges(caller, stat, changes.clearsSetId() || (empty && mayClear), wanted);
+    }
+
+    /** Adds what a write or a new owner must take from a file: its capabilities, and perhaps its set-ID bits. */
+    Attributes withoutPrivileges(Caller caller, Stat stat, boolean clearsSetId, Attributes wanted) {
+        if (!owners.clearsSetId()) {
+            return wanted;
+        }
+        int mode = clearsSetId ? owners.withoutSetId(caller, stat) : stat.mode();
+        Attributes all = mode == stat.mode() ? wanted : wanted.mode(mode);
+        return stat.xattrs().containsKey(CAPABILITY) ? all.removeXattr(CAPABILITY) : all;
+    }
+
+    /** Changes attributes, and returns all. */
+    Stat set(Node node, Attributes wanted) {
+        return remote.changing(() -> {
+            Ticket ticket = cache.ticket();
+            Stat stat = remote.atFile(node, path -> {
+                if (node.stat.type() != EntryType.FILE) {
+                    return remote.client
+                            .execute(new Operation.SetAttributes(path, false, wanted, Precondition.NONE))
+                            .entry();
+                }
+                if (!owners.servesManyUsers() && (wanted.mode() != null || wanted.group() != null)) {
+                    // Those who have it open for reading keep their right.
+                    remote.files.keep(node.inode);
+                }
+                return remote.files.setAttributes(node.inode, path, wanted);
+            });
+            cache.learn(node, stat, ticket);
+            return stat;
+        });
+    }
+
+    static void requireSize(long offset, long length) {
+        if (offset > SIZE_MAX - length) {
+            throw Errno.EFBIG.exception();
+        }
+    }
+
+    private static Instant time(Instant time) {
+        if (time.equals(Operations.NOW)) {
+            return Attributes.NOW;
+        }
+        long seconds = time.getEpochSecond();
+        return Math.abs(seconds) <= SECONDS_MAX ? time : Instant.ofEpochSecond(Long.signum(seconds) * SECONDS_MAX);
+    }
+}

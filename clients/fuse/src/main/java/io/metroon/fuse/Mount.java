@@ -1,0 +1,167 @@
+package io.metroon.fuse;
+
+import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.MetroonClient;
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Operation;
+import io.metroon.client.Outcome;
+import io.metroon.client.RefusedException;
+import io.metroon.files.OpenFiles;
+import io.metroon.fuse.kernel.KernelCache;
+import io.metroon.fuse.kernel.MountPoint;
+import io.metroon.fuse.kernel.MountPoint.Flag;
+import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.kernel.Session;
+import io.metroon.fuse.linux.LocalIds;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** A directory of the namespace that is mounted on this machine. It uses the client until it has ended. */
+public final class Mount {
+    /** Of the heap, for names and attributes; for data to send; and for data that is read ahead. */
+    private static final double NODES_SHARE = 0.25;
+
+    private static final double WRITES_SHARE = 0.2;
+    private static final double READS_SHARE = 0.15;
+
+    private final MetroonClient client;
+    private final Settings settings;
+    private final Owners owners;
+    private final OpenFiles files;
+    private final ScheduledExecutorService threads =
+            Executors.newScheduledThreadPool(Invalidator.THREADS + 1, task -> {
+                Thread thread = new Thread(task, "fuse-cache");
+                thread.setDaemon(true);
+                return thread;
+            });
+    private CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
+
+    /**
+     * What to mount, where and how.
+     *
+     * @param directory absolute, without symlinks
+     * @param label what operators see of this mount in the list of leases
+     * @param heapBytes the heap that the mount has; its caches and buffers take 60 % of it at most
+     * @param failures is told why a program has got EIO, and of other trouble
+     */
+    public record Settings(
+            MetroonPath path,
+            Path directory,
+            Set<Flag> flags,
+            String label,
+            long heapBytes,
+            BiConsumer<String, Throwable> failures) {}
+
+    private Mount(MetroonClient client, Settings settings) {
+        this.client = client;
+        this.settings = settings;
+        owners = new Owners(client.blocking().accounts().caller(), LocalIds.geteuid(), LocalIds.getegid());
+        files = OpenFiles.over(
+                client, new OpenFiles.Settings(settings.label(), share(WRITES_SHARE), share(READS_SHARE)));
+    }
+
+    private long share(double part) {
+        return (long) (settings.heapBytes() * part);
+    }
+
+    /**
+     * Mounts, and returns when programs can use the directory. Ask {@link MountPoint#missing} first.
+     *
+     * @throws IOException if the path is no directory, the cluster is too old, or the kernel refuses
+     */
+    public static Mount start(MetroonClient client, Settings settings) throws IOException {
+        Outcome.Done root = root(client.blocking(), settings.path());
+        Mount mount = new Mount(client, settings);
+        mount.serve(root);
+        return mount;
+    }
+
+    private static Outcome.Done root(BlockingMetroonClient client, MetroonPath path) throws IOException {
+        Outcome.Done root = client.execute(new Operation.GetStat(path, false));
+        if (!root.entry().isDirectory()) {
+            throw new IOException(path + ": not a directory of the namespace");
+        }
+        try {
+            // An older node ignores an anchor or refuses it. No inode has this number.
+            client.execute(new Operation.GetStat(path.ofInode(Inodes.SIZE_MAX), false));
+        } catch (RefusedException refused) {
+            if (refused.code().equals("ESTALE")) {
+                return root;
+            }
+        }
+        throw new IOException("the mount needs a cluster at feature level 11: upgrade all nodes, or use --webdav");
+    }
+
+    private void serve(Outcome.Done root) throws IOException {
+        Set<Flag> flags = EnumSet.noneOf(Flag.class);
+        flags.addAll(settings.flags());
+        if (owners.servesManyUsers()) {
+            flags.add(Flag.ALLOW_OTHER);
+        }
+        if (flags.contains(Flag.ALLOW_OTHER)) {
+            flags.add(Flag.DEFAULT_PERMISSIONS);
+        }
+        MountPoint point = new MountPoint(settings.directory());
+        Session session = point.mount("metroon:" + settings.path().encoded(), flags);
+        try {
+            ended = session.start(
+                    flags.contains(Flag.DEFAULT_PERMISSIONS), kernel -> fileSystem(kernel, root), settings.failures());
+        } catch (IOException | RuntimeException failed) {
+            point.unmount(true);
+            throw failed;
+        }
+    }
+
+    private Operations fileSystem(KernelCache kernel, Outcome.Done root) {
+        AtomicReference<Cache> made = new AtomicReference<>();
+        Invalidator invalidator = new Invalidator(
+                kernel, files, () -> Objects.requireNonNull(made.get()), threads, settings.failures());
+        MetroonPath path = settings.path();
+        Cache cache = new Cache(
+                path, root.entry(), root.revision(), share(NODES_SHARE), stat -> owners.allows(stat, 5), invalidator);
+        made.set(cache);
+        Remote remote = new Remote(client.blocking(), files, cache, settings.failures());
+        if (cache.node(Operations.ROOT).isLive()) {
+            threads.execute(new Feed(client, path, root.revision(), cache, remote, settings.failures()));
+        }
+        Inodes inodes = new Inodes(cache, remote, owners);
+        return new FileSystem(
+                cache,
+                remote,
+                inodes,
+                new FileHandles(cache, remote, inodes, kernel, invalidator),
+                new OpenDirectories(cache, remote, inodes),
+                new ExtendedAttributes(cache, remote, inodes));
+    }
+
+    /** Whether the kernel has ended the mount. */
+    public boolean isUnmounted() {
+        return ended.isDone() && !ended.isCompletedExceptionally();
+    }
+
+    /** Waits until the directory is unmounted. Then sends what is left, and ends the lease. */
+    public void awaitEnd() throws IOException {
+        try {
+            ended.join();
+        } catch (CompletionException broken) {
+            throw new IOException("the connection to the kernel has failed: " + broken.getCause(), broken);
+        } finally {
+            close();
+        }
+    }
+
+    /** Sends what is buffered and ends the lease. Programs that still have files open get errors. Idempotent. */
+    public synchronized void close() {
+        files.close();
+    }
+}

@@ -1,0 +1,118 @@
+package io.metroon.fuse;
+
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
+import io.metroon.client.Stat;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** An entry that the kernel or the cache knows. Guarded by the {@link Cache}, except for what is final or volatile. */
+final class Node {
+    /** The kernel's number for it. */
+    final long id;
+
+    final long inode;
+
+    /** 0 in the live tree. Snapshots show the live inode numbers: this tells those of one snapshot from all others. */
+    final long snapshot;
+
+    /** The last known attributes. */
+    volatile Stat stat;
+
+    /** Whether the feed would have told if {@link #stat} were outdated. */
+    boolean fresh;
+
+    /** The highest version that the feed has told of. */
+    long toldVersion;
+
+    /** The version of the content that the kernel's pages are not older than. */
+    volatile long pagesVersion = -1;
+
+    /** How often the kernel has got it, less what it has forgotten. */
+    long lookups;
+
+    /** How many open files it has. Guarded by the node. */
+    volatile int opens;
+
+    /** How many of them may write. */
+    volatile int writers;
+
+    /** Whether it is to be dropped as soon as the kernel forgets it. */
+    boolean evicted;
+
+    final List<Link> links = new ArrayList<>(1);
+
+    /** Its path while it has no link: where it was last, or where it went if that directory is not known. */
+    @Nullable MetroonPath stray;
+
+    Fate fate = Fate.EXISTS;
+
+    /** The known names of a directory; null while there are none. */
+    @Nullable Map<Octets, Link> children;
+
+    /** Whether a directory has no other names than its trusted links. */
+    boolean complete;
+
+    /** A version that the directory had no later than when it was listed. */
+    long listedVersion;
+
+    enum Fate {
+        EXISTS,
+        /** This mount has removed its last known name. */
+        REMOVED_HERE,
+        /** Another client has, or has moved it out of the mounted directory. */
+        GONE
+    }
+
+    /** A name of a node. One that is not trusted only serves to guess the path. */
+    static final class Link {
+        final Node directory;
+        final Octets name;
+        final Node node;
+        boolean trusted;
+        /** The time of the last request that has shown it, on the clock of {@link RecentChanges}. */
+        long seen;
+
+        Link(Node directory, Octets name, Node node) {
+            this.directory = directory;
+            this.name = name;
+            this.node = node;
+        }
+    }
+
+    Node(long id, long snapshot, Stat stat) {
+        this.id = id;
+        this.snapshot = snapshot;
+        this.stat = stat;
+        inode = stat.inode();
+    }
+
+    boolean isLive() {
+        return snapshot == 0;
+    }
+
+    /** What st_ino shows for an inode that is in the same tree as this node. */
+    long shown(long number) {
+        return number ^ snapshot;
+    }
+
+    @Nullable Link child(Octets name) {
+        return children == null ? null : children.get(name);
+    }
+
+    List<Link> childLinks() {
+        return children == null ? List.of() : List.copyOf(children.values());
+    }
+
+    /** The name that is most likely to be right. */
+    @Nullable Link bestLink() {
+        for (Link link : links) {
+            if (link.trusted) {
+                return link;
+            }
+        }
+        return links.isEmpty() ? null : links.get(0);
+    }
+}

@@ -1,0 +1,139 @@
+package io.metroon.fuse;
+
+import io.metroon.client.Accounts;
+import io.metroon.client.Attributes;
+import io.metroon.client.EntryType;
+import io.metroon.client.Stat;
+import io.metroon.fuse.kernel.Caller;
+import io.metroon.fuse.kernel.Operations.NewName;
+import io.metroon.fuse.linux.LocalIds;
+import io.metroon.fuse.linux.PosixAcl;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Who owns entries: the namespace has names, and the kernel ids.
+ *
+ * <p>A mount of root with a superuser's rights serves <em>many users</em>. The kernel then checks their rights, and the
+ * mount names the owner of each new entry. Any other mount is that of <em>one user</em> of the cluster, whose rights the
+ * cluster checks, and whose entries show with the ids of the mount's process.
+ */
+final class Owners {
+    private static final int NOBODY = 65_534;
+    private static final int CACHED_MAX = 4_096;
+    private static final Duration LIFE = Duration.ofMinutes(1);
+    private static final int GROUP_EXECUTES = 010;
+
+    private final boolean superuser;
+    private final boolean many;
+    /** Empty unless the mount is that of one user. */
+    private final String userName;
+
+    private final List<String> groups;
+    private final int uid;
+    private final int gid;
+
+    private record Named(boolean user, String name) {}
+
+    private record Numbered(boolean user, int id) {}
+
+    private final Map<Named, OptionalInt> ids = new ConcurrentHashMap<>();
+    private final Map<Numbered, String> names = new ConcurrentHashMap<>();
+    private volatile long clearedNanos = System.nanoTime();
+
+    Owners(Accounts.Caller caller, int uid, int gid) {
+        this.uid = uid;
+        this.gid = gid;
+        superuser = caller.superuser();
+        many = superuser && uid == 0;
+        userName = many ? "" : caller.user().map(Accounts.User::name).orElse("");
+        List<String> given = caller.user().map(Accounts.User::groups).orElse(List.of());
+        groups = given.isEmpty() ? List.of(userName) : given;
+    }
+
+    boolean servesManyUsers() {
+        return many;
+    }
+
+    /** The id of a user or group; empty if this machine has none of that name. */
+    OptionalInt id(boolean user, String name) {
+        if (!userName.isEmpty() && name.equals(own(user))) {
+            return OptionalInt.of(user ? uid : gid);
+        }
+        expire();
+        return ids.computeIfAbsent(new Named(user, name), unknown -> LocalIds.id(user, name));
+    }
+
+    int idOrNobody(boolean user, String name) {
+        return id(user, name).orElse(NOBODY);
+    }
+
+    String name(boolean user, int id) {
+        if (!userName.isEmpty() && id == (user ? uid : gid)) {
+            return own(user);
+        }
+        expire();
+        return names.computeIfAbsent(new Numbered(user, id), unknown -> LocalIds.name(user, id));
+    }
+
+    private String own(boolean user) {
+        return user ? userName : groups.get(0);
+    }
+
+    private void expire() {
+        long now = System.nanoTime();
+        if (now - clearedNanos > LIFE.toNanos() || ids.size() + names.size() > CACHED_MAX) {
+            clearedNanos = now;
+            ids.clear();
+            names.clear();
+        }
+    }
+
+    /** The attributes of a new entry in a directory, by the rules of mkdir(2), open(2) and acl(5). */
+    Attributes ofNew(Caller caller, Stat directory, NewName name) {
+        EntryType type = Stats.type(name.mode());
+        boolean handsOn = (directory.mode() & Stats.SET_GROUP) != 0;
+        // The cluster applies a default list, which takes the place of the umask.
+        boolean listed = directory.xattrs().containsKey(PosixAcl.Use.DEFAULT.inNamespace);
+        int mode = name.mode() & Stats.PERMISSIONS & (listed ? ~0 : ~name.umask());
+        Attributes attributes = type == EntryType.SYMLINK
+                ? Attributes.NONE
+                : Attributes.NONE.mode(mode | (handsOn && type == EntryType.DIRECTORY ? Stats.SET_GROUP : 0));
+        return userName.isEmpty()
+                ? attributes
+                        .owner(name(true, caller.uid()))
+                        .group(handsOn ? directory.group() : name(false, caller.gid()))
+                : attributes;
+    }
+
+    /** The mode of a file after a caller has written to it or given it away. */
+    int withoutSetId(Caller caller, Stat stat) {
+        boolean keepsGroup = (stat.mode() & Stats.SET_GROUP) == 0
+                || ((stat.mode() & GROUP_EXECUTES) == 0
+                        && (caller.uid() == 0 || caller.isIn(idOrNobody(false, stat.group()))));
+        return stat.mode() & ~(keepsGroup ? Stats.SET_USER : Stats.SET_USER | Stats.SET_GROUP);
+    }
+
+    /** Whether the mount must clear set-ID bits. The cluster does so for those who are no superusers. */
+    boolean clearsSetId() {
+        return superuser;
+    }
+
+    /** Whether the mount's user has these rights, as bits of a mode. */
+    boolean allows(Stat stat, int rights) {
+        if (superuser) {
+            return (rights & 1) == 0 || stat.isDirectory() || (stat.mode() & 0111) != 0;
+        }
+        if (stat.owner().equals(userName)) {
+            return (stat.mode() >> 6 & rights) == rights;
+        }
+        var text = stat.xattrs().get(PosixAcl.Use.ACCESS.inNamespace);
+        PosixAcl list = text == null
+                ? PosixAcl.ofMode(stat.mode())
+                : PosixAcl.ofText(text).orElseGet(() -> PosixAcl.ofMode(stat.mode()));
+        return list.allowsOther(userName, groups, stat.group(), rights);
+    }
+}

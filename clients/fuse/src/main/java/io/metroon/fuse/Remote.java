@@ -1,0 +1,175 @@
+package io.metroon.fuse;
+
+import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.MetroonException;
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
+import io.metroon.client.Operation;
+import io.metroon.client.Outcome;
+import io.metroon.client.RefusedException;
+import io.metroon.client.Stat;
+import io.metroon.client.UnavailableException;
+import io.metroon.files.OpenFiles;
+import io.metroon.fuse.Cache.Ticket;
+import io.metroon.fuse.kernel.Errno;
+import io.metroon.fuse.kernel.ErrnoException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Calls the cluster about nodes, and turns its failures into errnos.
+ *
+ * <p>A node is addressed by its path, anchored at its inode. If another client has moved it, the cluster answers ESTALE,
+ * and the call is repeated when the feed has told the new path. If there is none, the kernel gets ESTALE, which makes it
+ * look up the program's path again.
+ */
+final class Remote {
+    private static final Duration FEED_WAIT = Duration.ofSeconds(1);
+    private static final int MOVES_MAX = 16;
+    private static final Map<String, Errno> SAME_NAME =
+            Arrays.stream(Errno.values()).collect(Collectors.toUnmodifiableMap(Errno::name, errno -> errno));
+
+    final BlockingMetroonClient client;
+    final OpenFiles files;
+    private final Cache cache;
+    private final BiConsumer<String, Throwable> failures;
+    private final AtomicInteger changing = new AtomicInteger();
+
+    Remote(BlockingMetroonClient client, OpenFiles files, Cache cache, BiConsumer<String, Throwable> failures) {
+        this.client = client;
+        this.files = files;
+        this.cache = cache;
+        this.failures = failures;
+    }
+
+    /** Calls with the anchored path of a node. */
+    <T> T at(Node node, Function<MetroonPath, T> call) {
+        return at(List.of(node), paths -> call.apply(paths.get(0)));
+    }
+
+    /** Calls with the anchored paths of nodes. */
+    <T> T at(List<Node> nodes, Function<List<MetroonPath>, T> call) {
+        for (int moves = 0; ; moves++) {
+            List<MetroonPath> paths = nodes.stream().map(cache::path).toList();
+            try {
+                return call.apply(paths);
+            } catch (MetroonException failure) {
+                ErrnoException error = errno(failure);
+                if (error.errno() != Errno.ESTALE || !(failure instanceof RefusedException refused)) {
+                    throw error;
+                }
+                if (moves == MOVES_MAX || !cache.awaitMove(nodes, paths, refused.revision(), FEED_WAIT)) {
+                    nodes.forEach(cache::doubt);
+                    throw error;
+                }
+            }
+        }
+    }
+
+    /** As {@link #at}, but a file that is open is reached through its handle if it has no name. */
+    <T> T atFile(Node node, Function<MetroonPath, T> call) {
+        if (!cache.isGone(node)) {
+            try {
+                return at(node, call);
+            } catch (ErrnoException failed) {
+                if (failed.errno() != Errno.ESTALE || !hasHandle(node)) {
+                    throw failed;
+                }
+            }
+        }
+        return at(node, path -> call.apply(hasHandle(node) ? files.handlePath(node.inode).orElse(path) : path));
+    }
+
+    private boolean hasHandle(Node node) {
+        return node.isLive() && files.handlePath(node.inode).isPresent();
+    }
+
+    /** Runs a change together with what it does to the cache. */
+    <T> T changing(Supplier<T> change) {
+        beginChange();
+        try {
+            return change.get();
+        } finally {
+            endChange();
+        }
+    }
+
+    /** The same for a change of a name. If the name turns out to be other than the kernel thought, it is doubted. */
+    <T> T changingName(Node directory, Octets name, Supplier<T> change) {
+        try {
+            return changing(change);
+        } catch (ErrnoException failed) {
+            if (failed.errno() == Errno.EEXIST || failed.errno() == Errno.ENOENT || failed.errno() == Errno.EIO) {
+                cache.doubtNames(directory, name);
+            }
+            throw failed;
+        }
+    }
+
+    void beginChange() {
+        changing.incrementAndGet();
+    }
+
+    void endChange() {
+        changing.decrementAndGet();
+    }
+
+    /** Whether the feed may tell of a change of this mount that the cache doesn't know yet. */
+    boolean mayBeChanging() {
+        return changing.get() > 0;
+    }
+
+    /** The attributes of a node, from the cache if possible, with what this mount has written and not yet sent. */
+    Stat stat(Node node) {
+        // A directory or FIFO without a name can still be in use, and nothing can change it.
+        boolean last = cache.isRemoved(node) && !hasHandle(node);
+        return last || cache.isFresh(node) ? merged(node, node.stat) : refresh(node);
+    }
+
+    /** The same, from the cluster. */
+    Stat refresh(Node node) {
+        Ticket ticket = cache.ticket();
+        Outcome.Done done = atFile(node, path -> client.execute(new Operation.GetStat(path, false)));
+        cache.read(node, done.entry(), ticket.answeredAt(done.revision()));
+        return merged(node, done.entry());
+    }
+
+    Stat merged(Node node, Stat stat) {
+        return node.isLive() && node.opens > 0 ? files.merge(stat) : stat;
+    }
+
+    /** Calls without a path. */
+    <T> T call(Supplier<T> call) {
+        try {
+            return call.get();
+        } catch (MetroonException failure) {
+            throw errno(failure);
+        }
+    }
+
+    private ErrnoException errno(MetroonException failure) {
+        Errno errno = Errno.EIO;
+        if (failure instanceof RefusedException refused) {
+            errno = switch (refused.code()) {
+                case "EAUTH" -> Errno.EACCES;
+                // A lock of WebDAV or "metroon lock".
+                case "ELOCKED" -> Errno.EBUSY;
+                case "EAGAIN" -> Errno.EIO;
+                default -> SAME_NAME.getOrDefault(refused.code(), Errno.EIO);
+            };
+        } else if (failure instanceof UnavailableException && Thread.currentThread().isInterrupted()) {
+            errno = Errno.EINTR;
+        }
+        if (errno == Errno.EIO || (failure instanceof RefusedException refused && refused.status() == 401)) {
+            failures.accept("a request", failure);
+        }
+        return errno.exception();
+    }
+}

@@ -1,0 +1,221 @@
+package io.metroon.fuse.kernel;
+
+import io.metroon.fuse.kernel.Operations.Changes;
+import io.metroon.fuse.kernel.Operations.Created;
+import io.metroon.fuse.kernel.Operations.Entry;
+import io.metroon.fuse.kernel.Operations.Lock;
+import io.metroon.fuse.kernel.Operations.LockType;
+import io.metroon.fuse.kernel.Operations.NewName;
+import io.metroon.fuse.kernel.Operations.Opened;
+import io.metroon.fuse.kernel.Operations.Status;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decodes a request, calls the file system, and writes the reply over the request. The layouts are the structures of
+ * {@code linux/fuse.h}, in which each request's fixed part is followed by its names or bytes.
+ *
+ * <p>ENOSYS makes the kernel stop sending a request and do without: it copies for copy_file_range(2) itself, takes the
+ * fsync of a directory as done, and answers O_TMPFILE with EOPNOTSUPP.
+ */
+record Dispatcher(Operations operations, Handshake agreed) {
+    private static final int BODY = Header.BYTES;
+    private static final int S_IFDIR = 0040000;
+
+    private static final int FATTR_MODE = 1;
+    private static final int FATTR_UID = 1 << 1;
+    private static final int FATTR_GID = 1 << 2;
+    private static final int FATTR_SIZE = 1 << 3;
+    private static final int FATTR_ATIME = 1 << 4;
+    private static final int FATTR_MTIME = 1 << 5;
+    private static final int FATTR_ATIME_NOW = 1 << 7;
+    private static final int FATTR_MTIME_NOW = 1 << 8;
+    private static final int FATTR_KILL_SUIDGID = 1 << 11;
+
+    private static final int OPEN_KILL_SUIDGID = 1;
+    private static final int WRITE_CACHE = 1;
+    private static final int WRITE_KILL_SUIDGID = 1 << 2;
+    private static final int SETXATTR_ACL_KILL_SGID = 1;
+    private static final int LK_FLOCK = 1;
+    private static final int SEEK_HOLE = 4;
+
+    /** Serves a request, whose header has been read. False if it has no reply. */
+    boolean serve(Header header, ByteBuffer bytes) {
+        if (header.opcode() == Opcode.FORGET) {
+            operations.forget(header.node(), bytes.getLong());
+            return false;
+        }
+        if (header.opcode() == Opcode.BATCH_FORGET) {
+            int count = bytes.getInt();
+            bytes.position(BODY + 8);
+            for (int i = 0; i < count; i++) {
+                operations.forget(bytes.getLong(), bytes.getLong());
+            }
+            return false;
+        }
+        try {
+            answer(header, bytes);
+            Replies.end(bytes, header.unique(), 0);
+        } catch (ErrnoException refused) {
+            Replies.error(bytes, header.unique(), refused.errno());
+        }
+        return true;
+    }
+
+    private void answer(Header header, ByteBuffer in) {
+        long node = header.node();
+        Caller caller = header.caller();
+        switch (header.opcode()) {
+            case LOOKUP -> entry(in, operations.lookup(caller, node, name(in)));
+            case GETATTR -> status(in, operations.status(node));
+            case SETATTR -> status(in, operations.change(caller, node, changes(in)));
+            case READLINK -> Replies.begin(in).put(operations.readLink(node));
+            case SYMLINK -> entry(in, operations.symlink(caller, node, name(in), name(in)));
+            case MKNOD -> {
+                NewName name = new NewName(node, name(in, 16), in.getInt(BODY), in.getInt(BODY + 8));
+                entry(in, operations.make(caller, name, in.getInt(BODY + 4)));
+            }
+            case MKDIR -> {
+                NewName name = new NewName(node, name(in, 8), in.getInt(BODY) | S_IFDIR, in.getInt(BODY + 4));
+                entry(in, operations.make(caller, name, 0));
+            }
+            case LINK -> entry(in, operations.link(in.getLong(), node, name(in)));
+            case OPEN -> {
+                Opened opened = operations.files().open(caller, node, in.getInt(), (in.getInt() & OPEN_KILL_SUIDGID) != 0);
+                Replies.opened(Replies.begin(in), opened);
+            }
+            case CREATE -> {
+                NewName name = new NewName(node, name(in, 16), in.getInt(BODY + 4), in.getInt(BODY + 8));
+                Created created = operations.files().create(caller, name, in.getInt(BODY));
+                entry(in, created.entry());
+                Replies.opened(in, created.opened());
+            }
+            case READ -> operations.files().read(in.getLong(), in.getLong(), room(in, in.getInt()));
+            case WRITE -> write(caller, in);
+            case LSEEK -> {
+                long offset = operations.files().seek(in.getLong(), in.getLong(), in.getInt() == SEEK_HOLE);
+                Replies.begin(in).putLong(offset);
+            }
+            case GETLK -> {
+                Lock none = new Lock(0, false, LockType.NONE, 0, 0, 0);
+                Lock held = operations.files().conflict(in.getLong(), lock(in)).orElse(none);
+                Replies.lock(Replies.begin(in), held);
+            }
+            case OPENDIR -> Replies.opened(
+                    Replies.begin(in), new Opened(operations.directories().open(node), false, false));
+            case READDIR, READDIRPLUS ->
+                operations.directories().read(
+                        in.getLong(),
+                        in.getLong(),
+                        new Replies.Dirents(room(in, in.getInt()), header.opcode() == Opcode.READDIRPLUS));
+            case GETXATTR -> sized(in, operations.xattrs().get(node, name(in, 8)));
+            case LISTXATTR -> sized(in, operations.xattrs().names(caller, node));
+            case STATFS -> Replies.space(Replies.begin(in), operations.space());
+            default -> {
+                execute(header, in);
+                Replies.begin(in);
+            }
+        }
+    }
+
+    /** The requests whose reply is empty. */
+    private void execute(Header header, ByteBuffer in) {
+        long node = header.node();
+        switch (header.opcode()) {
+            case UNLINK, RMDIR -> operations.remove(node, name(in), header.opcode() == Opcode.RMDIR);
+            case RENAME -> operations.rename(node, name(in, 8), in.getLong(BODY), name(in), 0);
+            case RENAME2 -> operations.rename(node, name(in, 16), in.getLong(BODY), name(in), in.getInt(BODY + 8));
+            case FLUSH -> operations.files().flush(in.getLong(), in.getLong(BODY + 16));
+            case FSYNC -> operations.files().sync(in.getLong());
+            case RELEASE ->
+                operations.files().release(in.getLong());
+            case RELEASEDIR -> operations.directories().release(in.getLong());
+            case FALLOCATE -> operations.files().allocate(in.getLong(), in.getInt(BODY + 24), in.getLong(), in.getLong());
+            case SETLK, SETLKW -> operations.files().lock(in.getLong(), lock(in), header.opcode() == Opcode.SETLKW);
+            case ACCESS -> operations.access(node, in.getInt());
+            case SETXATTR -> setXattr(node, in);
+            case REMOVEXATTR -> operations.xattrs().remove(node, name(in));
+            case DESTROY -> {}
+            case IOCTL -> throw Errno.ENOTTY.exception();
+            default -> throw Errno.ENOSYS.exception();
+        }
+    }
+
+    private void write(Caller caller, ByteBuffer in) {
+        int length = in.getInt(BODY + 16);
+        int how = in.getInt(BODY + 20);
+        int flags = (how & WRITE_CACHE) == 0 ? in.getInt(BODY + 32) : 0;
+        ByteBuffer data = in.slice(BODY + 40, length);
+        operations.files().write(caller, in.getLong(), in.getLong(), data, flags, (how & WRITE_KILL_SUIDGID) != 0);
+        Replies.begin(in).putInt(length).putInt(0);
+    }
+
+    private void setXattr(long node, ByteBuffer in) {
+        byte[] value = new byte[in.getInt()];
+        int flags = in.getInt();
+        boolean clears = agreed.hasLongSetxattr() && (in.getInt() & SETXATTR_ACL_KILL_SGID) != 0;
+        byte[] name = name(in, agreed.hasLongSetxattr() ? 16 : 8);
+        in.get(value);
+        operations.xattrs().set(node, name, value, flags, clears);
+    }
+
+    private static Changes changes(ByteBuffer in) {
+        int valid = in.getInt(BODY);
+        return new Changes(
+                (valid & FATTR_MODE) == 0 ? null : in.getInt(BODY + 68),
+                (valid & FATTR_UID) == 0 ? null : in.getInt(BODY + 76),
+                (valid & FATTR_GID) == 0 ? null : in.getInt(BODY + 80),
+                (valid & FATTR_SIZE) == 0 ? null : in.getLong(BODY + 16),
+                time(valid & FATTR_ATIME, valid & FATTR_ATIME_NOW, in.getLong(BODY + 32), in.getInt(BODY + 56)),
+                time(valid & FATTR_MTIME, valid & FATTR_MTIME_NOW, in.getLong(BODY + 40), in.getInt(BODY + 60)),
+                (valid & FATTR_KILL_SUIDGID) != 0);
+    }
+
+    private static @Nullable Instant time(int given, int now, long seconds, int nanos) {
+        if (given == 0) {
+            return null;
+        }
+        long bound = Instant.MAX.getEpochSecond() / 2;
+        return now != 0 ? Operations.NOW : Instant.ofEpochSecond(Math.max(-bound, Math.min(bound, seconds)), nanos);
+    }
+
+    private static Lock lock(ByteBuffer in) {
+        LockType type = LockType.values()[in.getInt(BODY + 32)];
+        boolean flock = (in.getInt(BODY + 40) & LK_FLOCK) != 0;
+        return new Lock(
+                in.getLong(BODY + 8), flock, type, in.getLong(BODY + 16), in.getLong(BODY + 24), in.getInt(BODY + 36));
+    }
+
+    /** The name after a fixed part of this length. */
+    private static byte[] name(ByteBuffer in, int fixedBytes) {
+        return name(in.position(BODY + fixedBytes));
+    }
+
+    private static byte[] name(ByteBuffer in) {
+        int end = in.position();
+        while (in.get(end) != 0) {
+            end++;
+        }
+        byte[] name = new byte[end - in.position()];
+        in.get(name).position(end + 1);
+        return name;
+    }
+
+    private static ByteBuffer room(ByteBuffer bytes, int length) {
+        return Replies.begin(bytes).limit(Replies.HEADER_BYTES + length);
+    }
+
+    private static void entry(ByteBuffer bytes, Entry entry) {
+        Replies.entry(Replies.begin(bytes), entry);
+    }
+
+    private static void status(ByteBuffer bytes, Status status) {
+        Replies.status(Replies.begin(bytes), status);
+    }
+
+    private static void sized(ByteBuffer bytes, byte[] value) {
+        int room = bytes.getInt(BODY);
+        Replies.sized(Replies.begin(bytes), value, room);
+    }
+}

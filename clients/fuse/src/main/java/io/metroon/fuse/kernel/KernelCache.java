@@ -1,0 +1,27 @@
+package io.metroon.fuse.kernel;
+
+import java.util.List;
+
+/**
+ * What the kernel caches of a file system. Except for {@link #dropAttributes}, these calls wait for locks that programs
+ * hold during their requests: a thread must not make them while it serves a read, a write or a request about a name. Nodes that the kernel doesn't know are
+ * ignored.
+ */
+public interface KernelCache {
+    /** Drops the attributes and access control lists of a node. */
+    void dropAttributes(long node);
+
+    /** Drops its pages too. */
+    void dropPages(long node);
+
+    /**
+     * Makes the kernel look a name up again.
+     *
+     * @param gone whether to take it at once from the programs that use it, so that getcwd(2) fails below it. Old kernels
+     *     always do
+     */
+    void dropName(long directory, byte[] name, boolean gone);
+
+    /** Asks the kernel to forget those of these nodes that no program uses. False if it is too old for that. */
+    boolean prune(List<Long> nodes);
+}

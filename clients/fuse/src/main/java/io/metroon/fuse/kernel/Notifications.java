@@ -1,0 +1,55 @@
+package io.metroon.fuse.kernel;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** The messages that the kernel gets without having asked. Each has its own memory, since another may block. */
+record Notifications(Channel channel, Handshake agreed) implements KernelCache {
+    private static final int INVAL_INODE = 2;
+    private static final int INVAL_ENTRY = 3;
+    private static final int PRUNE = 9;
+    private static final int EXPIRE_ONLY = 1;
+
+    @Override
+    public void dropAttributes(long node) {
+        send(INVAL_INODE, 24, out -> out.putLong(node).putLong(-1).putLong(0));
+    }
+
+    @Override
+    public void dropPages(long node) {
+        send(INVAL_INODE, 24, out -> out.putLong(node).putLong(0).putLong(0));
+    }
+
+    @Override
+    public void dropName(long directory, byte[] name, boolean gone) {
+        int flags = gone || !agreed.canExpire() ? 0 : EXPIRE_ONLY;
+        send(
+                INVAL_ENTRY,
+                17 + name.length,
+                out -> out.putLong(directory).putInt(name.length).putInt(flags).put(name).put((byte) 0));
+    }
+
+    @Override
+    public boolean prune(List<Long> nodes) {
+        if (agreed.canPrune()) {
+            send(PRUNE, 16 + Long.BYTES * nodes.size(), out -> {
+                out.putInt(nodes.size()).putInt(0).putLong(0);
+                nodes.forEach(out::putLong);
+            });
+        }
+        return agreed.canPrune();
+    }
+
+    private void send(int code, int bytes, Consumer<ByteBuffer> body) {
+        try (Channel.Slot slot = channel.slot(Replies.HEADER_BYTES + bytes)) {
+            body.accept(Replies.begin(slot.bytes()));
+            Replies.end(slot.bytes(), 0, code);
+            slot.send();
+        } catch (IOException refused) {
+            throw new UncheckedIOException(refused);
+        }
+    }
+}

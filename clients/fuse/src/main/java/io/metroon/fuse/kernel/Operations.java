@@ -1,0 +1,200 @@
+package io.metroon.fuse.kernel;
+
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a file system does for the kernel. Many threads call it at once. Methods may block, and fail with an
+ * {@link ErrnoException}. If a program gives up waiting, the thread that serves it is interrupted.
+ *
+ * <p>A <em>node</em> is the file system's number for an entry. The kernel counts each {@link Entry} that it gets, and may
+ * use the node until it has given all of them back with {@link #forget}. A <em>handle</em> is the file system's number for
+ * an open file or directory.
+ */
+public interface Operations {
+    /** The node of the mounted directory. */
+    long ROOT = 1;
+
+    /** For a time that a program sets to the present. */
+    Instant NOW = Instant.MAX;
+
+    /**
+     * What stat(2) shows.
+     *
+     * @param blocks of 512 bytes
+     * @param mode with the type
+     * @param device as the kernel encodes it
+     * @param seconds how long the kernel may cache this
+     */
+    record Status(
+            long inode,
+            long size,
+            long blocks,
+            Instant atime,
+            Instant mtime,
+            Instant ctime,
+            int mode,
+            int links,
+            int uid,
+            int gid,
+            int device,
+            int seconds) {}
+
+    /** What a name leads to, and for how many seconds the kernel may cache that. */
+    record Entry(long node, Status status, int seconds) {}
+
+    /**
+     * An open file.
+     *
+     * @param keepsPages whether the pages that the kernel has of it are still right
+     * @param direct whether reads and writes bypass the kernel's pages
+     */
+    record Opened(long handle, boolean keepsPages, boolean direct) {}
+
+    /** A file that was created and opened. */
+    record Created(Entry entry, Opened opened) {}
+
+    /** A name to create. The mode includes the type, and the umask is not applied to it. */
+    record NewName(long directory, byte[] name, int mode, int umask) {}
+
+    /**
+     * The attributes to change; null for the others.
+     *
+     * @param clearsSetId whether the caller's change must clear the set-ID bits
+     */
+    record Changes(
+            @Nullable Integer mode,
+            @Nullable Integer uid,
+            @Nullable Integer gid,
+            @Nullable Long size,
+            @Nullable Instant atime,
+            @Nullable Instant mtime,
+            boolean clearsSetId) {}
+
+    /** In the order of the numbers of F_RDLCK, F_WRLCK and F_UNLCK. */
+    enum LockType {
+        SHARED,
+        EXCLUSIVE,
+        NONE
+    }
+
+    /** A lock of fcntl(2) or flock(2). The end is inclusive. */
+    record Lock(long owner, boolean flock, LockType type, long start, long end, int pid) {}
+
+    /** What statfs(2) shows. */
+    record Space(long bytes, long freeBytes, long entries, long freeEntries, int nameBytesMax) {}
+
+    /** The reply to a read of a directory. */
+    interface Listing {
+        /** Whether another entry with such a name fits. */
+        boolean fits(int nameBytes);
+
+        /** Whether the kernel takes the {@link Entry} of each name. If not, none may be passed. */
+        boolean takesEntries();
+
+        /**
+         * Adds a name.
+         *
+         * @param next the offset at which the listing goes on after it
+         */
+        void add(byte[] name, long inode, int mode, long next, @Nullable Entry entry);
+    }
+
+    Entry lookup(Caller caller, long directory, byte[] name);
+
+    /** Must not block. */
+    void forget(long node, long count);
+
+    Status status(long node);
+
+    Status change(Caller caller, long node, Changes changes);
+
+    /** Only called if the kernel doesn't check permissions itself. */
+    void access(long node, int rights);
+
+    byte[] readLink(long node);
+
+    /** Creates anything but a symlink. */
+    Entry make(Caller caller, NewName name, int device);
+
+    Entry symlink(Caller caller, long directory, byte[] name, byte[] target);
+
+    Entry link(long node, long directory, byte[] name);
+
+    void remove(long directory, byte[] name, boolean isDirectory);
+
+    /** The flags are those of renameat2(2). */
+    void rename(long directory, byte[] name, long toDirectory, byte[] toName, int flags);
+
+    Space space();
+
+ Files files();
+
+ Directories directories();
+
+ Xattrs xattrs();
+
+/** Open files. */
+interface Files {
+    /** The flags are those of open(2). */
+    Opened open(Caller caller, long node, int flags, boolean clearsSetId);
+
+    Created create(Caller caller, NewName name, int flags);
+
+    /** Fills the buffer, or reads to the end of the file. */
+    void read(long handle, long offset, ByteBuffer into);
+
+    /**
+     * Writes all bytes. The buffer is valid during the call.
+     *
+     * @param flags of the open file; 0 for mapped pages
+     */
+    void write(Caller caller, long handle, long offset, ByteBuffer from, int flags, boolean clearsSetId);
+
+    /** A descriptor is closed, which ends the fcntl(2) locks of its process. */
+    void flush(long handle, long lockOwner);
+
+    void sync(long handle);
+
+    /** The last descriptor and mapping of an open file are gone, and with them its locks. No program waits for this. */
+    void release(long handle);
+
+    /** The mode is that of fallocate(2). */
+    void allocate(long handle, int mode, long offset, long length);
+
+    /** The offset of the next hole, or of the next data. */
+    long seek(long handle, long offset, boolean hole);
+
+    /** Empty if the lock could be taken. */
+    Optional<Lock> conflict(long handle, Lock lock);
+
+    void lock(long handle, Lock lock, boolean waits);
+
+}
+
+/** Open directories. */
+interface Directories {
+    long open(long node);
+
+    void read(long handle, long offset, Listing into);
+
+    void release(long handle);
+
+}
+
+/** Extended attributes. */
+interface Xattrs {
+    byte[] get(long node, byte[] name);
+
+    /** The names, each with a NUL at its end. */
+    byte[] names(Caller caller, long node);
+
+    /** The flags are those of setxattr(2). */
+    void set(long node, byte[] name, byte[] value, int flags, boolean clearsSetGroupId);
+
+    void remove(long node, byte[] name);
+
+}
+}
