@@ -1,0 +1,375 @@
+package io.metroon.files;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.metroon.client.Attributes;
+import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.HeldLock;
+import io.metroon.client.Lease;
+import io.metroon.client.MetroonClient;
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
+import io.metroon.client.Operation;
+import io.metroon.client.OutcomeUnknownException;
+import io.metroon.client.RangeLock;
+import io.metroon.client.RefusedException;
+import io.metroon.client.Stat;
+import io.metroon.client.UnavailableException;
+import io.metroon.embedded.InMemoryNode;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The tests move the clock and tick by hand, so nothing is sent that they don't cause. */
+class OpenFilesTest {
+    private static final MetroonPath A = MetroonPath.of("/a");
+    private static final MetroonPath B = MetroonPath.of("/b");
+    private static final OpenOptions CREATE = OpenOptions.READ_WRITE.create(Attributes.NONE);
+    private static final int MIB = 1 << 20;
+
+    private final InMemoryNode node = InMemoryNode.start();
+    private final BlockingMetroonClient direct = node.client().blocking();
+    private final Relay relay = new Relay(node.url());
+    private final MetroonClient client = MetroonClient.builder()
+            .endpoints(relay.url())
+            .discovery(false)
+            .timeout(Duration.ofMinutes(2))
+            .attemptTimeout(Duration.ofMinutes(1))
+            .build();
+    private final AtomicLong nanos = new AtomicLong();
+    private final OpenFiles files = over(client);
+    private final OpenFiles others = over(node.client());
+
+    private OpenFiles over(MetroonClient through) {
+        return new OpenFiles(through, new OpenFiles.Settings("test", 2 * MIB, 2 * MIB), nanos::get, null);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        relay.release();
+        files.close();
+        others.close();
+        client.close();
+        relay.close();
+        node.close();
+    }
+
+    private static ByteBuffer text(String text) {
+        return ByteBuffer.wrap(text.getBytes(UTF_8));
+    }
+
+    private static String read(OpenFile file) {
+        ByteBuffer into = ByteBuffer.allocate(100);
+        return new String(into.array(), 0, file.read(0, into), UTF_8);
+    }
+
+    private long revision() {
+        return direct.execute(new Operation.GetStat("/")).revision();
+    }
+
+    private void after(long passed) {
+        nanos.addAndGet(passed);
+        files.tick();
+    }
+
+    private static void eventually(Callable<Boolean> condition) {
+        await().pollInterval(Duration.ofMillis(2)).atMost(Duration.ofMinutes(1)).until(condition);
+    }
+
+    private static void refused(String code, ThrowingCallable call) {
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.code()).isEqualTo(code));
+    }
+
+    private static RangeLock lock(long owner, RangeLock.Type type) {
+        return new RangeLock(owner, false, type, 0, 9, 1);
+    }
+
+    /** Runs a call in a thread, and returns when that waits. */
+    private static Thread waiting(Runnable call, CompletableFuture<Boolean> interruptedAtTheEnd) {
+        Thread thread = new Thread(() -> {
+            try {
+                call.run();
+                interruptedAtTheEnd.complete(Thread.interrupted());
+            } catch (RuntimeException failed) {
+                interruptedAtTheEnd.completeExceptionally(failed);
+            }
+        });
+        thread.start();
+        eventually(
+                () -> List.of(Thread.State.WAITING, Thread.State.TIMED_WAITING).contains(thread.getState()));
+        return thread;
+    }
+
+    @Test
+    void smallFile_costsTwoEntries_withItsAttributes_andAlsoIfItIsFlushedBeforeItsClose() {
+        files.open(B, CREATE).close();
+        long before = revision();
+        Instant time = Instant.parse("2001-02-03T04:05:06.123456789Z");
+        try (OpenFile file = files.open(A, CREATE)) {
+            file.write(0, text("one"));
+            file.write(10, text("two"));
+            Stat shown = files.setAttributes(
+                    file.stat().inode(), A, Attributes.NONE.mtime(time).mode(0400));
+            assertThat(List.of(shown.size(), shown.mtime(), shown.mode())).containsExactly(13L, time, 0400);
+            assertThat(files.merge(direct.stat(A))).isEqualTo(shown);
+        }
+        Stat stored = direct.stat(A);
+        assertThat(List.of(stored.size(), stored.mtime(), stored.mode())).containsExactly(13L, time, 0400);
+        assertThat(revision()).isEqualTo(before + 2);
+
+        for (int i = 0; i < 3; i++) {
+            try (OpenFile file = files.open(MetroonPath.of("/" + i), CREATE)) {
+                file.write(0, text("x"));
+                file.flush();
+            }
+        }
+        assertThat(revision()).isEqualTo(before + 8);
+        assertThat(direct.leases().list()).extracting(Lease::handles).containsExactly(1);
+    }
+
+    @Test
+    void writeAfterDeferredTimes_movesTheTimeAgain() {
+        try (OpenFile file = files.open(A, CREATE)) {
+            file.write(0, text("one"));
+            files.setAttributes(file.stat().inode(), A, Attributes.NONE.mtime(Instant.EPOCH));
+            file.write(3, text("two"));
+            assertThat(file.stat().mtime()).isAfter(Instant.EPOCH);
+        }
+        assertThat(direct.stat(A).mtime()).isAfter(Instant.EPOCH);
+    }
+
+    @Test
+    void smallFile_isReadWithItsOpen_withoutALease() {
+        direct.putContent("/a", "small");
+        long before = revision();
+        try (OpenFile file = files.open(A, OpenOptions.READ)) {
+            relay.hold();
+            assertThat(read(file)).isEqualTo("small");
+            assertThat(file.read(5, ByteBuffer.allocate(1))).isZero();
+            refused("EBADF", () -> file.write(0, text("x")));
+            file.flush();
+            file.unlockAll(1, false);
+        }
+        assertThat(revision()).isEqualTo(before);
+    }
+
+    @Test
+    void lease_isRenewedWhileAFileIsOpen_andEndedAfterwards() {
+        OpenFile file = files.open(A, CREATE);
+        long opened = revision();
+        after(LeaseKeeper.RENEW_NANOS);
+        eventually(() -> revision() == opened + 1);
+        relay.hold();
+        file.close();
+        relay.release();
+        eventually(() -> {
+            after(LeaseKeeper.IDLE_NANOS);
+            return direct.leases().list().isEmpty();
+        });
+        synchronized (files.calls.monitor) {
+            assertThat(files.leases.isActive()).isFalse();
+        }
+        files.open(A, OpenOptions.WRITE).close();
+        assertThat(direct.leases().list()).extracting(Lease::label).containsExactly("test");
+    }
+
+    @Test
+    void bufferedBytes_areStoredSoonWithoutAFlush() {
+        files.open(A, CREATE).write(0, text("soon"));
+        after(OpenFiles.BUFFERED_NANOS);
+        eventually(() -> direct.readString(A).equals("soon"));
+    }
+
+    @Test
+    void afterAnEviction_oldWritesFailAndNeverLand_andNewOpensWork() {
+        OpenFile old = files.open(A, CREATE);
+        old.write(0, text("fenced"));
+        direct.leases().evict(direct.leases().list().get(0).id());
+
+        try (OpenFile fresh = files.open(A, OpenOptions.READ_WRITE)) {
+            fresh.write(0, text("new"));
+        }
+
+        assertThat(direct.readString(A)).isEqualTo("new");
+        refused("EFENCED", () -> old.write(0, text("x")));
+        refused("EFENCED", () -> read(old));
+        refused("EFENCED", old::flush);
+        refused("EFENCED", old::close);
+    }
+
+    @Test
+    void failedBackgroundWrite_reachesWriteFlushAndClose() {
+        OpenFile file = files.open(A, CREATE);
+        HeldLock foreign = direct.lock("/a");
+        file.write(0, text("refused"));
+        after(OpenFiles.BUFFERED_NANOS);
+        eventually(() -> file.stat().size() == 0);
+        foreign.close();
+        refused("ELOCKED", () -> file.write(0, text("x")));
+        refused("ELOCKED", file::flush);
+        refused("ELOCKED", file::flush);
+        refused("ELOCKED", file::close);
+        assertThat(direct.stat(A).size()).isZero();
+    }
+
+    @Test
+    void reader_followsAMove_andReadsAnUnlinkedFileIfItWasKept() {
+        direct.putContent("/a", "first");
+        try (OpenFile file = files.open(A, OpenOptions.READ)) {
+            long inode = file.stat().inode();
+            direct.rename(A, B);
+            direct.putContent("/a", "another");
+            files.invalidateAll();
+            refused("ESTALE", () -> read(file));
+            file.movedTo(B);
+            assertThat(read(file)).isEqualTo("first");
+            assertThat(files.handlePath(inode)).isEmpty();
+
+            files.keep(inode);
+            direct.delete(B);
+
+            assertThat(read(file)).isEqualTo("first");
+            assertThat(direct.stat(files.handlePath(inode).orElseThrow()).nlink())
+                    .isZero();
+        }
+    }
+
+    @Test
+    void fileInASnapshot_sharesNothingWithTheLiveOne() {
+        direct.createDirectory("/d");
+        direct.putContent("/d/a", "old");
+        direct.snapshots().create(MetroonPath.of("/d"), Octets.of("s"), false);
+        try (OpenFile live = files.open(MetroonPath.of("/d/a"), OpenOptions.READ_WRITE);
+                OpenFile past = files.open(MetroonPath.of("/d/.snapshot/s/a"), OpenOptions.READ)) {
+            live.write(0, text("newer"));
+            assertThat(List.of(read(live), read(past))).containsExactly("newer", "old");
+        }
+    }
+
+    @Test
+    void lock_excludes_andCarriesTheWritesToItsNextHolder() {
+        try (OpenFile mine = files.open(A, CREATE);
+                OpenFile theirs = others.open(A, OpenOptions.READ)) {
+            assertThat(mine.tryLock(lock(1, RangeLock.Type.EXCLUSIVE))).isTrue();
+            assertThat(mine.tryLock(lock(2, RangeLock.Type.SHARED))).isFalse();
+            assertThat(theirs.conflict(lock(1, RangeLock.Type.SHARED)))
+                    .map(RangeLock::type)
+                    .contains(RangeLock.Type.EXCLUSIVE);
+            CompletableFuture<Boolean> granted = new CompletableFuture<>();
+            waiting(() -> theirs.lock(lock(1, RangeLock.Type.SHARED)), granted);
+            mine.write(0, text("guarded"));
+            assertThat(granted).isNotDone();
+
+            mine.unlockAll(1, false);
+
+            granted.join();
+            assertThat(read(theirs)).isEqualTo("guarded");
+        }
+    }
+
+    @Test
+    void close_releasesItsLocks_alsoWhileTheFileStaysOpen() {
+        try (OpenFile stays = files.open(A, CREATE)) {
+            try (OpenFile file = files.open(A, OpenOptions.READ_WRITE)) {
+                file.lock(lock(1, RangeLock.Type.EXCLUSIVE));
+            }
+            assertThat(stays.tryLock(lock(2, RangeLock.Type.EXCLUSIVE))).isTrue();
+        }
+    }
+
+    @Test
+    void appendWhoseReplyIsLost_landsOnce() {
+        try (OpenFile mine = files.open(A, CREATE);
+                OpenFile theirs = others.open(A, OpenOptions.WRITE)) {
+            assertThat(theirs.append(text("1"))).isZero();
+            relay.loseNextReply.set(true);
+            assertThat(mine.append(text("2"))).isEqualTo(1);
+            assertThat(relay.loseNextReply).isFalse();
+            assertThat(theirs.append(text("3"))).isEqualTo(2);
+        }
+        assertThat(direct.readString(A)).isEqualTo("123");
+    }
+
+    @Test
+    void fullBuffers_makeAWriterWait_andAnInterruptLosesNothing() {
+        try (OpenFile file = files.open(A, CREATE)) {
+            relay.hold();
+            AtomicLong written = new AtomicLong();
+            CompletableFuture<Boolean> ended = new CompletableFuture<>();
+            Thread writer = waiting(
+                    () -> {
+                        for (int i = 0; i < 100; i++) {
+                            file.write(written.get(), ByteBuffer.allocate(100_000));
+                            written.addAndGet(100_000);
+                        }
+                    },
+                    ended);
+            assertThat(written.get()).isBetween((long) MIB, 2L * MIB);
+
+            writer.interrupt();
+
+            assertThatThrownBy(ended::join).hasCauseInstanceOf(UnavailableException.class);
+            relay.release();
+            file.flush();
+            assertThat(direct.stat(A).size()).isEqualTo(written.get());
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void interruptedChangeWithoutAnAnswer_isUnknown() {
+        try (OpenFile file = files.open(A, CREATE)) {
+            relay.hold();
+            CompletableFuture<Boolean> ended = new CompletableFuture<>();
+            waiting(() -> file.append(text("late")), ended).interrupt();
+            assertThatThrownBy(ended::join).hasCauseInstanceOf(OutcomeUnknownException.class);
+            relay.release();
+            assertThat(read(file)).isEqualTo("late");
+        }
+    }
+
+    @Test
+    void randomReads_fetchOnlyTheirBytes_andSequentialOnesFetchAheadAndOnce() {
+        direct.putContent(A, new byte[8 * MIB]);
+        ByteBuffer page = ByteBuffer.allocate(4096);
+        try (OpenFile file = files.open(A, OpenOptions.READ)) {
+            long before = relay.replyBytes.get();
+            Random random = new Random(1);
+            for (int i = 0; i < 50; i++) {
+                assertThat(file.read(4096L * random.nextInt(2048), page.clear()))
+                        .isEqualTo(4096);
+            }
+            assertThat(relay.replyBytes.get() - before).isLessThan(50 * 5_000);
+
+            long start = relay.replyBytes.get();
+            long at = 0;
+            while (at < MIB) {
+                at += file.read(at, page.clear());
+            }
+            eventually(() -> relay.replyBytes.get() - start > 3 * MIB / 2);
+            while (at < 8 * MIB) {
+                at += file.read(at, page.clear());
+            }
+            assertThat(relay.replyBytes.get() - start).isLessThan(8 * MIB + 100_000);
+        }
+        synchronized (files.calls.monitor) {
+            assertThat(files.cache.used()).isZero();
+        }
+    }
+}

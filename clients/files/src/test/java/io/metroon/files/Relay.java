@@ -1,0 +1,98 @@
+package io.metroon.files;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Passes bytes between a client and a node, counts those of replies, and can hold requests back or lose a reply. */
+final class Relay implements AutoCloseable {
+
+    final AtomicLong replyBytes = new AtomicLong();
+    final AtomicBoolean loseNextReply = new AtomicBoolean();
+
+    private final ServerSocket listener;
+    private final List<Socket> sockets = new CopyOnWriteArrayList<>();
+    private volatile CompletableFuture<Void> gate = CompletableFuture.completedFuture(null);
+
+    Relay(String node) {
+        try {
+            listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        inBackground(() -> {
+            while (true) {
+                Socket client = listener.accept();
+                Socket server = new Socket(
+                        InetAddress.getLoopbackAddress(), URI.create(node).getPort());
+                sockets.addAll(List.of(client, server));
+                inBackground(() -> pass(client, server, true));
+                inBackground(() -> pass(server, client, false));
+            }
+        });
+    }
+
+    String url() {
+        return "http://127.0.0.1:" + listener.getLocalPort();
+    }
+
+    void hold() {
+        gate = new CompletableFuture<>();
+    }
+
+    void release() {
+        gate.complete(null);
+    }
+
+    private void pass(Socket from, Socket to, boolean requests) throws IOException {
+        try (from;
+                to) {
+            to.setTcpNoDelay(true);
+            InputStream in = from.getInputStream();
+            byte[] bytes = new byte[64 << 10];
+            for (int length = in.read(bytes); length > 0; length = in.read(bytes)) {
+                replyBytes.addAndGet(requests ? 0 : length);
+                if (requests) {
+                    gate.join();
+                } else if (loseNextReply.getAndSet(false)) {
+                    return;
+                }
+                to.getOutputStream().write(bytes, 0, length);
+            }
+        }
+    }
+
+    private interface Work {
+        void run() throws IOException;
+    }
+
+    private static void inBackground(Work work) {
+        Thread thread = new Thread(() -> {
+            try {
+                work.run();
+            } catch (IOException closed) {
+                // That is how each of these threads ends.
+            }
+        });
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    @Override
+    public void close() throws IOException {
+        listener.close();
+        for (Socket socket : sockets) {
+            socket.close();
+        }
+        release();
+    }
+}

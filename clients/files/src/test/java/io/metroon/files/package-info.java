@@ -1,0 +1,4 @@
+@NullMarked
+package io.metroon.files;
+
+import org.jspecify.annotations.NullMarked;
