@@ -19,6 +19,10 @@
     </dependency>
     <dependency>
       <groupId>io.metroon</groupId>
+      <artifactId>metroon-files</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.metroon</groupId>
       <artifactId>metroon-fuse</artifactId>
     </dependency>
     <dependency>
@@ -75,6 +79,11 @@
       <groupId>io.metroon</groupId>
       <artifactId>metroon-fs-gateway</artifactId>
       <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.metroon</groupId>
+      <artifactId>metroon-embedded</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -5,10 +5,9 @@ usage: compare-trees.py [--ignore FIELD,...] [--absent FILE --below PATH] [--lim
 
 Compares for every entry: name (as bytes), type, mode, owner, group and modification time (nanoseconds; microseconds for links,
 since the JDK sets no finer ones); for links the target; for files the content, and which names are hard links to the same file.
---ignore skips fields: mode owner group mtime target content links.
+--ignore skips fields: mode owner group device mtime target content links.
 --absent names a list written by `metroon export PATH`, of files exported without content, one percent-encoded path per line.
 Their content is not compared and must be empty in RIGHT.
-Other types (sockets, pipes, devices) in LEFT are counted and not expected in RIGHT.
 Exit code: 0 equal, 1 different, 2 usage.
 """
 import argparse
@@ -17,7 +16,8 @@ import stat
 import sys
 from urllib.parse import unquote_to_bytes
 
-TYPES = {stat.S_IFREG: "file", stat.S_IFDIR: "directory", stat.S_IFLNK: "symlink"}
+TYPES = {stat.S_IFREG: "file", stat.S_IFDIR: "directory", stat.S_IFLNK: "symlink", stat.S_IFIFO: "fifo", stat.S_IFSOCK: "socket",
+         stat.S_IFBLK: "block device", stat.S_IFCHR: "character device"}
 
 
 def walk(root):
@@ -33,16 +33,6 @@ def walk(root):
                 yield path, status
                 if stat.S_ISDIR(status.st_mode):
                     pending.append(path)
-
-
-def read(root):
-    tree, other = {}, 0
-    for path, status in walk(root):
-        if stat.S_IFMT(status.st_mode) in TYPES:
-            tree[path] = status
-        else:
-            other += 1
-    return tree, other
 
 
 def links(tree):
@@ -65,7 +55,7 @@ def differences(left, right, a, b, path, ignore, absent):
         yield "type", *kinds
         return
     kind = kinds[0]
-    fields = [("owner", "st_uid", str), ("group", "st_gid", str)]
+    fields = [("owner", "st_uid", str), ("group", "st_gid", str), ("device", "st_rdev", hex)]
     grain = 1000 if kind == "symlink" else 1
     if "mtime" not in ignore and a.st_mtime_ns // grain != b.st_mtime_ns // grain:
         yield "mtime", a.st_mtime_ns, b.st_mtime_ns
@@ -95,7 +85,7 @@ def main():
     parser.add_argument("right", type=os.fsencode)
     options = parser.parse_args()
     ignore = set(filter(None, options.ignore.split(",")))
-    (left, skipped), (right, strange) = read(options.left), read(options.right)
+    left, right = dict(walk(options.left)), dict(walk(options.right))
     found = 0
 
     def say(path, what):
@@ -123,10 +113,8 @@ def main():
         for path in sorted(mine.keys() | theirs.keys()):
             if mine.get(path) != theirs.get(path):
                 say(path, f"shares its inode with {mine.get(path)} left, {theirs.get(path)} right")
-    if strange:
-        say(b".", f"{strange} sockets, pipes or devices right")
 
-    print(f"{len(left)} entries left ({skipped} sockets, pipes and devices ignored), {len(right)} right, "
+    print(f"{len(left)} entries left, {len(right)} right, "
           f"{len(absent)} without content, {found} differences")
     return 1 if found else 0
 

@@ -22,9 +22,10 @@ final class CommandGroups implements IHelpSectionRenderer {
         groups.put("A cluster on this machine", List.of("up", "status", "logs", "down", "doctor"));
         groups.put("Files", List.of("ls", "cat", "put", "get", "cp", "mv", "rm", "mkdir", "touch", "ln"));
         groups.put(
-                "More about files", List.of("stat", "find", "du", "tree", "chmod", "chown", "xattr", "lock", "watch"));
+                "More about files",
+                List.of("stat", "find", "du", "tree", "chmod", "chown", "xattr", "truncate", "mknod", "lock", "watch"));
         groups.put("Getting things back", List.of("undelete", "trash", "snapshot"));
-        groups.put("Whole directories", List.of("import", "export", "mount", "unmount"));
+        groups.put("Whole directories", List.of("import", "export", "mount", "unmount", "clients"));
         groups.put("Backups", List.of("backup", "verify", "restore", "drill"));
         groups.put("Users", List.of("user", "group", "token", "certs"));
         groups.put("Clusters on several machines", List.of("members", "engine", "node", "config"));

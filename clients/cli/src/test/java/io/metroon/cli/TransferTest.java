@@ -241,12 +241,12 @@ class TransferTest {
     }
 
     @Test
-    void hardLinks_becomeFiles_andSpecialFilesAreSkipped() throws IOException, InterruptedException {
+    void inAnOlderCluster_hardLinksBecomeFiles_andSpecialFilesAreSkipped() throws IOException, InterruptedException {
         Path file = Files.write(source.resolve("one"), new byte[] {1});
         Files.createLink(source.resolve("two"), file);
         new ProcessBuilder("mkfifo", source.resolve("fifo").toString()).start().waitFor();
         assertThat(metroon.run("import", source.toString(), "/in")).isZero();
-        assertThat(metroon.out()).contains("2 hard links", "1 skipped", "skipped: " + source.resolve("fifo"));
+        assertThat(metroon.out()).contains("2 hard links not kept", "1 skipped", "skipped: " + source.resolve("fifo"));
         assertThat(metroon.run("ls", "/in")).isZero();
         assertThat(metroon.out()).isEqualTo("one\ntwo\n");
     }

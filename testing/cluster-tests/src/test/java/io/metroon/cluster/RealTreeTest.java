@@ -61,10 +61,6 @@ class RealTreeTest {
         Process process = new ProcessBuilder(List.of(
                         CHECKOUT.resolve("testing/cluster-tests/compare-trees.py")
                                 .toString(),
-                        // Each name of a file with several hard links becomes a separate file:
-                        // the API has no hard links yet.
-                        "--ignore",
-                        "links",
                         "--below",
                         "/tree",
                         "--absent",

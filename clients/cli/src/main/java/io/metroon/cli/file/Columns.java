@@ -37,6 +37,9 @@ final class Columns {
     }
 
     private static String size(Stat stat, boolean human) {
+        if (StatText.isDevice(stat.type())) {
+            return StatText.device(stat);
+        }
         return human ? ByteSize.brief(stat.size()) : Long.toString(stat.size());
     }
 

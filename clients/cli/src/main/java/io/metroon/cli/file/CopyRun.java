@@ -15,6 +15,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -71,6 +72,14 @@ final class CopyRun implements AutoCloseable {
             Octets target = Objects.requireNonNull(source.target());
             Attributes times = Attributes.NONE.atime(source.atime()).mtime(source.mtime());
             last.add(Operation.Create.symlink(to, target).with(times));
+        } else if (source.type().isSpecial()) {
+            Attributes all =
+                    Attributes.NONE.mode(source.mode()).atime(source.atime()).mtime(source.mtime());
+            for (Map.Entry<String, Octets> xattr : source.xattrs().entrySet()) {
+                all = all.xattr(xattr.getKey(), xattr.getValue());
+            }
+            last.add(
+                    Operation.Create.special(to, source.type(), source.device()).with(all));
         } else {
             files.add(() -> {
                 boolean unused = orReport(() -> client.blocking().copy(source.path(), to, replacing));
@@ -167,7 +176,7 @@ final class CopyRun implements AutoCloseable {
         }
     }
 
-    /** Lets a symlink replace the file or symlink that was in its way, in one step. Throws any other refusal. */
+    /** Lets a symlink or a special file replace what was in its way, in one step. Throws any other refusal. */
     private void complete(Operation operation, Outcome outcome) {
         try {
             outcome.done();

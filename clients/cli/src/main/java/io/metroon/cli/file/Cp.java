@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Copy files and directories within the namespace.",
             "The cluster copies them itself: no content passes through this machine. Keeps permissions, times and"
-                    + " extended attributes.",
+                    + " extended attributes. Each hard link becomes a file of its own.",
             "Replaces existing files and symbolic links. If the last PATH is an existing directory, copies into it.",
             "From and to this machine: put and get, or import and export for directories."
         })

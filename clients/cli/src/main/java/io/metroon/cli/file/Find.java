@@ -2,7 +2,6 @@ package io.metroon.cli.file;
 
 import io.metroon.cli.console.ClusterOptions;
 import io.metroon.cli.console.Output;
-import io.metroon.client.EntryType;
 import io.metroon.client.Glob;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
@@ -42,8 +41,8 @@ public final class Find implements Runnable {
 
     @Option(
             names = {"-type", "--type"},
-            paramLabel = "f|d|l",
-            description = "Only files, directories or symbolic links.")
+            paramLabel = "f|d|l|p|s|b|c",
+            description = "Only files, directories, symbolic links, FIFOs, sockets, block or character devices.")
     private @Nullable TypeLetter type;
 
     @Option(
@@ -61,19 +60,6 @@ public final class Find implements Runnable {
 
     @Parameters(paramLabel = "PATH", arity = "1..*", defaultValue = "/", description = "Where to search. Default: /.")
     private List<MetroonPath> paths;
-
-    /** The letters of {@code -type}. */
-    enum TypeLetter {
-        f(EntryType.FILE),
-        d(EntryType.DIRECTORY),
-        l(EntryType.SYMLINK);
-
-        private final EntryType type;
-
-        TypeLetter(EntryType type) {
-            this.type = type;
-        }
-    }
 
     /** Takes {@code [^a]} for {@code [!a]}, as the Unix command does. */
     static final class GlobConverter implements ITypeConverter<Glob> {

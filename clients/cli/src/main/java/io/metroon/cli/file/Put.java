@@ -1,5 +1,6 @@
 package io.metroon.cli.file;
 
+import io.metroon.cli.console.ByteSize;
 import io.metroon.cli.console.ClusterOptions;
 import io.metroon.cli.console.LocalPaths;
 import io.metroon.cli.console.Output;
@@ -9,25 +10,38 @@ import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.ContentSource;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
+import io.metroon.client.Operation;
+import io.metroon.client.Outcome;
+import io.metroon.client.OutcomeUnknownException;
 import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
+import io.metroon.client.UnavailableException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code put}. */
 @Command(
         name = "put",
         description = {
             "Copy a local file of any size into the namespace.",
-            "Creates or replaces the target atomically, when all content is stored."
+            "Creates or replaces the target atomically, when all content is stored.",
+            "With --append or --offset it changes the target in place, 4 MiB in each step."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class Put implements Callable<Integer> {
+    private static final int STEP_BYTES = 4 << 20;
+
     private final Terminal terminal;
 
     @Mixin
@@ -35,6 +49,19 @@ public final class Put implements Callable<Integer> {
 
     @Mixin
     private Output print;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Option(names = "--append", description = "Write at the end. What others append meanwhile is kept.")
+    private boolean append;
+
+    @Option(
+            names = "--offset",
+            paramLabel = "SIZE",
+            converter = ByteSize.Converter.class,
+            description = "Write from this byte on, and keep the rest. Behind the end, this leaves a hole.")
+    private @Nullable Long offset;
 
     @Parameters(index = "0", paramLabel = "FILE", description = "A local file, or - for standard input.")
     private Path file;
@@ -48,6 +75,9 @@ public final class Put implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        if (append && offset != null) {
+            throw new ParameterException(spec.commandLine(), "give either --append or --offset");
+        }
         if (!isStandardInput()) {
             requireReadable();
         }
@@ -57,10 +87,42 @@ public final class Put implements Callable<Integer> {
             ContentSource content = isStandardInput()
                     ? ContentSource.once(progress.counting(terminal.in()))
                     : () -> progress.counting(Files.newInputStream(file));
-            Stat written = client.blocking().putContent(target(client.blocking()), content);
+            MetroonPath target = target(client.blocking());
+            Stat written = append || offset != null
+                    ? inPlace(client.blocking(), target, content)
+                    : client.blocking().putContent(target, content);
             print.json(json -> StatText.fill(json, written));
         }
         return 0;
+    }
+
+    private Stat inPlace(BlockingMetroonClient client, MetroonPath target, ContentSource content) throws IOException {
+        createIfMissing(client, target);
+        long done = 0;
+        try (InputStream in = content.open()) {
+            Stat written;
+            byte[] step = in.readNBytes(STEP_BYTES);
+            do {
+                written = offset == null ? client.append(target, step) : client.write(target, offset + done, step);
+                done += step.length;
+                step = in.readNBytes(STEP_BYTES);
+            } while (step.length > 0);
+            return written;
+        } catch (RefusedException | UnavailableException failed) {
+            if (done == 0) {
+                throw failed;
+            }
+            // Their exit codes would say that nothing has changed.
+            throw new OutcomeUnknownException(
+                    "", "only the first " + done + " bytes were written: " + failed.getMessage());
+        }
+    }
+
+    /** Creates an empty file unless the name exists, which may be a symlink. */
+    static void createIfMissing(BlockingMetroonClient client, MetroonPath path) {
+        if (!client.exists(path)) {
+            Outcome.Done unused = client.execute(Operation.Create.file(path).orExisting());
+        }
     }
 
     /** Fails before the first request if the file can't be read. */

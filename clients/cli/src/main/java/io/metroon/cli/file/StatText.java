@@ -21,7 +21,7 @@ public final class StatText {
     /** {@code drwxr-xr-x}. */
     static String mode(Stat stat) {
         char[] text = new char[10];
-        text[0] = stat.isDirectory() ? 'd' : stat.isSymlink() ? 'l' : '-';
+        text[0] = TypeLetter.inMode(stat.type());
         for (int bit = 0; bit < 9; bit++) {
             text[1 + bit] = (stat.mode() & (0400 >> bit)) != 0 ? "rwx".charAt(bit % 3) : '-';
         }
@@ -35,6 +35,23 @@ public final class StatText {
         if (set) {
             text[at] = text[at] == 'x' ? letter : Character.toUpperCase(letter);
         }
+    }
+
+    static boolean isDevice(EntryType type) {
+        return type == EntryType.BLOCK_DEVICE || type == EntryType.CHARACTER_DEVICE;
+    }
+
+    /** The numbers of a device, such as {@code 1, 3}. */
+    static String device(Stat stat) {
+        return major(stat) + ", " + minor(stat);
+    }
+
+    private static long major(Stat stat) {
+        return stat.device() >>> 32;
+    }
+
+    private static long minor(Stat stat) {
+        return stat.device() & 0xFFFF_FFFFL;
     }
 
     static String time(Instant time) {
@@ -56,6 +73,12 @@ public final class StatText {
         json.put("ctime", stat.ctime().toString());
         json.put("version", stat.version()).put("contentVersion", stat.contentVersion());
         json.put("nlink", stat.nlink());
+        if (isDevice(stat.type())) {
+            json.put("major", major(stat)).put("minor", minor(stat));
+        }
+        if (stat.holeBytes() > 0) {
+            json.put("holeBytes", stat.holeBytes());
+        }
         if (stat.contentAbsent()) {
             json.put("content", "absent");
         }

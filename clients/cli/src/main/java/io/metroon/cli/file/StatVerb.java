@@ -54,7 +54,7 @@ public final class StatVerb implements Runnable {
                 stat.size(),
                 stat.nlink(),
                 stat.inode(),
-                stat.contentAbsent() ? "  (content absent)" : ""));
+                remark(stat)));
         print.line(String.format(
                 Locale.ROOT,
                 "  Mode: %04o/%s  Owner: %s  Group: %s",
@@ -67,5 +67,14 @@ public final class StatVerb implements Runnable {
         print.line("Change: " + stat.ctime());
         print.line("   Tag: " + stat.etag() + "  Content version: " + stat.contentVersion());
         stat.xattrs().forEach((name, value) -> print.line(" Xattr: " + name + " = ", value, ""));
+    }
+
+    private static String remark(Stat stat) {
+        if (StatText.isDevice(stat.type())) {
+            return "  Device: " + StatText.device(stat);
+        } else if (stat.contentAbsent()) {
+            return "  (content absent)";
+        }
+        return stat.holeBytes() > 0 ? "  In holes: " + stat.holeBytes() : "";
     }
 }

@@ -50,7 +50,10 @@ public final class Tree implements Runnable {
         directories += stat.isDirectory() ? 1 : 0;
         others += stat.isDirectory() ? 0 : 1;
         print.json(json -> StatText.fill(json, stat));
-        print.line(branches(walk), stat.path().name(), Columns.after(stat));
+        print.line(
+                branches(walk),
+                stat.path().name(),
+                stat.type().isSpecial() ? " [" + stat.type().word() + "]" : Columns.after(stat));
         if (stat.isDirectory() && walk.depth() >= depthMax) {
             walk.skip();
         }

@@ -25,8 +25,8 @@ import picocli.CommandLine.Parameters;
         name = "export",
         description = {
             "Copy a directory of the namespace to this machine. PATH itself becomes DIR.",
-            "Keeps names (byte for byte), permissions, access control lists, extended attributes, times, symbolic links and"
-                    + " content, and owners if run by root.",
+            "Keeps names (byte for byte), permissions, access control lists, extended attributes, times, hard and symbolic links,"
+                    + " FIFOs, sockets, content and holes, and if run by root owners and devices.",
             "Where a group or list can't be kept, nobody gets more rights than before.",
             "Files whose content is not in the namespace are written empty, and their percent-encoded paths are listed in"
                     + " the file DIR.absent.",

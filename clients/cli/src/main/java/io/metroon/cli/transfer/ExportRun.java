@@ -2,6 +2,7 @@ package io.metroon.cli.transfer;
 
 import io.metroon.cli.console.ErrorReporter;
 import io.metroon.cli.console.LocalPaths;
+import io.metroon.cli.console.LocalTrees;
 import io.metroon.cli.console.Progress;
 import io.metroon.cli.transfer.TransferStats.Count;
 import io.metroon.client.MetroonClient;
@@ -14,11 +15,14 @@ import io.metroon.client.TreeWalk;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -35,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One export. Fetches several files at a time, and sets the attributes of a directory when everything below it is
  * complete. Files that exist with the right size and time are not fetched again, so that a second run continues an
- * interrupted one.
+ * interrupted one. Further names of a file wait until its first name is complete.
  */
 final class ExportRun implements AutoCloseable {
     private static final int FETCHES_MAX = 64;
@@ -46,6 +50,8 @@ final class ExportRun implements AutoCloseable {
     /** If a write fails with less free space than this, the disk is full and the run ends. */
     private static final long ROOM_MIN = 1 << 20;
 
+    private static final int LINKS_WAITING_MAX = 10_000;
+
     private final MetroonClient client;
     private final TransferStats tally;
     private final Progress progress;
@@ -54,6 +60,12 @@ final class ExportRun implements AutoCloseable {
     private final OutputStream absent;
     private final Semaphore places = new Semaphore(FETCHES_MAX);
     private final AtomicReference<@Nullable RuntimeException> fatal = new AtomicReference<>();
+
+    private final LinkTable<Long, Path> linked = new LinkTable<>(LinkTable.BYTES_MAX);
+    private final List<Link> links = new ArrayList<>();
+
+    /** A further name of a file. */
+    private record Link(Stat stat, Path first, Path path) {}
 
     /** A directory that is being exported, and the names in it, to find what an earlier run left over. */
     private record Open(Stat stat, Path path, Set<Octets> names) {
@@ -104,8 +116,7 @@ final class ExportRun implements AutoCloseable {
         while (!open.isEmpty()) {
             ended.add(end(open.pop()));
         }
-        settle();
-        throwFatal();
+        link();
         Ended top = ended.remove(ended.size() - 1);
         ended.forEach(this::attributes);
         if (tally.isComplete()) {
@@ -152,18 +163,76 @@ final class ExportRun implements AutoCloseable {
     }
 
     private void entry(Stat stat, Path path) throws IOException {
+        boolean several = !stat.isDirectory() && stat.nlink() > 1;
+        Path first = several ? linked.meet(stat.inode()) : null;
+        if (first != null) {
+            links.add(new Link(stat, first, path));
+        } else if (!create(stat, path)) {
+            tally.skip(stat.path().toString());
+            return;
+        } else if (several
+                && !linked.remember(
+                        stat.inode(), path, stat.nlink(), path.toString().length())) {
+            tally.one(Count.HARD_LINKS_NOT_KEPT);
+        }
+        tally.entry(stat.type());
+        tally.add(Count.HARD_LINKS, several ? 1 : 0);
+        if (stat.contentAbsent()) {
+            tally.one(Count.WITHOUT_CONTENT);
+            absent.write((stat.path().encoded() + "\n").getBytes(StandardCharsets.US_ASCII));
+        }
+        if (links.size() >= LINKS_WAITING_MAX) {
+            link();
+        }
+    }
+
+    /** Returns false if such an entry can't be created. */
+    private boolean create(Stat stat, Path path) throws IOException {
         switch (stat.type()) {
-            case DIRECTORY -> {
-                tally.one(Count.DIRECTORIES);
-                writer.directory(path);
-            }
+            case DIRECTORY -> writer.directory(path);
             case SYMLINK -> symlink(stat, path);
             case FILE -> file(stat, path);
+            case FIFO, SOCKET, BLOCK_DEVICE, CHARACTER_DEVICE -> {
+                if (!writer.special(path, stat)) {
+                    return false;
+                }
+                writer.attributes(path, stat);
+            }
+        }
+        return true;
+    }
+
+    /** Waits for the fetches in flight, and then creates the further names. */
+    private void link() {
+        settle();
+        throwFatal();
+        for (Link link : links) {
+            try {
+                link(link);
+            } catch (IOException unwritable) {
+                fail(unwritable);
+            }
+        }
+        links.clear();
+    }
+
+    private void link(Link link) throws IOException {
+        LocalTrees.delete(link.path());
+        try {
+            Files.createLink(link.path(), link.first());
+        } catch (FileSystemException refused) {
+            if (refused instanceof NoSuchFileException || link.stat().type().isSpecial()) {
+                throw refused;
+            }
+            // Some file systems have no hard links.
+            tally.one(Count.HARD_LINKS_NOT_KEPT);
+            boolean unused = create(link.stat(), link.path());
+            settle();
         }
     }
 
     private void symlink(Stat stat, Path path) throws IOException {
-        tally.one(Count.SYMLINKS);
+
         if (stat.target() != null) {
             writer.symlink(path, stat.target());
             writer.attributes(path, stat);
@@ -171,16 +240,13 @@ final class ExportRun implements AutoCloseable {
     }
 
     private void file(Stat stat, Path path) throws IOException {
-        tally.one(Count.FILES);
-        if (stat.contentAbsent()) {
-            tally.one(Count.WITHOUT_CONTENT);
-            absent.write((stat.path().encoded() + "\n").getBytes(StandardCharsets.US_ASCII));
-            write(stat, path, new byte[0]);
-        } else if (stat.size() == 0) {
+        if (stat.contentAbsent() || stat.size() == 0) {
             write(stat, path, new byte[0]);
         } else if (isSame(stat, path)) {
             tally.one(Count.RESUMED);
             writer.attributes(path, stat); // they may have changed since
+        } else if (stat.holeBytes() > 0) {
+            fetchSparse(stat, path);
         } else {
             fetch(stat, path);
         }
@@ -189,6 +255,7 @@ final class ExportRun implements AutoCloseable {
     private static boolean isSame(Stat stat, Path path) throws IOException {
         return Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)
                 && Files.size(path) == stat.size()
+                && (int) Files.getAttribute(path, "unix:nlink") <= stat.nlink()
                 && Files.getLastModifiedTime(path).toInstant().equals(stat.mtime());
     }
 
@@ -202,6 +269,17 @@ final class ExportRun implements AutoCloseable {
                 .thenAccept(content -> received(stat, path, content))
                 .exceptionally(failure -> failed(stat.path(), failure))
                 .thenRun(places::release);
+    }
+
+    private void fetchSparse(Stat stat, Path path) throws IOException {
+        long bytes;
+        try (FileChannel out = writer.channel(path)) {
+            bytes = SparseExport.copy(client.blocking(), stat, out);
+        } catch (RefusedException refused) {
+            tally.fail(stat.path() + ": " + ErrorReporter.sentence(refused));
+            return;
+        }
+        received(stat, path, bytes);
     }
 
     private void fetchStream(Stat stat, Path path) throws IOException {

@@ -22,11 +22,11 @@ import picocli.CommandLine.Parameters;
         description = {
             "Copy a local directory tree into the namespace. DIR itself becomes PATH.",
             "Keeps names (byte for byte), permissions, access control lists, extended attributes, times to the nanosecond,"
-                    + " symbolic links and content.",
+                    + " hard and symbolic links, FIFOs, sockets, devices, content and holes.",
             "Only superusers keep all owners and groups. Where the group changes, group and others keep the rights that"
                     + " both had.",
             "Of files above the size limit, only the size is kept and the content is marked as absent.",
-            "Hard links become separate files. Sockets, fifos, devices and entries named .snapshot are skipped and listed.",
+            "Entries named .snapshot are skipped and listed, and so are devices unless you are a superuser.",
             "PATH must be new, empty, or an unfinished import, which is then continued.",
             "Until the import is complete, only you can enter PATH."
         })

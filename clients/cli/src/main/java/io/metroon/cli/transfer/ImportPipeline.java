@@ -63,7 +63,7 @@ final class ImportPipeline {
         if (batch.size() >= OPERATIONS_MAX || bytes + size > BYTES_MAX) {
             flush();
         }
-        MetroonPath parent = operation.path().parent();
+        MetroonPath parent = target(operation).parent();
         boolean needsParent = !(operation instanceof Operation.SetAttributes);
         if (needsParent && parentInBatch.filter(parent::equals).isEmpty()) {
             batch.add(directory(parent));
@@ -72,6 +72,10 @@ final class ImportPipeline {
         batch.add(operation);
         bytes += size;
         entries++;
+    }
+
+    private static MetroonPath target(Operation operation) {
+        return operation instanceof Operation.Link link ? link.to() : operation.path();
     }
 
     private static long xattrBytes(Operation operation) {
@@ -137,7 +141,7 @@ final class ImportPipeline {
         } else if (refused.code().equals("EFBIG") && operation instanceof Operation.PutContent put) {
             withoutContent(put.path(), put.attributes().size(put.content().length()));
         } else {
-            tally.fail(operation.path() + ": " + cause.getMessage() + " (" + refused.code() + ")");
+            tally.fail(target(operation) + ": " + cause.getMessage() + " (" + refused.code() + ")");
         }
     }
 
@@ -162,7 +166,8 @@ final class ImportPipeline {
                 .exceptionally(shown -> null);
     }
 
-    private void streamed(MetroonPath path, Attributes sized, @Nullable Throwable failure) {
+    /** Takes the end of a file that was sent on its own. */
+    void streamed(MetroonPath path, Attributes sized, @Nullable Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         if (cause instanceof RefusedException refused && isFull(refused)) {
             fatal.set(refused);

@@ -26,13 +26,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One import. All its operations can be repeated without harm, so that a second run continues an interrupted one; an
  * extended attribute on the target marks an unfinished import. The attributes of directories are set after everything
  * below them exists, because creating entries changes a directory's times. Until then they allow too much, so the target
- * is closed to others until the import is complete.
+ * is closed to others until the import is complete. Further names of a file wait too, until its first name exists.
+ *
+ * <p>A cluster below feature level 11 gets hard links as separate files, holes as zeros, and no special files.
  */
 public final class ImportRun {
     static final String MARKER = "user.metroon.import";
@@ -41,7 +44,7 @@ public final class ImportRun {
 
     private static final int OWNER_ONLY = 0700;
     private static final int SET_GROUP = 02000;
-    private static final int DIRECTORIES_WAITING_MAX = 10_000;
+    private static final int WAITING_MAX = 10_000;
     /** Larger files are streamed, each in a request of its own. */
     private static final long BATCHED_BYTES_MAX = 64 << 10;
 
@@ -53,12 +56,24 @@ public final class ImportRun {
     private final long contentBytesMax;
     private final OwnerNames owners = new OwnerNames();
     private final List<Operation> finished = new ArrayList<>();
+    private final LinkTable<LocalEntry.Id, Copy> linked = new LinkTable<>(LinkTable.BYTES_MAX);
+    private final List<Operation> links = new ArrayList<>();
+    private @Nullable SparseImport sparse;
+    private @Nullable Boolean posix;
+    private MetroonPath root = MetroonPath.ROOT;
     private boolean resumed;
+
+    /**
+     * Where the first name of a file went.
+     *
+     * @param keptInode its inode, if that is from an earlier run; else -1
+     */
+    private record Copy(MetroonPath path, long keptInode) {}
 
     /**
      * The result of {@link #quietly}.
      *
-     * @param entries files, directories and symbolic links imported
+     * @param entries the entries that were imported
      * @param perSecond entries per second
      */
     public record Summary(long entries, double perSecond) {}
@@ -89,13 +104,20 @@ public final class ImportRun {
      */
     void run(Path source, MetroonPath target) throws IOException {
         LocalEntry top = LocalEntry.read(Files.isSymbolicLink(source) ? source.toRealPath() : source, owners);
-        if (top.kind() != LocalEntry.Kind.DIRECTORY) {
+        if (top.type() != EntryType.DIRECTORY) {
             throw new IOException(source + ": not a directory");
         }
         Stat claimed = claim(target);
         Importer importer = Importer.of(client.blocking(), claimed, tally, owners);
         Attributes attributes = importer.attributes(top);
-        entries(importer, top, target);
+        root = target;
+        try {
+            entries(importer, top, target);
+        } finally {
+            if (sparse != null) {
+                sparse.close();
+            }
+        }
         finishDirectories();
         // If something failed, the marker stays, so that the same command can be run again.
         if (tally.isComplete()) {
@@ -190,16 +212,68 @@ public final class ImportRun {
         try {
             LocalEntry local = LocalEntry.read(child, owners, LinkOption.NOFOLLOW_LINKS);
             MetroonPath path = parent.resolve(LocalPaths.name(child));
-            switch (local.kind()) {
-                case DIRECTORY -> directory(importer, local, path, earlier(there, path, EntryType.DIRECTORY));
-                case FILE -> file(local, importer.attributes(local), path, earlier(there, path, EntryType.FILE));
-                case SYMLINK ->
-                    symlink(local, importer.attributes(local), path, earlier(there, path, EntryType.SYMLINK));
-                case SPECIAL -> tally.skip(child.toString());
+            if (local.type() == EntryType.DIRECTORY) {
+                directory(importer, local, path, earlier(there, path, local.type()));
+            } else if (local.type().isSpecial() && !(importer.mayCreate(local) && isPosix())) {
+                tally.skip(child.toString());
+            } else {
+                name(importer, local, path, earlier(there, path, local.type()));
             }
         } catch (IOException | RefusedException refused) {
             tally.fail(ErrorReporter.sentence(refused));
         }
+    }
+
+    /**
+     * Whether the cluster has hard links, special files and holes. It then also counts the links of new directories, which every
+     * release tells every user.
+     */
+    private boolean isPosix() {
+        if (posix == null) {
+            MetroonPath probe = root.resolve(".import-" + UUID.randomUUID());
+            List<Operation> madeAndDeleted =
+                    List.of(Operation.Create.directory(probe), new Operation.Delete(probe, false, Precondition.NONE));
+            posix = client.blocking().stat(root).nlink() > 1
+                    || client.blocking().batch(madeAndDeleted).get(0).entry().nlink() > 1;
+        }
+        return posix;
+    }
+
+    /** Imports a name of anything but a directory. */
+    private void name(Importer importer, LocalEntry local, MetroonPath path, @Nullable Stat there) throws IOException {
+        Copy first = local.links() > 1 ? linked.meet(local.id()) : null;
+        boolean kept;
+        if (first != null) {
+            kept = link(first, path, there);
+        } else if (local.type() == EntryType.FILE) {
+            kept = file(local, importer.attributes(local), path, there);
+        } else {
+            kept = withoutContent(local, importer.attributes(local), path, there);
+        }
+        tally.entry(local.type());
+        tally.add(Count.RESUMED, kept ? 1 : 0);
+        tally.add(Count.HARD_LINKS, local.links() > 1 ? 1 : 0);
+        if (local.links() > 1 && first == null) {
+            Copy copy = new Copy(path, kept && there != null ? there.inode() : -1);
+            if (!isPosix()
+                    || !linked.remember(
+                            local.id(), copy, local.links(), path.encoded().length())) {
+                tally.one(Count.HARD_LINKS_NOT_KEPT);
+            }
+        }
+    }
+
+    /** Returns whether the entry of the earlier run was kept, as the next methods do. */
+    private boolean link(Copy first, MetroonPath path, @Nullable Stat there) {
+        if (there != null && there.inode() == first.keptInode()) {
+            return true;
+        }
+        replace(path, there);
+        links.add(new Operation.Link(first.path(), path));
+        if (links.size() >= WAITING_MAX) {
+            finishDirectories();
+        }
+        return false;
     }
 
     /** The entry that an earlier run created under this name. Deletes it and returns null if its type has changed. */
@@ -212,52 +286,77 @@ public final class ImportRun {
         return null;
     }
 
-    private void file(LocalEntry local, Attributes attributes, MetroonPath path, @Nullable Stat there)
+    private boolean file(LocalEntry local, Attributes attributes, MetroonPath path, @Nullable Stat there)
             throws IOException {
         boolean kept = local.size() <= contentBytesMax;
         boolean inline = kept && local.size() <= BATCHED_BYTES_MAX;
         boolean same = there != null && isSame(local, attributes, there) && !(kept && there.contentAbsent());
         byte[] content = inline && !same ? Files.readAllBytes(local.path()) : new byte[0];
-        tally.one(Count.FILES);
-        tally.add(Count.BYTES, kept ? local.size() : 0);
+        boolean holes = kept && !inline && !same && SparseImport.hasHoles(local) && isPosix();
+        long holeBytes = same && there != null ? there.holeBytes() : 0;
+        tally.add(Count.BYTES, kept && !holes ? local.size() - holeBytes : 0);
         tally.add(Count.WITHOUT_CONTENT, kept ? 0 : 1);
-        tally.add(Count.HARD_LINKS, local.links() > 1 ? 1 : 0);
         if (same) {
-            Attributes.Setting none = new Attributes.Setting(null);
-            String acl = PosixAcl.Use.ACCESS.inNamespace;
-            resumed(path, attributes, Map.of(acl, attributes.xattrs().getOrDefault(acl, none)));
-            return;
+            resumed(path, attributes, true);
+            return true;
         }
         replace(path, there);
         if (inline) {
             pipeline.add(
                     new Operation.PutContent(path, Octets.of(content), attributes, Precondition.NONE), content.length);
+        } else if (holes) {
+            sparse(local, attributes, path);
         } else if (kept) {
             pipeline.stream(path, local, attributes);
         } else {
             pipeline.add(Operation.Create.file(path).orExisting().with(attributes.size(local.size())), 0);
         }
+        return false;
     }
 
-    private void symlink(LocalEntry local, Attributes attributes, MetroonPath path, @Nullable Stat there)
+    private void sparse(LocalEntry local, Attributes attributes, MetroonPath path) throws IOException {
+        if (sparse == null) {
+            sparse = new SparseImport(client);
+        }
+        try {
+            tally.add(Count.BYTES, sparse.copy(local, path, attributes));
+        } catch (RefusedException refused) {
+            if (refused.code().equals("EFBIG")) {
+                client.blocking().delete(path);
+            }
+            pipeline.streamed(path, attributes.size(local.size()), refused);
+        }
+    }
+
+    /** A symlink or a special file. */
+    private boolean withoutContent(LocalEntry local, Attributes attributes, MetroonPath path, @Nullable Stat there)
             throws IOException {
-        tally.one(Count.SYMLINKS);
-        Octets target = LocalPaths.linkTarget(local.path());
-        if (there != null && isSame(local, attributes, there) && Objects.equals(target, there.target())) {
-            resumed(path, attributes, Map.of());
-            return;
+        Octets target = local.type() == EntryType.SYMLINK ? LocalPaths.linkTarget(local.path()) : null;
+        long device = local.isDevice() ? local.device() : 0;
+        if (there != null
+                && isSame(local, attributes, there)
+                && Objects.equals(target, there.target())
+                && there.device() == device) {
+            resumed(path, attributes, target == null);
+            return true;
         }
         replace(path, there);
-        pipeline.add(Operation.Create.symlink(path, target).orExisting().with(attributes), 0);
+        Operation.Create create = target == null
+                ? Operation.Create.special(path, local.type(), device)
+                : Operation.Create.symlink(path, target);
+        pipeline.add(create.orExisting().with(attributes), 0);
+        return false;
     }
 
     /**
      * Keeps an entry from the earlier run, and sets what may have changed without a change of its time.
      *
-     * @param acl the only extended attribute to set: the others are the same, and setting them needs the right to write
+     * @param withAcl whether to set the access control list. Other extended attributes are the same, and need the right to write
      */
-    private void resumed(MetroonPath path, Attributes all, Map<String, Attributes.Setting> acl) {
-        tally.one(Count.RESUMED);
+    private void resumed(MetroonPath path, Attributes all, boolean withAcl) {
+        String name = PosixAcl.Use.ACCESS.inNamespace;
+        Map<String, Attributes.Setting> acl =
+                withAcl ? Map.of(name, all.xattrs().getOrDefault(name, new Attributes.Setting(null))) : Map.of();
         Attributes set =
                 new Attributes(all.mode(), all.owner(), all.group(), all.atime(), all.mtime(), null, acl, null);
         pipeline.add(new Operation.SetAttributes(path, false, set, Precondition.NONE), 0);
@@ -270,24 +369,30 @@ public final class ImportRun {
         }
     }
 
-    /** Whether size, time and extended attributes are the same, apart from the access control list. */
+    /** Whether size, time and extended attributes are the same, apart from the access control list, and it has no names too many. */
     private static boolean isSame(LocalEntry local, Attributes wanted, Stat there) {
         Map<String, Attributes.Setting> found = new HashMap<>();
         there.xattrs().forEach((name, value) -> found.put(name, new Attributes.Setting(value)));
         Map<String, Attributes.Setting> expected = new HashMap<>(wanted.xattrs());
         found.remove(PosixAcl.Use.ACCESS.inNamespace);
         expected.remove(PosixAcl.Use.ACCESS.inNamespace);
-        return there.size() == local.size() && there.mtime().equals(wanted.mtime()) && found.equals(expected);
+        return there.size() == local.size()
+                && there.nlink() <= local.links()
+                && there.mtime().equals(wanted.mtime())
+                && found.equals(expected);
     }
 
     private void finish(Operation.SetAttributes attributes) {
         finished.add(attributes);
-        if (finished.size() >= DIRECTORIES_WAITING_MAX) {
+        if (finished.size() >= WAITING_MAX) {
             finishDirectories();
         }
     }
 
     private void finishDirectories() {
+        pipeline.drain();
+        links.forEach(link -> pipeline.add(link, 0));
+        links.clear();
         pipeline.drain();
         finished.forEach(attributes -> pipeline.add(attributes, 0));
         finished.clear();

@@ -4,6 +4,7 @@ import io.metroon.cli.transfer.TransferStats.Count;
 import io.metroon.client.Accounts;
 import io.metroon.client.Attributes;
 import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.EntryType;
 import io.metroon.client.Octets;
 import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
@@ -66,6 +67,11 @@ final class Importer {
         }
     }
 
+    /** Whether a copy of this special file can be made. The numbers of devices are those of Linux. */
+    boolean mayCreate(LocalEntry special) {
+        return !special.isDevice() || (superuser && LibC.isLinux());
+    }
+
     /** The attributes of the copy of a local entry. Counts what is not kept. */
     Attributes attributes(LocalEntry local) throws IOException {
         Attributes all = local.attributes();
@@ -98,13 +104,13 @@ final class Importer {
                 tally.leaveOutXattr(local.path() + ": " + text);
             }
         }
-        if (local.kind() == LocalEntry.Kind.SYMLINK) {
+        if (local.type() == EntryType.SYMLINK) {
             return copy; // its permissions are always 0777
         }
         // Where lists can't be read, the bits of the group may be the mask of one.
         PosixAcl kept = groupKept && (readable || !LibC.isLinux()) ? access : access.forAnotherGroup();
         tally.add(Count.WITH_FEWER_RIGHTS, kept.equals(access) ? 0 : 1);
-        int lost = local.kind() == LocalEntry.Kind.FILE ? (ownerKept ? 0 : SET_USER) | (groupKept ? 0 : SET_GROUP) : 0;
+        int lost = local.type() == EntryType.FILE ? (ownerKept ? 0 : SET_USER) | (groupKept ? 0 : SET_GROUP) : 0;
         tally.add(Count.WITHOUT_SET_ID, (mode & lost) == 0 ? 0 : 1);
         copy = copy.mode((mode & ~0777 & ~lost) | kept.mode());
         return kept.isMinimal() ? copy : copy.xattr(Use.ACCESS.inNamespace, kept.text());

@@ -1,6 +1,7 @@
 package io.metroon.cli.transfer;
 
 import io.metroon.client.Attributes;
+import io.metroon.client.EntryType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -13,22 +14,28 @@ import java.util.Objects;
  * The attributes of a local file, from {@code lstat}.
  *
  * @param path where it is
- * @param kind what it is
+ * @param type what it is
  * @param attributes mode, owner, group and times
  * @param size bytes
  * @param links number of names (hard links)
+ * @param id the same for all names of a file
+ * @param device as in the namespace
  */
-record LocalEntry(Path path, Kind kind, Attributes attributes, long size, int links) {
-    private static final String WANTED = "unix:mode,nlink,uid,gid,size,lastModifiedTime,lastAccessTime";
+record LocalEntry(Path path, EntryType type, Attributes attributes, long size, int links, Id id, long device) {
+    private static final String WANTED = "unix:mode,dev,ino,rdev,nlink,uid,gid,size,lastModifiedTime,lastAccessTime";
 
-    /** The types of entries. */
-    enum Kind {
-        FILE,
-        DIRECTORY,
-        SYMLINK,
-        /** A socket, fifo or device, which a namespace can't hold. */
-        SPECIAL
-    }
+    /** The file type bits of {@code st_mode}, POSIX {@code sys/stat.h}. */
+    private static final Map<EntryType, Integer> TYPE_BITS = Map.of(
+            EntryType.FIFO, 0010000,
+            EntryType.CHARACTER_DEVICE, 0020000,
+            EntryType.DIRECTORY, 0040000,
+            EntryType.BLOCK_DEVICE, 0060000,
+            EntryType.FILE, 0100000,
+            EntryType.SYMLINK, 0120000,
+            EntryType.SOCKET, 0140000);
+
+    /** An inode of a file system. */
+    record Id(long fileSystem, long inode) {}
 
     /**
      * Reads the attributes of a file.
@@ -45,20 +52,46 @@ record LocalEntry(Path path, Kind kind, Attributes attributes, long size, int li
                 .atime(value(stat, "lastAccessTime", FileTime.class).toInstant())
                 .mtime(value(stat, "lastModifiedTime", FileTime.class).toInstant());
         return new LocalEntry(
-                path, kind(mode), attributes, value(stat, "size", Long.class), value(stat, "nlink", Integer.class));
+                path,
+                type(mode),
+                attributes,
+                value(stat, "size", Long.class),
+                value(stat, "nlink", Integer.class),
+                new Id(value(stat, "dev", Long.class), value(stat, "ino", Long.class)),
+                deviceOfLinux(value(stat, "rdev", Long.class)));
     }
 
     private static <T> T value(Map<String, Object> stat, String name, Class<T> type) {
         return type.cast(Objects.requireNonNull(stat.get(name)));
     }
 
-    /** The file type bits of {@code st_mode}, POSIX {@code sys/stat.h}. */
-    private static Kind kind(int mode) {
-        return switch (mode & 0170000) {
-            case 0100000 -> Kind.FILE;
-            case 0040000 -> Kind.DIRECTORY;
-            case 0120000 -> Kind.SYMLINK;
-            default -> Kind.SPECIAL;
-        };
+    /** Types that only other systems have, such as doors, count as sockets. */
+    static EntryType type(int mode) {
+        for (Map.Entry<EntryType, Integer> bits : TYPE_BITS.entrySet()) {
+            if (bits.getValue() == (mode & 0170000)) {
+                return bits.getKey();
+            }
+        }
+        return EntryType.SOCKET;
+    }
+
+    static int typeBits(EntryType type) {
+        return Objects.requireNonNull(TYPE_BITS.get(type));
+    }
+
+    boolean isDevice() {
+        return type == EntryType.BLOCK_DEVICE || type == EntryType.CHARACTER_DEVICE;
+    }
+
+    /** From its highest bits down, a {@code dev_t} has 20 of the major number, 24 of the minor, 12 of the major and 8 of the minor. */
+    private static long deviceOfLinux(long number) {
+        long major = ((number >>> 32) & 0xFFFF_F000L) | ((number >>> 8) & 0xFFF);
+        long minor = ((number >>> 12) & 0xFFFF_FF00L) | (number & 0xFF);
+        return major << 32 | minor;
+    }
+
+    static long deviceForLinux(long device) {
+        long major = device >>> 32;
+        return (major & 0xFFFF_F000L) << 32 | (device & 0xFFFF_FF00L) << 12 | (major & 0xFFF) << 8 | (device & 0xFF);
     }
 }

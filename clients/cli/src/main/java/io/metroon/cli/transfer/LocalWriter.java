@@ -12,6 +12,7 @@ import io.metroon.fuse.linux.PosixAcl.Use;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -84,17 +85,30 @@ final class LocalWriter {
 
     /** Creates an empty file, replacing any existing entry. */
     OutputStream file(Path path) throws IOException {
+        return Channels.newOutputStream(channel(path));
+    }
+
+    /** The same, for writes at offsets. */
+    FileChannel channel(Path path) throws IOException {
         LocalTrees.delete(path);
-        return Channels.newOutputStream(Files.newByteChannel(
+        return FileChannel.open(
                 path,
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))));
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     }
 
     /** Creates a symlink, replacing any existing entry. */
     void symlink(Path path, Octets target) throws IOException {
         LocalTrees.delete(path);
         LocalPaths.createLink(path, target);
+    }
+
+    /** Creates a FIFO, a socket or a device, replacing any existing entry. Returns false if this user can't, here. */
+    boolean special(Path path, Stat stat) throws IOException {
+        LocalTrees.delete(path);
+        return LibC.missing().isEmpty()
+                && LibC.createSpecial(
+                        path, LocalEntry.typeBits(stat.type()) | 0600, LocalEntry.deviceForLinux(stat.device()));
     }
 
     /**
@@ -111,8 +125,12 @@ final class LocalWriter {
             int rights = rights(path, stat, grouped);
             Files.setAttribute(path, "unix:mode", (mode(stat, !root || (owned && grouped)) & ~0777) | rights);
         }
-        Files.getFileAttributeView(path, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
-                .setTimes(FileTime.from(stat.mtime()), FileTime.from(stat.atime()), null);
+        if (stat.type().isSpecial()) {
+            LibC.setTimes(path, stat.atime(), stat.mtime());
+        } else {
+            Files.getFileAttributeView(path, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+                    .setTimes(FileTime.from(stat.mtime()), FileTime.from(stat.atime()), null);
+        }
     }
 
     private int mode(Stat stat, boolean owned) {

@@ -3,6 +3,7 @@ package io.metroon.cli.transfer;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.metroon.cli.console.ErrorReporter;
 import io.metroon.cli.console.Output;
+import io.metroon.client.EntryType;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -30,12 +31,16 @@ final class TransferStats {
         FILES,
         /** Symbolic links. */
         SYMLINKS,
-        /** Bytes of content. */
+        /** FIFOs, sockets and devices. */
+        SPECIAL_FILES,
+        /** Bytes of content, without holes. */
         BYTES,
         /** Files without content, of which only the size is kept. */
         WITHOUT_CONTENT,
-        /** Names of files with several names. Each becomes a separate file. */
+        /** Names of files with several names. */
         HARD_LINKS,
+        /** Those of them whose copy may be a separate file. */
+        HARD_LINKS_NOT_KEPT,
         /** Entries that an earlier, interrupted run had completed. */
         RESUMED,
         /** Files whose set-user-id and set-group-id bits were left out. */
@@ -50,7 +55,7 @@ final class TransferStats {
         XATTRS_LEFT_OUT,
         /** Entries from an earlier run that are no longer in the source. */
         LEFT_OVER,
-        /** Sockets, fifos, devices, and entries named {@code .snapshot}. */
+        /** Special files that can't be created, and entries named {@code .snapshot}. */
         SKIPPED,
         /** Entries that failed. */
         FAILED;
@@ -68,7 +73,7 @@ final class TransferStats {
         add(count, 1);
     }
 
-    /** Counts an entry that a namespace can't hold. */
+    /** Counts an entry that the target can't hold. */
     synchronized void skip(String name) {
         one(Count.SKIPPED);
         remember(skipped, name);
@@ -99,6 +104,17 @@ final class TransferStats {
         remember(xattrsLeftOut, "all, and access control lists: " + reason);
     }
 
+    /** Counts an entry by its type. */
+    void entry(EntryType type) {
+        one(
+                switch (type) {
+                    case DIRECTORY -> Count.DIRECTORIES;
+                    case FILE -> Count.FILES;
+                    case SYMLINK -> Count.SYMLINKS;
+                    case FIFO, SOCKET, BLOCK_DEVICE, CHARACTER_DEVICE -> Count.SPECIAL_FILES;
+                });
+    }
+
     /** Counts an entry that failed. */
     synchronized void fail(String sentence) {
         one(Count.FAILED);
@@ -116,7 +132,7 @@ final class TransferStats {
     }
 
     long entries() {
-        return get(Count.DIRECTORIES) + get(Count.FILES) + get(Count.SYMLINKS);
+        return get(Count.DIRECTORIES) + get(Count.FILES) + get(Count.SYMLINKS) + get(Count.SPECIAL_FILES);
     }
 
     boolean isComplete() {
