@@ -30,7 +30,9 @@ record ExtendedAttributes(Cache cache, Remote remote, Inodes inodes) implements 
         }
         return acl(stored).isEmpty()
                 ? value.toBytes()
-                : PosixAcl.ofText(value).orElseThrow(Errno.ENODATA::exception).linux(inodes.owners()::id, unknown -> {});
+                : PosixAcl.ofText(value)
+                        .orElseThrow(Errno.ENODATA::exception)
+                        .linux(inodes.owners()::id, unknown -> {});
     }
 
     @Override

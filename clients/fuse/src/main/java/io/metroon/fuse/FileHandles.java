@@ -56,7 +56,7 @@ final class FileHandles implements Operations.Files {
     private final AtomicLong handles = new AtomicLong();
 
     /** The releases that end locks, while they run; and how many there were. */
-    private final Set<CompletableFuture<Handle>> unlocking = ConcurrentHashMap.newKeySet();
+    private final Map<Long, CompletableFuture<Handle>> unlocking = new ConcurrentHashMap<>();
 
     private final AtomicLong unlocked = new AtomicLong();
 
@@ -77,7 +77,9 @@ final class FileHandles implements Operations.Files {
     public Opened open(Caller caller, long id, int flags, boolean clearsSetId) {
         boolean truncates = (flags & O_TRUNC) != 0;
         Node node = truncates || (flags & O_ACCMODE) != 0 ? inodes.writable(id) : cache.node(id);
-        if ((flags & O_EXEC) != 0 && !inodes.owners().servesManyUsers() && !inodes.owners().allows(node.stat, 1)) {
+        if ((flags & O_EXEC) != 0
+                && !inodes.owners().servesManyUsers()
+                && !inodes.owners().allows(node.stat, 1)) {
             throw Errno.EACCES.exception();
         }
         OpenOptions options = truncates ? options(flags).truncate() : options(flags);
@@ -240,7 +242,7 @@ final class FileHandles implements Operations.Files {
         open.remove(number);
         CompletableFuture<Handle> done = new CompletableFuture<>();
         if (!handle.owners.isEmpty()) {
-            unlocking.add(done);
+            unlocking.put(number, done);
         }
         try {
             change(handle, file -> {
@@ -252,7 +254,7 @@ final class FileHandles implements Operations.Files {
             count(handle, -1);
             if (!handle.owners.isEmpty()) {
                 unlocked.incrementAndGet();
-                unlocking.remove(done);
+                unlocking.remove(number);
                 done.complete(handle);
             }
         }
@@ -332,17 +334,16 @@ final class FileHandles implements Operations.Files {
         if (ask(handle, file -> file.tryLock(range))) {
             return true;
         }
-        unlocking.forEach(CompletableFuture::join);
+        unlocking.values().forEach(CompletableFuture::join);
         return unlocked.get() != before && ask(handle, file -> file.tryLock(range));
     }
 
     private static RangeLock range(Lock lock) {
-        RangeLock.Type type =
-                switch (lock.type()) {
-                    case SHARED -> RangeLock.Type.SHARED;
-                    case EXCLUSIVE -> RangeLock.Type.EXCLUSIVE;
-                    case NONE -> RangeLock.Type.NONE;
-                };
+        RangeLock.Type type = switch (lock.type()) {
+            case SHARED -> RangeLock.Type.SHARED;
+            case EXCLUSIVE -> RangeLock.Type.EXCLUSIVE;
+            case NONE -> RangeLock.Type.NONE;
+        };
         return new RangeLock(lock.owner(), lock.flock(), type, lock.start(), lock.end(), lock.pid());
     }
 }

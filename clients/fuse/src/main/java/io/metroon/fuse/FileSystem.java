@@ -120,9 +120,10 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
         Node parent = inodes.writable(wanted.directory());
         Octets name = name(wanted.name());
         Attributes attributes = inodes.owners().ofNew(caller, remote.stat(parent), wanted);
-        return add(List.of(parent), name, paths -> operation
-                .apply(paths.get(0).resolve(name))
-                .with(attributes));
+        return add(
+                List.of(parent),
+                name,
+                paths -> operation.apply(paths.get(0).resolve(name)).with(attributes));
     }
 
     @Override
@@ -133,8 +134,10 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
             throw Errno.EXDEV.exception();
         }
         Octets name = name(bytes);
-        return add(List.of(parent, node), name, paths -> new Operation.Link(
-                paths.get(1), paths.get(0).resolve(name)));
+        return add(
+                List.of(parent, node),
+                name,
+                paths -> new Operation.Link(paths.get(1), paths.get(0).resolve(name)));
     }
 
     /** Adds a name to the first of the nodes. */
@@ -182,13 +185,12 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
 
     @Override
     public void rename(long directory, byte[] name, long toDirectory, byte[] toName, int flags) {
-        RenameMode mode =
-                switch (flags) {
-                    case 0 -> RenameMode.REPLACE;
-                    case RENAME_NOREPLACE -> RenameMode.NOREPLACE;
-                    case RENAME_EXCHANGE -> RenameMode.EXCHANGE;
-                    default -> throw Errno.EINVAL.exception();
-                };
+        RenameMode mode = switch (flags) {
+            case 0 -> RenameMode.REPLACE;
+            case RENAME_NOREPLACE -> RenameMode.NOREPLACE;
+            case RENAME_EXCHANGE -> RenameMode.EXCHANGE;
+            default -> throw Errno.EINVAL.exception();
+        };
         Node from = inodes.writable(directory);
         Node to = inodes.writable(toDirectory);
         Octets source = name(name);
@@ -198,8 +200,10 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
         }
         remote.changingName(to, target, () -> {
             Ticket ticket = cache.ticket();
-            Stat stat = remote.at(List.of(from, to), paths -> remote.client.rename(
-                    paths.get(0).resolve(source), paths.get(1).resolve(target), mode));
+            Stat stat = remote.at(
+                    List.of(from, to),
+                    paths -> remote.client.rename(
+                            paths.get(0).resolve(source), paths.get(1).resolve(target), mode));
             cache.renamed(from, source, to, target, mode == RenameMode.EXCHANGE, stat, ticket);
             return stat;
         });

@@ -41,7 +41,9 @@ record Inodes(Cache cache, Remote remote, Owners owners) {
     Entry entry(Found found) {
         Node node = found.node();
         return new Entry(
-                node.id, status(node, remote.merged(node, found.stat()), found.fresh()), seconds(node, found.trusted()));
+                node.id,
+                status(node, remote.merged(node, found.stat()), found.fresh()),
+                seconds(node, found.trusted()));
     }
 
     Status status(Node node, Stat stat) {
@@ -102,7 +104,8 @@ record Inodes(Cache cache, Remote remote, Owners owners) {
             return wanted;
         }
         Stat stat = remote.stat(node);
-        boolean mayClear = caller.uid() == 0 || caller.uid() == owners.idOrNobody(true, stat.owner()) || node.writers > 0;
+        boolean mayClear =
+                caller.uid() == 0 || caller.uid() == owners.idOrNobody(true, stat.owner()) || node.writers > 0;
         if (empty && !mayClear && owners.clearsSetId() && owners.withoutSetId(caller, stat) != stat.mode()) {
             throw Errno.EPERM.exception();
         }

@@ -126,7 +126,8 @@ final class Invalidator implements Cache.Outdated {
         long before = nodes.bytes();
         try {
             List<Node> held = nodes.evict();
-            if (!held.isEmpty() && !kernel.prune(held.stream().map(node -> node.id).toList())) {
+            if (!held.isEmpty()
+                    && !kernel.prune(held.stream().map(node -> node.id).toList())) {
                 // A directory that loses its name may be the working directory of a program, so it goes last.
                 held.stream()
                         .filter(node -> node.opens == 0 && (!node.stat.isDirectory() || nodes.mustGo(node)))

@@ -38,12 +38,11 @@ public final class Mount {
     private final Settings settings;
     private final Owners owners;
     private final OpenFiles files;
-    private final ScheduledExecutorService threads =
-            Executors.newScheduledThreadPool(Invalidator.THREADS + 1, task -> {
-                Thread thread = new Thread(task, "fuse-cache");
-                thread.setDaemon(true);
-                return thread;
-            });
+    private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(Invalidator.THREADS + 1, task -> {
+        Thread thread = new Thread(task, "fuse-cache");
+        thread.setDaemon(true);
+        return thread;
+    });
     private CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
 
     /**
@@ -124,8 +123,8 @@ public final class Mount {
 
     private Operations fileSystem(KernelCache kernel, Outcome.Done root) {
         AtomicReference<Cache> made = new AtomicReference<>();
-        Invalidator invalidator = new Invalidator(
-                kernel, files, () -> Objects.requireNonNull(made.get()), threads, settings.failures());
+        Invalidator invalidator =
+                new Invalidator(kernel, files, () -> Objects.requireNonNull(made.get()), threads, settings.failures());
         MetroonPath path = settings.path();
         Cache cache = new Cache(
                 path, root.entry(), root.revision(), share(NODES_SHARE), stat -> owners.allows(stat, 5), invalidator);

@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -95,7 +96,8 @@ final class NodeTable {
 
     /** Bits above those that inode numbers use. */
     private static long mark(long inode, Octets name) {
-        return ((inode * 31 + name.hashCode()) * 0x9E3779B97F4A7C15L >>> 42 | 1L << 22) << 40;
+        long hash = (inode * 31 + name.hashCode()) * 0x9E3779B97F4A7C15L;
+        return ((hash >>> 42) | (1L << 22)) << 40;
     }
 
     private Node add(long snapshot, Stat stat) {
@@ -237,7 +239,10 @@ final class NodeTable {
         for (Octets name : names.subList(rootPath.names().size(), names.size())) {
             Link link = node.child(name);
             if (link == null) {
-                return strays.stream().filter(stray -> path.equals(stray.stray)).findAny().orElse(null);
+                return strays.stream()
+                        .filter(stray -> Objects.equals(path, stray.stray))
+                        .findAny()
+                        .orElse(null);
             }
             node = link.node;
         }

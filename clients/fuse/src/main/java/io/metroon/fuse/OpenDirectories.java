@@ -100,7 +100,8 @@ final class OpenDirectories implements Operations.Directories {
                 into.add(
                         item.name().toBytes(),
                         found == null ? item.shownInode() : found.node().inode,
-                        Stats.typeBits(found == null ? item.type() : found.stat().type()),
+                        Stats.typeBits(
+                                found == null ? item.type() : found.stat().type()),
                         at + 1,
                         found == null ? null : inodes.entry(found));
             }

@@ -29,6 +29,6 @@ final class RecentChanges {
     }
 
     private static int slot(long inode) {
-        return (int) (inode * 0x9E3779B97F4A7C15L >>> (Long.SIZE - SLOT_BITS));
+        return (int) ((inode * 0x9E3779B97F4A7C15L) >>> (Long.SIZE - SLOT_BITS));
     }
 }

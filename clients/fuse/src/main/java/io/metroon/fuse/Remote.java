@@ -84,7 +84,10 @@ final class Remote {
                 }
             }
         }
-        return at(node, path -> call.apply(hasHandle(node) ? files.handlePath(node.inode).orElse(path) : path));
+        return at(
+                node,
+                path -> call.apply(
+                        hasHandle(node) ? files.handlePath(node.inode).orElse(path) : path));
     }
 
     private boolean hasHandle(Node node) {
@@ -164,7 +167,8 @@ final class Remote {
                 case "EAGAIN" -> Errno.EIO;
                 default -> SAME_NAME.getOrDefault(refused.code(), Errno.EIO);
             };
-        } else if (failure instanceof UnavailableException && Thread.currentThread().isInterrupted()) {
+        } else if (failure instanceof UnavailableException
+                && Thread.currentThread().isInterrupted()) {
             errno = Errno.EINTR;
         }
         if (errno == Errno.EIO || (failure instanceof RefusedException refused && refused.status() == 401)) {

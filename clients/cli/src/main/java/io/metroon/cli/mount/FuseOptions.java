@@ -44,12 +44,14 @@ final class FuseOptions {
     @Option(
             names = "--read",
             paramLabel = "LEVEL",
-            description = "How fresh reads are: ${COMPLETION-CANDIDATES}. The last needs no majority. Default: the first.")
+            description =
+                    "How fresh reads are: ${COMPLETION-CANDIDATES}. The last needs no majority. Default: the first.")
     private Read read = Read.LINEARIZABLE;
 
     @Option(
             names = "--allow-other",
-            description = "Let other local users in, with at most the rights of the token. Default for root with a superuser's token.")
+            description =
+                    "Let other local users in, with at most the rights of the token. Default for root with a superuser's token.")
     private boolean allowOther;
 
     @Option(

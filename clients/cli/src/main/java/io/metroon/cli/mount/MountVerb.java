@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Mount a directory of the namespace on this machine.",
             "Without a majority, programs wait for --timeout, 120 s by default, and then get EIO. docs/mounting.md says"
- + " what differs from a local disk."
+                    + " what differs from a local disk."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class MountVerb implements Callable<Integer> {
@@ -94,7 +94,9 @@ public final class MountVerb implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         boolean throughWebDav = webdav || with != null;
         if (throughWebDav && fuse.areGiven()) {
-            throw new ParameterException(spec.commandLine(), "--webdav takes none of --read-only, --foreground, --read, --allow-other and --options");
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--webdav takes none of --read-only, --foreground, --read, --allow-other and --options");
         }
         if (cluster.hasPassword()) {
             throw new IOException("a mount needs a token instead of a password: \"metroon token create --path " + path
@@ -116,9 +118,11 @@ public final class MountVerb implements Callable<Integer> {
             former.unmount(true);
         }
         Path target = emptyDirectory();
-        MountProcess process = new MountProcess(new MountPoint(target), MountState.of(terminal.home(), target).toAbsolutePath());
+        MountProcess process = new MountProcess(
+                new MountPoint(target), MountState.of(terminal.home(), target).toAbsolutePath());
         if (!fuse.isForeground()) {
-            int code = process.startInBackground(terminal, machine, spec.commandLine().getParseResult().originalArgs());
+            int code = process.startInBackground(
+                    terminal, machine, spec.commandLine().getParseResult().originalArgs());
             if (code == 0) {
                 tell(target, "fuse", cluster.listener(), "");
             }
@@ -126,9 +130,17 @@ public final class MountVerb implements Callable<Integer> {
         }
         String node = cluster.listener();
         // Nothing that the mount does when a future completes can block, so the answer goes straight to its thread.
-        try (MetroonClient client = cluster.builder(WAIT_SECONDS).readMode(fuse.readMode()).executor(Runnable::run).build()) {
+        try (MetroonClient client = cluster.builder(WAIT_SECONDS)
+                .readMode(fuse.readMode())
+                .executor(Runnable::run)
+                .build()) {
             Mount.Settings settings = new Mount.Settings(
-                    path, target, fuse.flags(), label(target), Runtime.getRuntime().maxMemory(), new MountLog(terminal.err(), process.log()));
+                    path,
+                    target,
+                    fuse.flags(),
+                    label(target),
+                    Runtime.getRuntime().maxMemory(),
+                    new MountLog(terminal.err(), process.log()));
             process.serve(Mount.start(client, settings), terminal, () -> tell(target, "fuse", node, ""));
         }
         return 0;
@@ -138,7 +150,8 @@ public final class MountVerb implements Callable<Integer> {
     private static String label(Path target) throws IOException {
         String host = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
         String place = target.toString().replaceAll("[^ -~]", "?");
-        return host + ":" + place.substring(Math.max(0, place.length() - 100)) + " pid " + ProcessHandle.current().pid();
+        return host + ":" + place.substring(Math.max(0, place.length() - 100)) + " pid "
+                + ProcessHandle.current().pid();
     }
 
     private int mountWebDav(MountSupport machine) throws IOException {
@@ -146,7 +159,12 @@ public final class MountVerb implements Callable<Integer> {
         Path target = emptyDirectory();
         String node = node();
         mount(machine, driver, node + "/dav" + path.encoded(), target);
-        tell(target, driver.name(), node, " by " + driver.name() + ", through " + node + driver.caution().map(text -> "\n" + text).orElse(""));
+        tell(
+                target,
+                driver.name(),
+                node,
+                " by " + driver.name() + ", through " + node
+                        + driver.caution().map(text -> "\n" + text).orElse(""));
         return 0;
     }
 

@@ -31,7 +31,9 @@ public record Caller(int uid, int gid, int pid) {
         static Calls of(String processor) {
             return switch (processor) {
                 case "amd64" ->
-                    new Calls("257", words("4 6 21 82 83 86 87 88 89 133 258 259 262 263 264 265 266 267 269 316 332 439"));
+                    new Calls(
+                            "257",
+                            words("4 6 21 82 83 86 87 88 89 133 258 259 262 263 264 265 266 267 269 316 332 439"));
                 case "aarch64", "riscv64" -> new Calls("56", words("33 34 35 36 37 38 48 78 79 276 291 439"));
                 default -> new Calls("none", Set.of());
             };

@@ -82,7 +82,8 @@ record Dispatcher(Operations operations, Handshake agreed) {
             }
             case LINK -> entry(in, operations.link(in.getLong(), node, name(in)));
             case OPEN -> {
-                Opened opened = operations.files().open(caller, node, in.getInt(), (in.getInt() & OPEN_KILL_SUIDGID) != 0);
+                Opened opened =
+                        operations.files().open(caller, node, in.getInt(), (in.getInt() & OPEN_KILL_SUIDGID) != 0);
                 Replies.opened(Replies.begin(in), opened);
             }
             case CREATE -> {
@@ -102,13 +103,16 @@ record Dispatcher(Operations operations, Handshake agreed) {
                 Lock held = operations.files().conflict(in.getLong(), lock(in)).orElse(none);
                 Replies.lock(Replies.begin(in), held);
             }
-            case OPENDIR -> Replies.opened(
-                    Replies.begin(in), new Opened(operations.directories().open(node), false, false));
+            case OPENDIR ->
+                Replies.opened(
+                        Replies.begin(in), new Opened(operations.directories().open(node), false, false));
             case READDIR, READDIRPLUS ->
-                operations.directories().read(
-                        in.getLong(),
-                        in.getLong(),
-                        new Replies.Dirents(room(in, in.getInt()), header.opcode() == Opcode.READDIRPLUS));
+                operations
+                        .directories()
+                        .read(
+                                in.getLong(),
+                                in.getLong(),
+                                new Replies.Dirents(room(in, in.getInt()), header.opcode() == Opcode.READDIRPLUS));
             case GETXATTR -> sized(in, operations.xattrs().get(node, name(in, 8)));
             case LISTXATTR -> sized(in, operations.xattrs().names(caller, node));
             case STATFS -> Replies.space(Replies.begin(in), operations.space());
@@ -128,10 +132,10 @@ record Dispatcher(Operations operations, Handshake agreed) {
             case RENAME2 -> operations.rename(node, name(in, 16), in.getLong(BODY), name(in), in.getInt(BODY + 8));
             case FLUSH -> operations.files().flush(in.getLong(), in.getLong(BODY + 16));
             case FSYNC -> operations.files().sync(in.getLong());
-            case RELEASE ->
-                operations.files().release(in.getLong());
+            case RELEASE -> operations.files().release(in.getLong());
             case RELEASEDIR -> operations.directories().release(in.getLong());
-            case FALLOCATE -> operations.files().allocate(in.getLong(), in.getInt(BODY + 24), in.getLong(), in.getLong());
+            case FALLOCATE ->
+                operations.files().allocate(in.getLong(), in.getInt(BODY + 24), in.getLong(), in.getLong());
             case SETLK, SETLKW -> operations.files().lock(in.getLong(), lock(in), header.opcode() == Opcode.SETLKW);
             case ACCESS -> operations.access(node, in.getInt());
             case SETXATTR -> setXattr(node, in);
@@ -181,7 +185,11 @@ record Dispatcher(Operations operations, Handshake agreed) {
     }
 
     private static Lock lock(ByteBuffer in) {
-        LockType type = LockType.values()[in.getInt(BODY + 32)];
+        LockType type = switch (in.getInt(BODY + 32)) {
+            case 0 -> LockType.SHARED;
+            case 1 -> LockType.EXCLUSIVE;
+            default -> LockType.NONE;
+        };
         boolean flock = (in.getInt(BODY + 40) & LK_FLOCK) != 0;
         return new Lock(
                 in.getLong(BODY + 8), flock, type, in.getLong(BODY + 16), in.getLong(BODY + 24), in.getInt(BODY + 36));

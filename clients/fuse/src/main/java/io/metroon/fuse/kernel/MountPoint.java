@@ -102,9 +102,10 @@ public record MountPoint(Path directory) {
                 .getFunction("fuse_open_channel")
                 .invokeInt(new Object[] {path(), text(String.join(",", options))});
         if (descriptor < 0) {
-            throw new IOException("fusermount3 did not mount at " + directory + ". It needs the package fuse3, your right"
-                    + " to write to /dev/fuse and to the directory"
-                    + (flags.contains(Flag.ALLOW_OTHER) ? ", and user_allow_other in /etc/fuse.conf" : ""));
+            throw new IOException(
+                    "fusermount3 did not mount at " + directory + ". It needs the package fuse3, your right"
+                            + " to write to /dev/fuse and to the directory"
+                            + (flags.contains(Flag.ALLOW_OTHER) ? ", and user_allow_other in /etc/fuse.conf" : ""));
         }
         return descriptor;
     }

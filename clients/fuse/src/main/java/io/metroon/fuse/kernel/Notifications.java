@@ -29,7 +29,11 @@ record Notifications(Channel channel, Handshake agreed) implements KernelCache {
         send(
                 INVAL_ENTRY,
                 17 + name.length,
-                out -> out.putLong(directory).putInt(name.length).putInt(flags).put(name).put((byte) 0));
+                out -> out.putLong(directory)
+                        .putInt(name.length)
+                        .putInt(flags)
+                        .put(name)
+                        .put((byte) 0));
     }
 
     @Override

@@ -73,7 +73,7 @@ public interface Operations {
             @Nullable Instant mtime,
             boolean clearsSetId) {}
 
-    /** In the order of the numbers of F_RDLCK, F_WRLCK and F_UNLCK. */
+    /** F_RDLCK, F_WRLCK and F_UNLCK. */
     enum LockType {
         SHARED,
         EXCLUSIVE,
@@ -130,71 +130,68 @@ public interface Operations {
 
     Space space();
 
- Files files();
+    Files files();
 
- Directories directories();
+    Directories directories();
 
- Xattrs xattrs();
+    Xattrs xattrs();
 
-/** Open files. */
-interface Files {
-    /** The flags are those of open(2). */
-    Opened open(Caller caller, long node, int flags, boolean clearsSetId);
+    /** Open files. */
+    interface Files {
+        /** The flags are those of open(2). */
+        Opened open(Caller caller, long node, int flags, boolean clearsSetId);
 
-    Created create(Caller caller, NewName name, int flags);
+        Created create(Caller caller, NewName name, int flags);
 
-    /** Fills the buffer, or reads to the end of the file. */
-    void read(long handle, long offset, ByteBuffer into);
+        /** Fills the buffer, or reads to the end of the file. */
+        void read(long handle, long offset, ByteBuffer into);
 
-    /**
-     * Writes all bytes. The buffer is valid during the call.
-     *
-     * @param flags of the open file; 0 for mapped pages
-     */
-    void write(Caller caller, long handle, long offset, ByteBuffer from, int flags, boolean clearsSetId);
+        /**
+         * Writes all bytes. The buffer is valid during the call.
+         *
+         * @param flags of the open file; 0 for mapped pages
+         */
+        void write(Caller caller, long handle, long offset, ByteBuffer from, int flags, boolean clearsSetId);
 
-    /** A descriptor is closed, which ends the fcntl(2) locks of its process. */
-    void flush(long handle, long lockOwner);
+        /** A descriptor is closed, which ends the fcntl(2) locks of its process. */
+        void flush(long handle, long lockOwner);
 
-    void sync(long handle);
+        void sync(long handle);
 
-    /** The last descriptor and mapping of an open file are gone, and with them its locks. No program waits for this. */
-    void release(long handle);
+        /** The last descriptor and mapping of an open file are gone, and with them its locks. No program waits for this. */
+        void release(long handle);
 
-    /** The mode is that of fallocate(2). */
-    void allocate(long handle, int mode, long offset, long length);
+        /** The mode is that of fallocate(2). */
+        void allocate(long handle, int mode, long offset, long length);
 
-    /** The offset of the next hole, or of the next data. */
-    long seek(long handle, long offset, boolean hole);
+        /** The offset of the next hole, or of the next data. */
+        long seek(long handle, long offset, boolean hole);
 
-    /** Empty if the lock could be taken. */
-    Optional<Lock> conflict(long handle, Lock lock);
+        /** Empty if the lock could be taken. */
+        Optional<Lock> conflict(long handle, Lock lock);
 
-    void lock(long handle, Lock lock, boolean waits);
+        void lock(long handle, Lock lock, boolean waits);
+    }
 
-}
+    /** Open directories. */
+    interface Directories {
+        long open(long node);
 
-/** Open directories. */
-interface Directories {
-    long open(long node);
+        void read(long handle, long offset, Listing into);
 
-    void read(long handle, long offset, Listing into);
+        void release(long handle);
+    }
 
-    void release(long handle);
+    /** Extended attributes. */
+    interface Xattrs {
+        byte[] get(long node, byte[] name);
 
-}
+        /** The names, each with a NUL at its end. */
+        byte[] names(Caller caller, long node);
 
-/** Extended attributes. */
-interface Xattrs {
-    byte[] get(long node, byte[] name);
+        /** The flags are those of setxattr(2). */
+        void set(long node, byte[] name, byte[] value, int flags, boolean clearsSetGroupId);
 
-    /** The names, each with a NUL at its end. */
-    byte[] names(Caller caller, long node);
-
-    /** The flags are those of setxattr(2). */
-    void set(long node, byte[] name, byte[] value, int flags, boolean clearsSetGroupId);
-
-    void remove(long node, byte[] name);
-
-}
+        void remove(long node, byte[] name);
+    }
 }

@@ -6,6 +6,7 @@ import io.metroon.fuse.kernel.Operations.Opened;
 import io.metroon.fuse.kernel.Operations.Space;
 import io.metroon.fuse.kernel.Operations.Status;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the structures of {@code linux/fuse.h} that go to the kernel. */
@@ -51,29 +52,26 @@ final class Replies {
 
     private static void attributes(ByteBuffer out, Status status) {
         out.putLong(status.inode()).putLong(status.size()).putLong(status.blocks());
-        out.putLong(status.atime().getEpochSecond());
-        out.putLong(status.mtime().getEpochSecond());
-        out.putLong(status.ctime().getEpochSecond());
-        out.putInt(status.atime().getNano());
-        out.putInt(status.mtime().getNano());
-        out.putInt(status.ctime().getNano());
+        Instant atime = status.atime();
+        Instant mtime = status.mtime();
+        Instant ctime = status.ctime();
+        out.putLong(atime.getEpochSecond()).putLong(mtime.getEpochSecond()).putLong(ctime.getEpochSecond());
+        out.putInt(atime.getNano()).putInt(mtime.getNano()).putInt(ctime.getNano());
         out.putInt(status.mode()).putInt(status.links()).putInt(status.uid()).putInt(status.gid());
         out.putInt(status.device()).putInt(PREFERRED_BYTES).putInt(0);
     }
 
     static void opened(ByteBuffer out, Opened opened) {
-        int flags = (opened.direct() ? FOPEN_DIRECT_IO : 0)
-                | (opened.keepsPages() ? FOPEN_KEEP_CACHE : 0);
+        int flags = (opened.direct() ? FOPEN_DIRECT_IO : 0) | (opened.keepsPages() ? FOPEN_KEEP_CACHE : 0);
         out.putLong(opened.handle()).putInt(flags).putInt(0);
     }
 
     static void lock(ByteBuffer out, Lock lock) {
-        int type =
-                switch (lock.type()) {
-                    case SHARED -> 0;
-                    case EXCLUSIVE -> 1;
-                    case NONE -> 2;
-                };
+        int type = switch (lock.type()) {
+            case SHARED -> 0;
+            case EXCLUSIVE -> 1;
+            case NONE -> 2;
+        };
         out.putLong(lock.start()).putLong(lock.end()).putInt(type).putInt(lock.pid());
     }
 
