@@ -112,6 +112,7 @@ final class RestoredLinks {
                 .of(FilePath.ROOT, file.source.number()).stream()
                         .filter(name -> tree.isAttached(name.directory(), top))
                         .findFirst()
+                        .filter(name -> current(name).version() == file.source.version())
                         .filter(name -> current(name).nlink() + file.names.size() <= Command.Link.NAMES_MAX)
                         .orElse(null);
     }

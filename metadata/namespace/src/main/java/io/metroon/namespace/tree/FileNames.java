@@ -6,6 +6,7 @@ import io.metroon.namespace.store.View;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -20,12 +21,13 @@ public record FileNames(View view) {
         return rows(inode).map(row -> place(path, row)).toList();
     }
 
-    /** One of them, with its entry and its real path as far as there is one. */
+    /** One of them, with its entry and its real path as far as there is one. One in a deleted directory only if there is no other. */
     LookupResult first(FilePath path, long inode) {
-        return rows(inode)
-                .findFirst()
-                .map(row -> resolve(place(path, row)))
-                .orElseGet(() -> LookupResult.nameless(path, new TreeView(view).directory(inode)));
+        LookupResult found = null;
+        for (Iterator<Row> names = rows(inode).iterator(); names.hasNext() && (found == null || !found.hasPath()); ) {
+            found = resolve(place(path, names.next()));
+        }
+        return found != null ? found : LookupResult.nameless(path, new TreeView(view).directory(inode));
     }
 
     private Stream<Row> rows(long inode) {

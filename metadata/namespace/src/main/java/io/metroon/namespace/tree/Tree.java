@@ -274,14 +274,20 @@ public final class Tree extends TreeView {
         FileNames names = new FileNames(rows);
         return names.of(place.path(), inode.number()).stream()
                 .filter(other -> other.directory() != place.directory() || !Arrays.equals(other.name(), place.name()))
-                .map(other -> cause.isVisible() ? names.resolve(other) : other)
+                .map(names::resolve)
                 .toList();
     }
 
-    /** Writes the next state of a file under some of its names, whose observers were told {@link TreeObserver#willUpdate}. */
+    /**
+     * Writes the next state of a file under its other names, which were {@linkplain #announce announced}. Users see that, whatever the
+     * cause: these names may lie outside of what is restored or freed.
+     */
     private void updateNames(List<LookupResult> names, Inode before, Inode.Draft after) {
         for (LookupResult name : names) {
-            observers.forEach(observer -> observer.update(name, before, after));
+            during(Cause.REQUEST, () -> {
+                observers.forEach(observer -> observer.update(name, before, after));
+                return name;
+            });
             writeEntry(name, after.done(), true);
         }
     }
@@ -352,8 +358,8 @@ public final class Tree extends TreeView {
 
     private Inode move(LookupResult from, Inode inode, LookupResult to, int replacedDirectories) {
         Move move = new Move(from, inode, to, moved(inode, to));
-        observers.forEach(observer -> observer.move(from, inode, to, move.after()));
         moveName(move);
+        observers.forEach(observer -> observer.move(from, inode, to, move.after()));
         Inode moved = write(to, move.after(), true);
         removeEntry(from);
         namesChanged(from, -directories(inode), to, directories(inode) - replacedDirectories);
@@ -374,9 +380,10 @@ public final class Tree extends TreeView {
     public Inode exchange(LookupResult from, Inode inode, LookupResult to, Inode other) {
         Move there = new Move(from, inode, to, moved(inode, to));
         Move back = new Move(to, other, from, moved(other, from));
-        observers.forEach(observer -> observer.exchange(there, back));
+        // First, since the other names of one may be below the other.
         moveName(there);
         moveName(back);
+        observers.forEach(observer -> observer.exchange(there, back));
         write(from, back.after(), true);
         Inode moved = write(to, there.after(), true);
         int difference = directories(inode) - directories(other);

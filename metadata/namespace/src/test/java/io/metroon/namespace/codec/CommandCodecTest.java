@@ -12,18 +12,22 @@ import io.metroon.namespace.AccountChange;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
 import io.metroon.namespace.Guard;
+import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.TrashChange;
 import io.metroon.namespace.machine.Tester;
+import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Name;
+import io.metroon.namespace.model.RangeLock;
 import io.metroon.namespace.model.TrashLimits;
 import io.metroon.namespace.model.UploadId;
 import io.metroon.namespace.store.Digest;
@@ -133,8 +137,54 @@ class CommandCodecTest {
                 new Command.As(CALLER, new Command.Snapshot(new SnapshotChange.Delete(path("/a"), Name.of("s")))));
     }
 
+    static Stream<Command> posixCommands() {
+        Anchor.Handle handle = new Anchor.Handle(7, -1);
+        FilePath open = path("/a").with(handle);
+        FilePath anchored = path("/a/b").with(new Anchor.Inode(1, 1L << 52));
+        RangeLock lock = new RangeLock(-1, true, RangeLock.Type.SHARED, 3, Long.MAX_VALUE, 9);
+        List<Operation> operations = List.of(
+                new Command.Create(
+                        path("/a"),
+                        EntryType.BLOCK_DEVICE,
+                        null,
+                        false,
+                        ATTRIBUTES,
+                        Command.IfExists.KEEP,
+                        CONDITION,
+                        8L << 32 | 1),
+                new Command.Delete(anchored, false, false, CONDITION),
+                new Command.Rename(path("/a"), anchored, Command.RenameMode.REPLACE, null, null),
+                new Command.Link(open, anchored),
+                new Command.Write(
+                        open, Command.Write.APPEND, new Command.Data.Bytes(new byte[0]), ATTRIBUTES, CONDITION),
+                new Command.Write(open, 5, new Command.Data.Hole(0), ATTRIBUTES, CONDITION),
+                new Command.Write(
+                        open, 5, new Command.Data.Chunks(new UploadId(5, 6), List.of()), ATTRIBUTES, CONDITION),
+                new Command.Lease(new LeaseChange.Acquire("")),
+                new Command.Lease(new LeaseChange.Renew(7)),
+                new Command.Lease(new LeaseChange.End(7)),
+                new Command.Lease(
+                        new LeaseChange.Open(handle, anchored, LeaseChange.Access.WRITE, Attributes.NONE, true, true)),
+                new Command.Lease(new LeaseChange.Open(handle, open, LeaseChange.Access.READ, null, false, false)),
+                new Command.Lease(new LeaseChange.Lock(handle, lock)),
+                new Command.Lease(new LeaseChange.Close(handle)),
+                new Query.GetStat(anchored, true, true),
+                new Query.GetRange(open, 1, 2),
+                new Query.GetConflict(handle, lock));
+        return Stream.concat(
+                operations.stream().filter(Command.class::isInstance).map(Command.class::cast),
+                operations.stream().map(operation -> new Command.Batch(List.of(new Command.Keyed(operation, null)))));
+    }
+
+    /** A member with the second release would refuse it, and the others would execute it. */
     @ParameterizedTest
-    @MethodSource("commands")
+    @MethodSource("posixCommands")
+    void aCommandOfLevel11_saysSo(Command command) {
+        assertThat(command.featureLevel()).isEqualTo(11);
+    }
+
+    @ParameterizedTest
+    @MethodSource({"commands", "posixCommands"})
     void decodedCommand_equalsTheEncodedOne(Command command) {
         byte[] bytes = CommandCodec.encode(command, key("k"));
         CommandCodec.Request request = CommandCodec.decode(bytes);
@@ -148,11 +198,12 @@ class CommandCodecTest {
 
     @Test
     void everyKind_isAmongTheExamples() {
-        Stream<Object> operations = commands()
+        Stream<Object> operations = Stream.concat(commands(), posixCommands())
                 .filter(Command.Batch.class::isInstance)
                 .flatMap(batch -> ((Command.Batch) batch).items().stream().map(Command.Keyed::operation));
 
-        assertThat(commands().map(Object::getClass)).contains(Command.class.getPermittedSubclasses());
+        assertThat(Stream.concat(commands(), posixCommands()).map(Object::getClass))
+                .contains(Command.class.getPermittedSubclasses());
         assertThat(operations.map(Object::getClass)).contains(Operation.class.getPermittedSubclasses());
     }
 

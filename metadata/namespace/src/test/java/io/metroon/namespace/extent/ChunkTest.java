@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
+import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.machine.Namespace;
@@ -16,11 +17,13 @@ import io.metroon.namespace.machine.Tester;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.Piece;
 import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.model.Stat.ContentState;
 import io.metroon.namespace.model.UploadId;
 import io.metroon.namespace.store.NamespaceState;
+import io.metroon.namespace.store.NamespaceStore;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -189,12 +192,16 @@ class ChunkTest {
     }
 
     @Test
-    void chunkedContent_canNotBeResized() {
+    void chunkedContent_isResizedFromLevel11On() {
         tester.must(put("/f", null, chunk(1)));
+        Tester old = new Tester(NamespaceStore.inMemory(), Limits.DEFAULT, FeatureLevel.TENTH);
+        old.must(put("/f", null, chunk(1)));
 
-        assertThat(tester.refused(change("/f", size(7))).code()).isEqualTo(ErrorCode.EINVAL);
-        assertThat(tester.refused(change("/f", size(7_000))).code()).isEqualTo(ErrorCode.EINVAL);
-        assertThat(tester.must(change("/f", size(1_001))).content()).isEqualTo(ContentState.CHUNKED);
+        assertThat(old.refused(change("/f", size(7))).code()).isEqualTo(ErrorCode.EINVAL);
+        assertThat(tester.must(change("/f", size(7)), change("/f", size(7_000))).holeBytes())
+                .isEqualTo(6_993);
+        assertThat(tester.ask(extent(open("/f"), 0)))
+                .isEqualTo(new Reply.Extent(List.of(new Piece.Slice(0, 7, chunk(1), 0)), 7_000));
     }
 
     @Test

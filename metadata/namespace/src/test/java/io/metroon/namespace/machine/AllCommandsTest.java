@@ -16,18 +16,22 @@ import io.metroon.namespace.AccountChange;
 import io.metroon.namespace.AccountQuery;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Command.RenameMode;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.Guard;
 import io.metroon.namespace.IdempotencyKey;
+import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.SnapshotChange;
+import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.DirectorySnapshot;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Lease;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.Stat;
@@ -140,7 +144,9 @@ class AllCommandsTest {
                 }
             }
         }
-        assertThat(entries).extracting(Stat::inode).doesNotHaveDuplicates();
+        assertThat(entries.stream().filter(entry -> entry.nlink() == 1 || entry.type() == EntryType.DIRECTORY))
+                .extracting(Stat::inode)
+                .doesNotHaveDuplicates();
     }
 
     private List<Stat> below(FilePath top) {
@@ -180,7 +186,7 @@ class AllCommandsTest {
             FilePath some = pick(snapshots);
             return new Command.Snapshot(new SnapshotChange.Delete(some.parent().parent(), some.name()));
         }
-        return switch (random.nextInt(26)) {
+        return switch (random.nextInt(tester.namespace.featureLevel() < Feature.POSIX.level() ? 26 : 36)) {
             case 0, 1 -> take(existing(), name);
             case 2, 3, 4, 5 ->
                 snapshots.isEmpty() || entries.size() > ENTRIES_MAX ? deleteAll(existing()) : recovery(name);
@@ -202,7 +208,34 @@ class AllCommandsTest {
                 new Command.Snapshot(
                         new SnapshotChange.Schedule(path(existing()), Name.of("h"), 60_000L * random.nextInt(3), 1));
             case 23 -> new Command.Copy(anywhere(), true, path(free()), true);
-            default -> commands.next();
+            case 24, 25 -> commands.next();
+            default -> posix();
+        };
+    }
+
+    private Command posix() {
+        List<Lease> leases = ((Reply.Leases) ask(new Query.GetLeases(0))).leases();
+        if (leases.isEmpty()) {
+            return new Command.Lease(new LeaseChange.Acquire("client"));
+        }
+        Anchor.Handle handle = new Anchor.Handle(pick(leases).id(), random.nextInt(2));
+        List<Stat> files =
+                entries.stream().filter(entry -> entry.type() == EntryType.FILE).toList();
+        Stat some = pick(files.isEmpty() ? entries : files);
+        FilePath file = some.path()
+                .with(
+                        random.nextInt(3) == 0
+                                ? handle
+                                : new Anchor.Inode(some.path().names().size(), some.inode()));
+        return switch (random.nextInt(10)) {
+            case 0, 1, 2 -> new Command.Link(file, path(free()));
+            case 3, 4 -> Tester.write(file, random.nextInt(200_000), new Command.Data.Bytes(new byte[9]));
+            case 5 -> Tester.create(free(), pick(List.of(EntryType.FIFO, EntryType.BLOCK_DEVICE)), Attributes.NONE);
+            case 6 -> new Command.Lease(new LeaseChange.Close(handle));
+            case 7 -> new Command.Lease(new LeaseChange.Renew(handle.lease()));
+            default ->
+                new Command.Lease(new LeaseChange.Open(
+                        handle, file, LeaseChange.Access.WRITE, Attributes.NONE, false, random.nextBoolean()));
         };
     }
 

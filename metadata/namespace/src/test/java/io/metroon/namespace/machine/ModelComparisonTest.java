@@ -29,6 +29,7 @@ import io.metroon.namespace.store.NamespaceState;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.store.Table;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -347,6 +348,8 @@ public class ModelComparisonTest {
             }
             assertThat(tester.namespace.usage()).as("seed %d", seed).isEqualTo(new Usage(0, 1, 0, 0));
             assertThat(tester.keys()).isZero();
+            // Reads have pinned states.
+            tester.nanos.addAndGet(Duration.ofHours(1).toNanos());
             assertThat(tester.namespace.retained()).as("seed %d", seed).isEqualTo(Retained.NONE);
             assertThat(tester.held()).as("seed %d", seed).isEmpty();
             for (Table table : List.of(Table.SNAPSHOT, Table.PREIMAGE, Table.PREIMAGE_DIRECTORY, Table.SHARED)) {

@@ -559,17 +559,17 @@ public final class ModelTree implements Command.Handler<String> {
 
     @Override
     public String handle(Command.Link link) {
-        throw new UnsupportedOperationException("see ModelFiles");
+        throw new IllegalStateException("see ModelFiles for links, writes in place and leases");
     }
 
     @Override
     public String handle(Command.Write write) {
-        throw new UnsupportedOperationException("see ModelFiles");
+        throw new IllegalStateException("see ModelFiles for links, writes in place and leases");
     }
 
     @Override
     public String handle(Command.Lease lease) {
-        throw new UnsupportedOperationException("see ModelFiles");
+        throw new IllegalStateException("see ModelFiles for links, writes in place and leases");
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.metroon.namespace.account.Accounts;
 import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.dump.DamagedSnapshotException;
 import io.metroon.namespace.idempotency.ReplyKey;
+import io.metroon.namespace.lease.LeaseKey;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.Token;
@@ -104,7 +105,10 @@ class StateCheckTest {
                         "names and inodes don't match",
                         rows -> rows.remove(Table.DENTRY, new TreeKey.Entry(E, bytes("f")).bytes())),
                 forged("names and inodes don't match", rows -> change(rows, F, draft -> draft.nlink = 2)),
-                forged("has 2 names", rows -> change(rows, D, draft -> draft.nlink = 2)),
+                forged("counts no name", rows -> change(rows, D, draft -> draft.nlink = 0)),
+                forged("don't match its link count", rows -> changeEmbedded(rows, draft -> draft.nlink = 2)),
+                forged("the open files don't match", rows -> rows.mark(new TreeKey.NameOf(G, E, bytes("g")))),
+                forged("the open files don't match", rows -> rows.putNumber(new LeaseKey.Opened(G), 1)),
                 forged("has entries but is no directory", rows -> name(rows, F, bytes("x"), UNUSED, EntryType.FILE)),
                 forged("is its own ancestor", rows -> {
                     rows.remove(Table.DENTRY, new TreeKey.Entry(TreeView.ROOT, bytes("d")).bytes());

@@ -24,10 +24,13 @@ import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.Name;
+import io.metroon.namespace.model.Piece;
 import io.metroon.namespace.model.Stat;
+import io.metroon.namespace.store.Budget;
 import io.metroon.namespace.store.Digest;
 import io.metroon.namespace.store.NamespaceState;
 import io.metroon.namespace.store.NamespaceStore;
+import io.metroon.namespace.store.Table;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -35,6 +38,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -140,6 +144,37 @@ public final class Tester {
         return new Command.PutContent(path(path), bytes(content), Attributes.NONE, Condition.NONE);
     }
 
+    public static Command.Link hardLink(String from, String to) {
+        return new Command.Link(path(from), path(to));
+    }
+
+    public static Command.Write write(FilePath path, long offset, Command.Data data) {
+        return new Command.Write(path, offset, data, Attributes.NONE, Condition.NONE);
+    }
+
+    public static Command.Write write(String path, long offset, String text) {
+        return write(path(path), offset, new Command.Data.Bytes(bytes(text)));
+    }
+
+    public static Command.SetAttributes truncate(FilePath path, long size) {
+        return new Command.SetAttributes(
+                path, true, false, new Attributes(null, null, null, null, null, size, Map.of(), null), Condition.NONE);
+    }
+
+    /** A chunk whose bytes follow from its name: see {@link #bytesOf}. */
+    public static Chunk chunk(long seed, int length, long deadlineMillis) {
+        return new Chunk(
+                Arrays.copyOf(new ByteWriter(16).int64(seed).int32(length).toBytes(), Chunk.HASH_BYTES),
+                length,
+                deadlineMillis);
+    }
+
+    public static byte[] bytesOf(Chunk chunk) {
+        byte[] bytes = new byte[chunk.length()];
+        new SplittableRandom(ByteWriter.int64At(chunk.hash(), 0)).nextBytes(bytes);
+        return bytes;
+    }
+
     public static Command.SetAttributes change(String path, Attributes attributes) {
         return new Command.SetAttributes(path(path), true, false, attributes, Condition.NONE);
     }
@@ -224,6 +259,11 @@ public final class Tester {
         return namespace.state().head().counters().keys();
     }
 
+    /** What the last command has read and written. */
+    public Budget spent() {
+        return namespace.spent();
+    }
+
     public byte[] snapshot() throws IOException {
         return snapshot(namespace.state());
     }
@@ -259,6 +299,44 @@ public final class Tester {
     public String read(String path) {
         Reply.Content content = (Reply.Content) ask(new Query.GetContent(path(path)));
         return new String(content.bytes(), StandardCharsets.UTF_8);
+    }
+
+    public byte[] range(String path) {
+        return range(path(path));
+    }
+
+    /** A whole file, read in ranges. Its chunks must be in use. */
+    public byte[] range(FilePath path) {
+        Reply.Range range = (Reply.Range) ask(new Query.GetRange(path, 0, Long.MAX_VALUE));
+        byte[] all = new byte[(int) range.stat().size()];
+        long data = copy(range.extent(), all);
+        while (range.extent().end() < all.length) {
+            range = (Reply.Range) ask(new Query.GetRange(path, range.extent().end(), Long.MAX_VALUE));
+            data += copy(range.extent(), all);
+        }
+        assertThat(range.stat().holeBytes()).isEqualTo(all.length - data);
+        return all;
+    }
+
+    /** Copies pieces to their places in a file. Returns their length. */
+    public long copy(Reply.Extent extent, byte[] file) {
+        for (Piece piece : extent.pieces()) {
+            if (piece instanceof Piece.Slice slice) {
+                assertThat(namespace.holds(slice.chunk())).isTrue();
+                System.arraycopy(
+                        bytesOf(slice.chunk()), slice.chunkOffset(), file, (int) slice.start(), slice.length());
+            } else {
+                System.arraycopy(((Piece.Bytes) piece).bytes(), 0, file, (int) piece.start(), piece.length());
+            }
+        }
+        return extent.pieces().stream().mapToLong(Piece::length).sum();
+    }
+
+    /** The bytes of the keys and values in a table. */
+    public long bytesIn(Table table) {
+        return namespace.state().view().scan(table, new byte[0], 0).stream()
+                .mapToLong(row -> row.key().length + row.value().length)
+                .sum();
     }
 
     public List<String> names(String path) {

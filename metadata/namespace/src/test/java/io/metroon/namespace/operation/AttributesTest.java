@@ -22,6 +22,7 @@ import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.model.Stat.ContentState;
 import io.metroon.namespace.tree.Checks;
+import java.util.Arrays;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -143,12 +144,13 @@ class AttributesTest {
     }
 
     @Test
-    void sizeOfAnInlineFile_truncatesOrExtendsItWithinTheLimit() {
+    void sizeOfAnInlineFile_truncatesOrExtendsIt() {
         tester.must(content("/f", "12345"), change("/f", size(3)));
         assertThat(tester.read("/f")).isEqualTo("123");
         tester.must(change("/f", size(10)));
         assertThat(tester.read("/f")).isEqualTo("123\0\0\0\0\0\0\0");
-        assertThat(refused("/f", size(11))).isEqualTo(ErrorCode.EFBIG);
+        assertThat(tester.must(change("/f", size(11))).content()).isEqualTo(ContentState.CHUNKED);
+        assertThat(tester.range("/f")).isEqualTo(Arrays.copyOf(Tester.bytes("123"), 11));
         tester.must(change("/f", size(0)));
         assertThat(tester.read("/f")).isEmpty();
         assertThat(tester.stat("/f").content()).isEqualTo(ContentState.INLINE);

@@ -25,15 +25,12 @@ import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.store.Row;
-import io.metroon.namespace.store.Rows;
-import io.metroon.namespace.store.StateHeader;
 import io.metroon.namespace.store.Table;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -71,29 +68,6 @@ class EmbeddedInodeTest {
         Tester other = new Tester();
         other.load(tester.snapshot());
         assertThat(other.namespace.digest()).isEqualTo(tester.namespace.digest());
-    }
-
-    /**
-     * Gives a file a second name. No command does that yet, but the state has room for it.
-     */
-    private void addName(String from, String to) throws IOException {
-        StateHeader head = tester.namespace.state().head();
-        Rows rows = new Rows(store);
-        rows.reset(head);
-        TreeView tree = new TreeView(rows);
-        byte[] key = new TreeKey.Entry(TreeView.ROOT, bytes(from)).bytes();
-        Dentry dentry = Objects.requireNonNull(tree.lookup(TreeView.ROOT, bytes(from)));
-        Inode.Draft draft = tree.inode(dentry).change(head.revision(), 0);
-        draft.nlink++;
-        Inode inode = draft.done();
-        rows.put(Table.INODE, ByteWriter.key(inode.number()), inode.encode(head.revision()));
-        rows.put(Table.DENTRY, key, inode.dentry().encode(head.revision()));
-        rows.put(
-                Table.DENTRY,
-                new TreeKey.Entry(TreeView.ROOT, bytes(to)).bytes(),
-                inode.dentry().encode(head.revision()));
-        StateHeader linked = new StateHeader(head.revision(), head.logClockMillis(), rows.counters(), rows.digest());
-        tester.load(Tester.snapshot(store.publish(linked)));
     }
 
     @Test
@@ -177,25 +151,14 @@ class EmbeddedInodeTest {
     }
 
     @Test
-    void aSecondName_movesTheInodeIntoARow_whichStaysForTheLastName() throws IOException {
+    void aSecondName_embedsAnOldRowUnderBoth() throws IOException {
+        tester.must(content("/a", "content"), change("/a", ALL));
         raiseLevel();
-        Stat file = tester.must(content("/a", "content"), change("/a", ALL));
-        addName("a", "b");
+        tester.must(Tester.hardLink("/a", "/b"));
 
-        assertThat(rowsOfInodes()).containsExactly(file.inode());
+        assertThat(rowsOfInodes()).isEmpty();
         assertThat(tester.must(change("/b", MODE)).nlink()).isEqualTo(2);
         assertThat(tester.stat("/a").mode()).isEqualTo(0640);
-        requireSound();
-
-        tester.must(delete("/a"));
-        assertThat(tester.stat("/b").nlink()).isEqualTo(1);
-        assertThat(tester.read("/b")).isEqualTo("content");
-        assertThat(rowsOfInodes()).containsExactly(file.inode());
-        requireSound();
-
-        tester.must(change("/b", MODE));
-        assertThat(rowsOfInodes()).isEmpty();
-        assertThat(tester.read("/b")).isEqualTo("content");
         requireSound();
     }
 
@@ -203,7 +166,7 @@ class EmbeddedInodeTest {
     void filesWithTwoNames_areMovedExchangedAndReplaced() throws IOException {
         raiseLevel();
         tester.must(content("/a", "a"), content("/x", "x"), directory("/d"));
-        addName("a", "b");
+        tester.must(Tester.hardLink("/a", "/b"));
 
         tester.must(rename("/b", "/x", RenameMode.EXCHANGE), rename("/x", "/d/b", RenameMode.NOREPLACE));
         assertThat(tester.read("/b")).isEqualTo("x");
@@ -219,10 +182,12 @@ class EmbeddedInodeTest {
     }
 
     @Test
-    void aLock_holdsForASecondName() throws IOException {
+    void aLock_holdsForASecondName() {
         raiseLevel();
-        tester.must(file("/a"), new Command.Lock(path("/a"), "urn:uuid:1", true, false, bytes(""), 60_000));
-        addName("a", "b");
+        tester.must(
+                file("/a"),
+                Tester.hardLink("/a", "/b"),
+                new Command.Lock(path("/a"), "urn:uuid:1", true, false, bytes(""), 60_000));
 
         assertThat(tester.refused(content("/b", "x")).code()).isEqualTo(ErrorCode.ELOCKED);
         assertThat(tester.refused(change("/a", MODE)).code()).isEqualTo(ErrorCode.ELOCKED);

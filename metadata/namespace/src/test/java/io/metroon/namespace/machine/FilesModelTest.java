@@ -1,0 +1,72 @@
+package io.metroon.namespace.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.metroon.namespace.Command;
+import io.metroon.namespace.SnapshotChange;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Usage;
+import io.metroon.namespace.store.MemoryRunFiles;
+import io.metroon.namespace.store.NamespaceStore;
+import io.metroon.namespace.store.Table;
+import java.io.IOException;
+import java.util.Random;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Links, writes in place, handles and locks at random, with snapshots, small and large restores, the trash, the feed and diffs, against
+ * {@link ModelFiles}. To repeat one seed: {@code -Dnamespace.seed=N}; for more seeds: {@code -Dnamespace.seeds=N}.
+ */
+class FilesModelTest {
+    private static final int STEPS = 500;
+
+    static LongStream seeds() {
+        Long one = Long.getLong("namespace.seed");
+        return one != null ? LongStream.of(one) : LongStream.rangeClosed(1, Integer.getInteger("namespace.seeds", 6));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void everythingReadsAsInTheModel_andNothingIsLeftInTheEnd(long seed) throws IOException {
+        Random random = new Random(seed);
+        Tester tester = new Tester(new NamespaceStore(new MemoryRunFiles(), Runnable::run, 20_000), ModelFiles.LIMITS);
+        Tester replica = new Tester(ModelFiles.LIMITS);
+        ModelFiles model = new ModelFiles(tester);
+        RandomFiles commands = new RandomFiles(random, model);
+        for (int step = 0; step < STEPS; step++) {
+            tester.stampMillis += random.nextInt(1_500);
+            Command command = commands.next(tester.stampMillis);
+            boolean reloaded = random.nextInt(5) == 0;
+            if (reloaded) {
+                replica.load(tester.snapshot());
+                replica.stampMillis = tester.stampMillis;
+                replica.run(command);
+            }
+            model.follow(command, tester.run(command));
+            assertThat(!reloaded || replica.namespace.digest().equals(tester.namespace.digest()))
+                    .as("%s", command)
+                    .isTrue();
+            while (step % 100 == 99 && tester.hasReclaimable()) {
+                model.follow(new Command.Reclaim(20), tester.run(new Command.Reclaim(20)));
+            }
+        }
+        assertThat(model.successes()).containsKeys("Link", "Write", "Open", "Lock", "Delete");
+
+        for (String snapshot : model.snapshots.keySet()) {
+            FilePath path = Tester.path(snapshot);
+            tester.must(
+                    new Command.Snapshot(new SnapshotChange.Delete(path.parent().parent(), path.name())));
+        }
+        tester.must(Tester.deleteAll("/a"), Tester.deleteAll("/b"), Tester.emptyTrash());
+        for (int times = 0; times < 4; times++) {
+            tester.pass(Command.Reclaim.RETENTION_MILLIS);
+        }
+        assertThat(tester.namespace.usage()).isEqualTo(Usage.ROOT_ONLY);
+        assertThat(Stream.of(Table.values()).filter(table -> table.replicated() && tester.bytesIn(table) > 0))
+                .isSubsetOf(Table.INODE, Table.PREIMAGE_SUM, Table.COUNTER);
+        replica.load(tester.snapshot());
+    }
+}

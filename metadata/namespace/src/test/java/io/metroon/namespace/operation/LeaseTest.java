@@ -1,0 +1,206 @@
+package io.metroon.namespace.operation;
+
+import static io.metroon.namespace.machine.Tester.by;
+import static io.metroon.namespace.machine.Tester.chmod;
+import static io.metroon.namespace.machine.Tester.content;
+import static io.metroon.namespace.machine.Tester.delete;
+import static io.metroon.namespace.machine.Tester.file;
+import static io.metroon.namespace.machine.Tester.path;
+import static io.metroon.namespace.machine.Tester.write;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.metroon.namespace.Command;
+import io.metroon.namespace.Condition;
+import io.metroon.namespace.LeaseChange;
+import io.metroon.namespace.Operation;
+import io.metroon.namespace.Query;
+import io.metroon.namespace.Refusal;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.machine.Tester;
+import io.metroon.namespace.model.Anchor;
+import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Lease;
+import io.metroon.namespace.model.RangeLock;
+import io.metroon.namespace.store.Table;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Leases, and the handles and locks that hang on them. */
+class LeaseTest {
+    private final Tester tester = new Tester();
+
+    private long acquire(String user) {
+        return ((Reply.Leases) tester.run(by(user, new Command.Lease(new LeaseChange.Acquire("host")))))
+                .leases()
+                .get(0)
+                .id();
+    }
+
+    private static Command open(Anchor.Handle handle, String path, LeaseChange.Access access) {
+        return new Command.Lease(new LeaseChange.Open(handle, path(path), access, null, false, false));
+    }
+
+    private Anchor.Handle opened(String path) {
+        Anchor.Handle handle = new Anchor.Handle(acquire("root"), 1);
+        tester.must(root(open(handle, path, LeaseChange.Access.READ_WRITE)));
+        return handle;
+    }
+
+    private static Command root(Command command) {
+        return by("root", command);
+    }
+
+    private static Command append(Anchor.Handle handle) {
+        return write(FilePath.ROOT.with(handle), Command.Write.APPEND, new Command.Data.Bytes(Tester.bytes("+")));
+    }
+
+    private static Command lock(Anchor.Handle handle, long start, long end) {
+        return root(new Command.Lease(
+                new LeaseChange.Lock(handle, new RangeLock(1, false, RangeLock.Type.EXCLUSIVE, start, end, 77))));
+    }
+
+    private Reply ask(String user, Query query) {
+        return tester.ask(new Query.As(new Caller(user, List.of()), query));
+    }
+
+    private ErrorCode refused(Command command) {
+        return tester.refused(command).code();
+    }
+
+    @Test
+    void aDeadClient_losesItsLocksAndUnlinkedFiles_andIsFenced() {
+        tester.must(content("/f", "kept"), content("/gone", "bytes"));
+        Anchor.Handle dead = opened("/f");
+        Anchor.Handle unlinked = new Anchor.Handle(dead.lease(), 2);
+        tester.must(lock(dead, 0, 9), root(open(unlinked, "/gone", LeaseChange.Access.WRITE)), delete("/gone"));
+        assertThat(tester.must(root(append(unlinked))).nlink()).isZero();
+        tester.pass(Lease.LIFE_MILLIS);
+        Anchor.Handle other = opened("/f");
+        tester.pass(Lease.GRACE_MILLIS - 1);
+        assertThat(refused(lock(other, 9, 9))).isEqualTo(ErrorCode.ELOCKED);
+
+        tester.pass(1);
+
+        tester.must(lock(other, 9, 9));
+        assertThat(refused(root(append(dead)))).isEqualTo(ErrorCode.EFENCED);
+        assertThat(refused(root(new Command.Lease(new LeaseChange.Renew(dead.lease())))))
+                .isEqualTo(ErrorCode.EFENCED);
+        assertThat(tester.bytesIn(Table.CONTENT)).isLessThan(30);
+    }
+
+    @Test
+    void aLease_outlastsAnOutageOfAnyLength_ifItIsRenewedThen() {
+        tester.must(file("/f"));
+        Anchor.Handle handle = opened("/f");
+
+        tester.pass(Duration.ofDays(1).toMillis());
+        tester.must(root(new Command.Lease(new LeaseChange.Renew(handle.lease()))));
+        tester.pass(Lease.LIFE_MILLIS - 1);
+
+        assertThat(tester.must(root(append(handle))).size()).isEqualTo(1);
+    }
+
+    @Test
+    void aHandle_hasTheRightsOfItsOpen_forItsUserAlone() {
+        Anchor.Handle made = new Anchor.Handle(acquire("ada"), 1);
+        Anchor.Handle reading = new Anchor.Handle(made.lease(), 2);
+        Attributes readOnly = new Attributes(0444, null, null, null, null, null, Map.of(), null);
+        tester.must(
+                chmod("/", 0777),
+                by(
+                        "ada",
+                        new Command.Lease(new LeaseChange.Open(
+                                made, path("/f"), LeaseChange.Access.WRITE, readOnly, true, false))));
+
+        tester.must(by("ada", append(made)), by("ada", Tester.truncate(FilePath.ROOT.with(made), 5)));
+        assertThat(refused(by("ada", open(reading, "/f", LeaseChange.Access.WRITE))))
+                .isEqualTo(ErrorCode.EACCES);
+        tester.must(by("ada", open(reading, "/f", LeaseChange.Access.READ)), chmod("/f", 0), chmod("/", 0));
+        assertThat(ask("ada", new Query.GetRange(FilePath.ROOT.with(reading), 0, 1)))
+                .isInstanceOf(Reply.Range.class);
+        assertThat(((Refusal) ask("ada", new Query.GetRange(FilePath.ROOT.with(made), 0, 1))).code())
+                .isEqualTo(ErrorCode.EBADF);
+        assertThat(refused(by("ada", append(reading)))).isEqualTo(ErrorCode.EBADF);
+        assertThat(refused(by("bob", append(made)))).isEqualTo(ErrorCode.EPERM);
+        assertThat(refused(by("ada", new Command.Delete(path("/f").with(made), false, false, Condition.NONE))))
+                .isEqualTo(ErrorCode.EINVAL);
+    }
+
+    @Test
+    void operators_seeAndEvictAllLeases_andOthersOnlyTheirOwn() {
+        long ada = acquire("ada");
+        long bob = acquire("bob");
+
+        assertThat(((Reply.Leases) ask("ada", new Query.GetLeases(0))).leases())
+                .containsExactly(new Lease(ada, "ada", "host", 0, Lease.LIFE_MILLIS));
+        assertThat(((Reply.Leases) ask("root", new Query.GetLeases(0))).leases())
+                .extracting(Lease::id)
+                .containsExactly(ada, bob);
+        assertThat(refused(by("ada", new Command.Lease(new LeaseChange.End(bob)))))
+                .isEqualTo(ErrorCode.EPERM);
+        tester.must(
+                root(new Command.Lease(new LeaseChange.End(bob))),
+                by("ada", new Command.Lease(new LeaseChange.End(ada))));
+        assertThat(tester.bytesIn(Table.LEASE)).isZero();
+    }
+
+    @Test
+    void theManyHandlesOfAnEvictedLease_areClosedInSteps() throws IOException {
+        tester.must(file("/f"));
+        long lease = acquire("root");
+        for (int id = 0; id < 500; id++) {
+            tester.must(root(open(new Anchor.Handle(lease, id), "/f", LeaseChange.Access.WRITE)));
+        }
+        tester.must(delete("/f"), root(new Command.Lease(new LeaseChange.End(lease))));
+
+        assertThat(refused(root(append(new Anchor.Handle(lease, 499))))).isEqualTo(ErrorCode.EFENCED);
+        assertThat(tester.bytesIn(Table.LEASE)).isPositive();
+        new Tester().load(tester.snapshot());
+        tester.reclaim();
+        assertThat(tester.bytesIn(Table.LEASE)).isZero();
+        new Tester().load(tester.snapshot());
+    }
+
+    @Test
+    void adjacentLocksMerge_andTheirNumberIsBounded() {
+        tester.must(file("/f"));
+        Anchor.Handle one = opened("/f");
+        Anchor.Handle other = opened("/f");
+        for (int i = 0; i < 1024; i++) {
+            tester.must(lock(one, 2L * i, 2L * i));
+        }
+
+        assertThat(refused(lock(one, 5_000, 5_000))).isEqualTo(ErrorCode.ENOLCK);
+        assertThat(refused(lock(one, 2, 1))).isEqualTo(ErrorCode.EINVAL);
+        tester.must(lock(one, 1, 1));
+        assertThat(ask("root", new Query.GetConflict(other, new RangeLock(1, false, RangeLock.Type.SHARED, 1, 9, 0))))
+                .isEqualTo(new Reply.Conflict(new RangeLock(1, false, RangeLock.Type.EXCLUSIVE, 0, 2, 77)));
+    }
+
+    @Test
+    void aRepeatedAppendOrAcquire_takesEffectOnce_andGetsTheFirstReply() {
+        tester.must(file("/f"), Tester.truncate(path("/f"), 1 << 20));
+        Anchor.Handle handle = opened("/f");
+        Command batch = root(new Command.Batch(Stream.of(
+                        (Operation) append(handle),
+                        new Command.Lease(new LeaseChange.Acquire("again")),
+                        new Query.GetRange(path("/f"), 1 << 20, 9),
+                        new Query.GetConflict(handle, new RangeLock(1, true, RangeLock.Type.SHARED, 0, 0, 0)))
+                .map(operation -> new Command.Keyed(operation, null))
+                .toList()));
+
+        Reply first = tester.apply(batch, Tester.key("k")).reply();
+
+        assertThat(tester.apply(batch, Tester.key("k")).reply())
+                .usingRecursiveComparison()
+                .isEqualTo(first);
+        assertThat(tester.stat("/f").size()).isEqualTo((1 << 20) + 1);
+    }
+}
