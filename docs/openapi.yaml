@@ -39,6 +39,7 @@ paths:
   /v1/fs/{path}:
     parameters:
       - $ref: "#/components/parameters/Path"
+      - $ref: "#/components/parameters/Anchor"
     get:
       operationId: statOrList
       tags: [namespace]
@@ -95,11 +96,19 @@ paths:
     put:
       operationId: create
       tags: [namespace]
-      summary: Create a file, a directory or a symlink
+      summary: Create a file, a directory, a symlink or a special file
       parameters:
         - name: type
           in: query
-          schema: {type: string, enum: [file, directory, symlink], default: file}
+          schema: {$ref: "#/components/schemas/NewType"}
+        - name: major
+          in: query
+          description: Required for a device, which only superusers create
+          schema: {type: integer, minimum: 0, maximum: 2147483647}
+        - name: minor
+          in: query
+          description: Required for a device
+          schema: {type: integer, minimum: 0, maximum: 4294967295}
         - name: target
           in: query
           description: The target of a symlink; only for symlinks
@@ -172,11 +181,30 @@ paths:
   /v1/content/{path}:
     parameters:
       - $ref: "#/components/parameters/Path"
+      - $ref: "#/components/parameters/Anchor"
     get:
       operationId: readContent
       tags: [namespace]
-      summary: The bytes of a file
+      summary: The bytes of a file, or with `ranges` where it has data
       parameters:
+        - name: offset
+          in: query
+          description: Where to begin. After the end there are no bytes, and no error. `Range` is then ignored
+          schema: {$ref: "#/components/schemas/Count"}
+        - name: length
+          in: query
+          description: At most this many bytes
+          schema: {$ref: "#/components/schemas/Count"}
+        - name: stat
+          in: query
+          allowEmptyValue: true
+          description: Answer with a `ResultMessage` that has the stat and the bytes of one revision. Needs a `length` of at most 16 MiB
+          schema: {type: boolean, default: false}
+        - name: ranges
+          in: query
+          allowEmptyValue: true
+          description: Tell where the file has data, from `offset` on
+          schema: {type: boolean, default: false}
         - name: Range
           in: header
           description: One range of bytes; for several ranges the whole file is returned
@@ -211,8 +239,9 @@ paths:
         - name: Content-Range
           in: header
           description: >-
-            `bytes FIRST-LAST/SIZE` or `bytes FIRST-LAST/*`: writes only this part, within the file or starting at its end. Needs
-            `Content-Length` and takes no `Idempotency-Key`. 416 beyond the end; 409 if the file changed meanwhile
+            `bytes FIRST-LAST/SIZE` or `bytes FIRST-LAST/*`: writes only this part, and creates a missing file. Needs
+            `Content-Length`. Below feature level 11 it takes no `Idempotency-Key`, and is 416 beyond the end and 409 if the file
+            changed meanwhile
           schema: {type: string}
         - name: Content-Digest
           in: header
@@ -237,6 +266,162 @@ paths:
           $ref: "#/components/responses/Stat"
         "201":
           $ref: "#/components/responses/Created"
+        default:
+          $ref: "#/components/responses/Problem"
+    patch:
+      operationId: writeInPlace
+      tags: [namespace]
+      summary: Write at an offset, append, or punch a hole
+      description: >-
+        The file must exist. The change takes effect in one step, and costs what its bytes cost. A write after the end leaves a
+        hole. Appended bytes begin at the returned `size` less their number. 400 below feature level 11.
+      parameters:
+        - name: offset
+          in: query
+          description: Of the first byte
+          schema: {$ref: "#/components/schemas/Count"}
+        - name: append
+          in: query
+          allowEmptyValue: true
+          description: Write at the end; instead of `offset`
+          schema: {type: boolean, default: false}
+        - name: hole
+          in: query
+          description: Turn this many bytes into a hole; without a body. The size stays
+          schema: {$ref: "#/components/schemas/Count"}
+        - name: attributes
+          in: query
+          description: To set in the same step, as JSON; all but `size`
+          schema: {type: string}
+        - $ref: "#/components/parameters/IfMatch"
+        - $ref: "#/components/parameters/IfNoneMatch"
+        - $ref: "#/components/parameters/IfUnmodifiedSince"
+        - $ref: "#/components/parameters/LockToken"
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Prefer"
+      requestBody:
+        description: Any type but forms and text
+        content:
+          application/octet-stream:
+            schema: {}
+      responses:
+        "200":
+          $ref: "#/components/responses/Stat"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/link:
+    post:
+      operationId: link
+      tags: [namespace]
+      summary: Give anything but a directory another name, a hard link
+      description: A symlink in the last component is not followed. 409 `EMLINK` above 1,024 names.
+      parameters:
+        - $ref: "#/components/parameters/LockToken"
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Prefer"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Link"}
+      responses:
+        "201":
+          $ref: "#/components/responses/Created"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/leases:
+    get:
+      operationId: listLeases
+      tags: [operations]
+      summary: All leases for a superuser, otherwise one's own
+      parameters:
+        - $ref: "#/components/parameters/PageCursor"
+        - $ref: "#/components/parameters/Read"
+      responses:
+        "200":
+          description: The leases, oldest first
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Leases"}
+        default:
+          $ref: "#/components/responses/Problem"
+    post:
+      operationId: acquireLease
+      tags: [namespace]
+      summary: Begin a lease of 20 seconds, for open files and their locks
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Prefer"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                label: {type: string, maxLength: 255, description: Tells operators which client it is}
+      responses:
+        "201":
+          description: The lease
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Lease"}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/leases/{id}:
+    parameters:
+      - name: id
+        in: path
+        required: true
+        schema: {type: integer, minimum: 1}
+    post:
+      operationId: renewLease
+      tags: [namespace]
+      summary: Let a lease last 20 seconds from now. 410 `EFENCED` if it has ended
+      responses:
+        "200":
+          description: The lease
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Lease"}
+        default:
+          $ref: "#/components/responses/Problem"
+    delete:
+      operationId: endLease
+      tags: [namespace]
+      summary: End one's own lease, or as a superuser any. Its files are closed and its locks released
+      responses:
+        "204":
+          $ref: "#/components/responses/Done"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/usage:
+    get:
+      operationId: usage
+      tags: [namespace]
+      summary: How much the namespace holds, and how much room this node has
+      parameters:
+        - $ref: "#/components/parameters/Read"
+        - $ref: "#/components/parameters/At"
+      responses:
+        "200":
+          description: The usage
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Usage"}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/me:
+    get:
+      operationId: me
+      tags: [operations]
+      summary: The user who sends the request
+      responses:
+        "200":
+          description: The user
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Me"}
         default:
           $ref: "#/components/responses/Problem"
   /v1/rename:
@@ -643,7 +828,7 @@ paths:
       description: |
         A batch that contains a change is one log entry, or several if it needs much work. A batch of reads needs no entry: it honours
         `Metroon-Read`, and `revision` is that of the state they all see. A batch can list at most 10,000 entries and read at
-        most 100 contents.
+        most 100 contents; `ranges` counts as 16 of them.
       parameters:
         - $ref: "#/components/parameters/LockToken"
         - $ref: "#/components/parameters/IdempotencyKey"
@@ -694,6 +879,8 @@ paths:
               required: [do]
               properties:
                 do: {type: array, minItems: 1, maxItems: 1000, items: {$ref: "#/components/schemas/Operation"}}
+          application/x-protobuf:
+            schema: {description: "`BatchMessage` of `/metroon.proto`"}
       responses:
         "200":
           description: The result of each change
@@ -1152,6 +1339,10 @@ components:
     password: {type: http, scheme: basic, description: A token can take the place of the password}
     token: {type: http, scheme: bearer, description: A token of Metroon, or one of the configured identity provider}
   parameters:
+    Anchor:
+      name: anchor
+      in: query
+      schema: {$ref: "#/components/schemas/Anchor"}
     PageCursor:
       name: cursor
       in: query
@@ -1347,6 +1538,16 @@ components:
       content:
         application/octet-stream:
           schema: {}
+        application/x-protobuf:
+          schema: {description: "With `stat`: `ResultMessage` of `/metroon.proto`"}
+        application/json:
+          schema:
+            type: object
+            description: With `ranges`
+            required: [stat, ranges]
+            properties:
+              stat: {$ref: "#/components/schemas/Stat"}
+              ranges: {$ref: "#/components/schemas/Ranges"}
     Up:
       description: The check succeeded
       content:
@@ -1356,7 +1557,8 @@ components:
       description: |
         What went wrong (RFC 9457). 400 EINVAL, ENAMETOOLONG, EPROTO · 403 EPERM, EACCES · 404 ENOENT, or ENOSYS for
         an unknown route · 405 (with `Allow`), 406, 408, 411, 414, 415, 416, 417, 421, 431 EPROTO · 409 EEXIST, ENOTEMPTY,
-        ENOTDIR, EISDIR, EBUSY, ELOOP, EMLINK, ENODATA · 410 ESTALE, EKEYEXPIRED · 412 ECONDITION, or EEXIST with
+        ENOTDIR, EISDIR, EBUSY, ELOOP, EMLINK, ENODATA, EBADF, ENOLCK · 410 ESTALE, EKEYEXPIRED, EFENCED ·
+        412 ECONDITION, or EEXIST with
         `If-None-Match: *` · 413 EFBIG, E2BIG · 422 EKEYREUSED · 423 ELOCKED · 500 EIO · 503 EAGAIN (nothing happened, with
         `Retry-After`) · 504 ETIMEDOUT (may have happened: retry with the same key) · 507 ENOSPC.
       headers:
@@ -1681,11 +1883,92 @@ components:
                 description: The directory came with its entries, which are not sent one by one
     EntryType:
       type: string
+      description: A special file is a `file` with the member `special`
       enum: [file, directory, symlink]
+    NewType:
+      type: string
+      enum: [file, directory, symlink, fifo, socket, block-device, character-device]
+      default: file
+    Count:
+      type: integer
+      minimum: 0
+      maximum: 9007199254740991
+    Anchor:
+      type: string
+      pattern: "^(inode|handle):[0-9]+:[0-9]+$"
+      description: >-
+        `inode:DEPTH:NUMBER`: the first DEPTH names of the path must lead to this inode, otherwise 410 `ESTALE`.
+        `handle:LEASE:ID`: the file of this handle, wherever it is; the path is only for messages
+    Ranges:
+      type: object
+      required: [data, end]
+      properties:
+        data:
+          type: array
+          description: In order; what lies between them is holes
+          items:
+            type: object
+            required: [offset, length]
+            properties:
+              offset: {type: integer}
+              length: {type: integer}
+        end: {type: integer, description: "The answer covers the file up to here. If it is less than the size, ask again from here"}
+    Link:
+      type: object
+      additionalProperties: false
+      description: Either `from` or `fromBytes`, and either `to` or `toBytes`
+      properties:
+        from: {type: string}
+        fromBytes: {$ref: "#/components/schemas/EncodedOctets"}
+        fromAnchor: {$ref: "#/components/schemas/Anchor"}
+        to: {type: string}
+        toBytes: {$ref: "#/components/schemas/EncodedOctets"}
+        toAnchor: {$ref: "#/components/schemas/Anchor"}
+    Lease:
+      type: object
+      required: [id, user, label, handles, remainingMillis]
+      properties:
+        id: {type: integer}
+        user: {type: string, description: Empty in a cluster without users}
+        label: {type: string}
+        handles: {type: integer, description: How many files are open}
+        remainingMillis: {type: integer, description: 0 if its renewal is overdue}
+    Leases:
+      type: object
+      required: [leases]
+      properties:
+        leases:
+          type: array
+          items: {$ref: "#/components/schemas/Lease"}
+        cursor: {type: string, description: For the next page; absent on the last}
+    RangeLock:
+      type: object
+      required: [owner, flock, type, start, pid]
+      properties:
+        owner: {type: integer}
+        flock: {type: boolean}
+        type: {type: string, enum: [shared, exclusive]}
+        start: {type: integer}
+        end: {type: integer, description: The last byte; absent for all that follow}
+        pid: {type: integer}
+    Usage:
+      type: object
+      required: [entries, bytes, freeBytes]
+      properties:
+        entries: {type: integer, description: Names of all types}
+        bytes: {type: integer, description: The sizes of all files}
+        freeBytes: {type: integer, description: "On the disk of this node; 0 if unknown"}
+    Me:
+      type: object
+      required: [superuser]
+      properties:
+        name: {type: string, description: Absent in a cluster without users}
+        groups: {type: array, items: {type: string}}
+        superuser: {type: boolean}
     Time:
       type: string
       format: date-time
-      description: RFC 3339 in UTC with nine decimals; in requests any RFC 3339 time from 1677 to 2262
+      description: RFC 3339 in UTC with nine decimals; in requests any RFC 3339 time from 1677 to 2262, or `now`
       example: "2026-01-02T03:04:05.006000000Z"
     Base64:
       type: string
@@ -1705,7 +1988,11 @@ components:
         ctime: {$ref: "#/components/schemas/Time"}
         version: {type: integer, description: "Grows with every change; for a directory also when its names change"}
         contentVersion: {type: integer, description: Grows with a change of bytes only}
-        nlink: {type: integer}
+        nlink: {type: integer, description: "The number of names; of a directory 2 and its subdirectories, or 1 if they are not counted"}
+        special: {type: string, enum: [fifo, socket, block-device, character-device]}
+        major: {type: integer, description: Of a device}
+        minor: {type: integer, description: Of a device}
+        holeBytes: {type: integer, description: "How many bytes of the size are holes; absent for 0"}
         content:
           type: string
           enum: [absent]
@@ -1758,7 +2045,7 @@ components:
           type: integer
           minimum: 0
           maximum: 9007199254740991
-          description: The size of a file whose bytes are stored elsewhere
+          description: Truncates a file, or extends it with a hole. For a new file and one whose bytes are stored elsewhere, only the size
         xattrs:
           type: object
           description: null removes one
@@ -1778,6 +2065,8 @@ components:
         fromBytes: {$ref: "#/components/schemas/EncodedOctets"}
         to: {type: string, example: /archive}
         toBytes: {$ref: "#/components/schemas/EncodedOctets"}
+        fromAnchor: {$ref: "#/components/schemas/Anchor"}
+        toAnchor: {$ref: "#/components/schemas/Anchor"}
         mode: {type: string, enum: [replace, noreplace, exchange], default: noreplace}
         fromVersion: {type: integer, description: The version that `from` must have}
         toVersion: {type: integer, description: The version that `to` must have}
@@ -1796,12 +2085,17 @@ components:
       additionalProperties: false
       required: [op]
       description: |
-        `create`: path, type, target, parents, exists, attributes, conditions · `write`: path, content, attributes,
+        `create`: path, type, target, major, minor, parents, exists, attributes, conditions · `write`: path, content, attributes,
         conditions · `patch`: path, follow, attributes, conditions · `delete`: path, recursive, conditions · `rename`:
         from, to, mode, fromVersion, toVersion · `stat`: path, follow · `list`: path, limit, cursor, glob · `read`:
-        path. Each may have a `key`; members of other operations are refused.
+        path, offset, length · `ranges`: path, offset · `writeAt`: path, offset or append, content, attributes, conditions ·
+        `punch`: path, offset, length · `link`: from, to · `acquire`: label · `renew`, `end`: lease · `open`: lease, handle,
+        path, access, create, exclusive, truncate · `close`: lease, handle · `lock`, `conflict`: lease, handle, type, owner,
+        flock, start, end, pid. Each may have a `key`, and each path an anchor; members of other operations are refused.
       properties:
-        op: {type: string, enum: [create, write, patch, delete, rename, stat, list, read]}
+        op:
+          type: string
+          enum: [create, write, writeAt, punch, patch, delete, rename, link, stat, list, read, ranges, acquire, renew, end, open, close, lock, conflict]
         key: {type: string, description: Idempotency key of this operation}
         path: {type: string}
         pathBytes: {$ref: "#/components/schemas/EncodedOctets"}
@@ -1809,7 +2103,30 @@ components:
         fromBytes: {$ref: "#/components/schemas/EncodedOctets"}
         to: {type: string}
         toBytes: {$ref: "#/components/schemas/EncodedOctets"}
-        type: {$ref: "#/components/schemas/EntryType"}
+        anchor: {$ref: "#/components/schemas/Anchor"}
+        fromAnchor: {$ref: "#/components/schemas/Anchor"}
+        toAnchor: {$ref: "#/components/schemas/Anchor"}
+        type:
+          oneOf:
+            - $ref: "#/components/schemas/NewType"
+            - {type: string, enum: [shared, exclusive, none], description: Of a lock; `none` unlocks}
+        major: {type: integer}
+        minor: {type: integer}
+        offset: {$ref: "#/components/schemas/Count"}
+        length: {type: integer, description: "For `read` at most 65,536"}
+        append: {type: boolean}
+        label: {type: string}
+        lease: {type: integer}
+        handle: {type: integer, description: Chosen by the client}
+        access: {type: string, enum: [read, write, read-write], default: read}
+        create: {$ref: "#/components/schemas/Attributes"}
+        exclusive: {type: boolean}
+        truncate: {type: boolean}
+        owner: {type: integer, description: Locks of one owner and lease never conflict}
+        flock: {type: boolean, description: Such locks conflict only with each other}
+        start: {type: integer, default: 0}
+        end: {type: integer, description: The last byte; absent for all that follow}
+        pid: {type: integer}
         target: {type: string}
         targetBytes: {$ref: "#/components/schemas/EncodedOctets"}
         parents: {type: boolean}
@@ -1841,6 +2158,9 @@ components:
               stat: {$ref: "#/components/schemas/Stat"}
               list: {$ref: "#/components/schemas/List"}
               content: {$ref: "#/components/schemas/Base64"}
+              ranges: {$ref: "#/components/schemas/Ranges"}
+              lease: {$ref: "#/components/schemas/Lease"}
+              conflict: {$ref: "#/components/schemas/RangeLock"}
               problem: {$ref: "#/components/schemas/Problem"}
               replayed: {type: boolean}
     Problem:

@@ -155,7 +155,7 @@ final class MalformedRequestTest {
         cases.add(get("an encoded prefix", "/v1%2Ffs", "404 ENOSYS"));
         cases.add(get("two slashes before", "//v1/fs", "404 ENOSYS"));
         cases.add(get("nothing there", "/nothing", "404 ENOSYS"));
-        cases.add(get("a verb that does not exist yet", "/v1/link", "404 ENOSYS"));
+        cases.add(get("a verb that does not exist yet", "/v1/reflink", "404 ENOSYS"));
         cases.add(get("a path without a slash", "v1/fs", "404 ENOSYS"));
         return cases;
     }
@@ -283,7 +283,7 @@ final class MalformedRequestTest {
         List<Case> cases = new ArrayList<>();
         for (String line : new String[] {
             "POST /v1/fs/witness", "TRACE /v1/fs/witness", "FROB /v1/fs/witness", "get /v1/fs/witness",
-            "PROPFIND /v1/fs/witness", "DELETE /v1/content/witness", "PATCH /v1/content/witness", "GET /v1/rename",
+            "PROPFIND /v1/fs/witness", "DELETE /v1/content/witness", "POST /v1/content/witness", "GET /v1/rename",
             "POST /health/ready", "POST /metrics"
         }) {
             String[] words = line.split(" ", 2);

@@ -186,11 +186,9 @@ class DavContentTest {
             String range = "bytes " + place[0] + "-" + (place[0] + part.length - 1) + "/*";
             assertThat(put("/f", part, "Content-Range", range).statusCode())
                     .as(range)
-                    .isEqualTo(place[0] <= expected.length ? 204 : 416);
-            if (place[0] <= expected.length) {
-                expected = Arrays.copyOf(expected, Math.max(expected.length, place[0] + part.length));
-                System.arraycopy(part, 0, expected, place[0], part.length);
-            }
+                    .isEqualTo(204);
+            expected = Arrays.copyOf(expected, Math.max(expected.length, place[0] + part.length));
+            System.arraycopy(part, 0, expected, place[0], part.length);
             assertThat(dav("GET", "/f").body()).as(range).isEqualTo(expected);
         }
         awaitChunks(3);

@@ -90,6 +90,7 @@ final class ChunkUpload {
         this.write = write;
         this.body = body;
         this.context = context;
+        bytes = write.place() == null ? 0 : write.place().bytesBefore();
         buffer = newBuffer();
     }
 

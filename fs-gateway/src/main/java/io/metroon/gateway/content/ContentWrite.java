@@ -74,8 +74,9 @@ public record ContentWrite(
      *
      * @param offset of its first byte, or {@link Command.Write#APPEND}
      * @param creates whether a missing file is created in the same step
+     * @param bytesBefore count towards {@link ContentService#bytesMax} with those of the part
      */
-    public record Place(long offset, boolean creates) {}
+    public record Place(long offset, boolean creates, long bytesBefore) {}
 
     /** Makes the idempotency key of a write. */
     @FunctionalInterface

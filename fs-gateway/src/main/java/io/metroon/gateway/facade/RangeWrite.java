@@ -88,15 +88,16 @@ public final class RangeWrite {
         return stat(true).compose(found -> {
             if (found instanceof Reply.Stated file) {
                 requireTotal(Math.max(file.stat().size(), range.last() + 1));
-                return exchange.write(write.at(new ContentWrite.Place(range.first(), false)), bytes);
+                return exchange.write(write.at(new ContentWrite.Place(range.first(), false, range.first())), bytes);
             }
             requireTotal(range.last() + 1);
             // Only a write of the whole content creates the target of a dangling symlink.
             return stat(false)
-                    .compose(name ->
-                            name instanceof Reply.Stated link && link.stat().type() == EntryType.SYMLINK
-                                    ? asWhole(bytes)
-                                    : exchange.write(write.at(new ContentWrite.Place(range.first(), true)), bytes));
+                    .compose(name -> name instanceof Reply.Stated link
+                                    && link.stat().type() == EntryType.SYMLINK
+                            ? asWhole(bytes)
+                            : exchange.write(
+                                    write.at(new ContentWrite.Place(range.first(), true, range.first())), bytes));
         });
     }
 

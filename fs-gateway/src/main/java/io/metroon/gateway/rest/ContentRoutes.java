@@ -120,7 +120,7 @@ final class ContentRoutes {
         });
     }
 
-    /** Writes the members {@code stat} and {@code ranges}. */
+    /** Writes the stat and where the file has data, as two members. */
     static void writeRanges(JsonGenerator json, Reply.Range range) throws IOException {
         json.writeFieldName("stat");
         StatJson.write(json, range.stat());
@@ -192,7 +192,9 @@ final class ContentRoutes {
         return requireInPlace(call)
                 .compose(able -> call.condition(path, true, true))
                 .compose(condition -> call.write(
-                        call.contentWrite(path, condition).with(attributes).at(new ContentWrite.Place(offset, false)),
+                        call.contentWrite(path, condition)
+                                .with(attributes)
+                                .at(new ContentWrite.Place(offset, false, 0)),
                         bytes));
     }
 

@@ -46,15 +46,19 @@ final class ExtendOperations {
     }
 
     private static Future<Response> appendBytes(HdfsRequest request) {
+        ReadStream<Buffer> bytes = request.call().bytes();
+        return OpenOperation.read(request)
+                .compose(old -> request.call().writesInPlace()
+                        ? appendInPlace(request, old.stat().size(), bytes)
+                        : replace(request, old, old.stat().size(), bytes))
+                .map(answer -> HdfsResponses.empty().at(answer));
+    }
+
+    private static Future<RevisionedReply> appendInPlace(HdfsRequest request, long size, ReadStream<Buffer> bytes) {
         Exchange call = request.call();
-        ReadStream<Buffer> bytes = call.bytes();
-        ContentWrite.Place end = new ContentWrite.Place(Command.Write.APPEND, false);
-        Future<RevisionedReply> appended = call.writesInPlace()
-                ? call.write(call.contentWrite(request.path(), Condition.NONE).at(end), bytes)
-                        .compose(ExtendOperations::found)
-                : OpenOperation.read(request)
-                        .compose(old -> replace(request, old, old.stat().size(), bytes));
-        return appended.map(answer -> HdfsResponses.empty().at(answer));
+        ContentWrite.Place end = new ContentWrite.Place(Command.Write.APPEND, false, size);
+        return call.write(call.contentWrite(request.path(), Condition.NONE).at(end), bytes)
+                .compose(ExtendOperations::found);
     }
 
     static Future<Response> truncate(HdfsRequest request) {

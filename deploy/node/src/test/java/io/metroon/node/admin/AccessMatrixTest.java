@@ -257,6 +257,17 @@ final class AccessMatrixTest {
     }
 
     @Test
+    void me_tellsTheUser_andThatASuperuserIsOneWithAnyToken() {
+        Ask me = new Ask(Row.ANY_USER, "/v1/me", "");
+
+        assertThat(send(Who.ANOTHER_USER, "GET", me).text())
+                .startsWith("{\"name\":\"ada\",\"groups\":[\"")
+                .endsWith("\"superuser\":false}");
+        assertThat(send(Who.TOKEN_FOR_ELSEWHERE, "GET", me).text())
+                .isEqualTo("{\"name\":\"root\",\"groups\":[\"root\"],\"superuser\":true}");
+    }
+
+    @Test
     void theGroupMetrics_readsMetrics_andNoBackup() {
         String user = "{\"name\":\"scraper\",\"groups\":[\"metrics\"],\"password\":\"" + PASSWORD + "\"}";
         must(201, send(Who.ROOT, "POST", new Ask(Row.CHANGE, "/v1/users", user)));
@@ -283,6 +294,14 @@ final class AccessMatrixTest {
         matrix.put(
                 "POST /v1/transactions",
                 new Ask(Row.CHANGE, "/v1/transactions", "{\"do\":[{\"op\":\"create\",\"path\":\"/private/t\"}]}"));
+        matrix.put("PATCH /v1/content/{path}", new Ask(Row.CHANGE, "/v1/content/private/f?append", "{}"));
+        matrix.put("POST /v1/link", new Ask(Row.CHANGE, "/v1/link", "{\"from\":\"/private/f\",\"to\":\"/private/l\"}"));
+        matrix.put("GET /v1/leases", new Ask(Row.ANY_USER, "/v1/leases", ""));
+        matrix.put("POST /v1/leases", new Ask(Row.REVOKE, "/v1/leases", "{}"));
+        matrix.put("POST /v1/leases/{path}", new Ask(Row.REVOKE, "/v1/leases/999999", ""));
+        matrix.put("DELETE /v1/leases/{path}", new Ask(Row.REVOKE, "/v1/leases/999999", ""));
+        matrix.put("GET /v1/usage", new Ask(Row.ANY_USER, "/v1/usage", ""));
+        matrix.put("GET /v1/me", new Ask(Row.ANY_USER, "/v1/me", ""));
         matrix.put("GET /v1/audit/{path}", new Ask(Row.READ, "/v1/audit/elsewhere", ""));
         matrix.put("GET /v1/watch/{path}", new Ask(Row.READ, "/v1/watch/private/f?live=false", ""));
         matrix.put("GET /v1/locks/{path}", new Ask(Row.READ, "/v1/locks/private/f", ""));

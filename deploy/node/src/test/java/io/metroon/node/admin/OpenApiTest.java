@@ -203,6 +203,22 @@ final class OpenApiTest {
                         "POST",
                         "/v1/transactions",
                         "{\"do\":[{\"op\":\"create\",\"path\":\"/tour/t\"}]}"),
+                new Step("create", "PUT", "/v1/fs/tour/disk?type=block-device&major=8&minor=1", ""),
+                new Step("link", "POST", "/v1/link", "{\"from\":\"/tour/t\",\"to\":\"/tour/u\"}"),
+                new Step("writeInPlace", "PATCH", "/v1/content/tour/t?offset=1000000", "{}"),
+                new Step("readContent", "GET", "/v1/content/tour/t?ranges", ""),
+                new Step("readContent", "GET", "/v1/content/tour/t?stat&length=1", ""),
+                new Step("acquireLease", "POST", "/v1/leases", "{}"),
+                new Step(
+                        "batch",
+                        "POST",
+                        "/v1/batch",
+                        "{\"operations\":[{\"op\":\"acquire\"},{\"op\":\"ranges\",\"path\":\"/tour/t\"}]}"),
+                new Step("listLeases", "GET", "/v1/leases", ""),
+                new Step("renewLease", "POST", "/v1/leases/999999", ""),
+                new Step("endLease", "DELETE", "/v1/leases/999999", ""),
+                new Step("usage", "GET", "/v1/usage", ""),
+                new Step("me", "GET", "/v1/me", ""),
                 new Step("audit", "GET", "/v1/audit/tour", ""),
                 new Step("listUsers", "GET", "/v1/users", ""),
                 new Step("listTokens", "GET", "/v1/tokens", ""),
@@ -259,7 +275,10 @@ final class OpenApiTest {
     private static boolean isOptional(String header, Step step) {
         return Set.of("Idempotency-Replayed", "Content-Range", "Retry-After", "Allow")
                         .contains(header)
-                || (header.equals("ETag") && step.target().endsWith("?list"));
+                || (header.equals("ETag") && step.target().endsWith("?list"))
+                || (step.target().matches("/v1/content/.*\\?.*")
+                        && step.method().equals("GET")
+                        && !header.startsWith("Metroon-"));
     }
 
     private static JsonNode operation(String id) {
