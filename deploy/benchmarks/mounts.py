@@ -1,0 +1,385 @@
+"""Measures Metroon's mount beside SeaweedFS and bindfs, on this machine's loopback interface.
+
+Metroon has three nodes and syncs every change. SeaweedFS has one master, one filer and three volume servers with a copy each, and
+otherwise its defaults, which sync nothing. bindfs passes calls to the local disk. The systems take turns in each round, and ratios
+are taken within a round.
+"""
+import argparse
+import contextlib
+import dataclasses
+import json
+import os
+import random
+import shutil
+import signal
+import socket
+import statistics
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Callable, Iterator
+from pathlib import Path
+
+CHECKOUT = Path(__file__).resolve().parents[2]
+HOST = "127.0.0.1"
+MIB = 1 << 20
+PAGE = 4096
+STATS_PER_FILE = 100
+START_SECONDS = 120
+JOB_SECONDS = 300
+GIT = ["git", "-c", "user.name=benchmark", "-c", "user.email=benchmark@localhost", "-c", "safe.directory=*"]
+
+
+def run(*command: str | Path) -> None:
+    done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, errors="replace", check=False)
+    if done.returncode != 0:
+        raise RuntimeError(f"{' '.join(map(str, command))} failed: {done.stdout}{done.stderr}")
+
+
+@dataclasses.dataclass
+class Inputs:
+    """What the jobs work with. It is the same for all systems."""
+
+    archive: Path
+    repository: Path
+    names: list[str]
+    mebibytes: int
+    block: bytes
+
+    def content(self, index: int) -> bytes:
+        """A mebibyte of the large file. No two are equal, and none can be compressed."""
+        return self.block[index:index + MIB]
+
+    def pages(self, seed: int) -> list[int]:
+        return random.Random(seed).sample(range(self.mebibytes * MIB // PAGE), len(self.names))
+
+
+def prepare(work: Path, files: int, mebibytes: int) -> Inputs:
+    """Takes the first source files of this checkout."""
+    found = (path for path in CHECKOUT.rglob("*.java") if "target" not in path.relative_to(CHECKOUT).parts)
+    names = sorted(str(path.relative_to(CHECKOUT)) for path in found)[:files]
+    if len(names) < files:
+        raise RuntimeError(f"this checkout has only {len(names)} source files")
+    repository = work / "sources"
+    for name in names:
+        (repository / name).parent.mkdir(parents=True, exist_ok=True)
+        shutil.copyfile(CHECKOUT / name, repository / name)
+    run("tar", "-C", repository, "-cf", work / "sources.tar", ".")
+    for step in (["init"], ["add", "."], ["commit", "-m", "sources"], ["gc"]):
+        run(*GIT, "-C", repository, *step)
+    return Inputs(work / "sources.tar", repository, names, mebibytes, random.Random(1).randbytes(MIB + mebibytes))
+
+
+@contextlib.contextmanager
+def opened(path: Path, flags: int) -> Iterator[int]:
+    descriptor = os.open(path, flags, 0o644)
+    try:
+        yield descriptor
+    finally:
+        os.close(descriptor)
+
+
+def empty_files(directory: Path, inputs: Inputs) -> None:
+    (directory / "empty").mkdir()
+    for number in range(len(inputs.names)):
+        os.close(os.open(f"{directory}/empty/{number}", os.O_WRONLY | os.O_CREAT, 0o644))
+
+
+def untar(directory: Path, inputs: Inputs) -> None:
+    (directory / "tree").mkdir()
+    run("tar", "-C", directory / "tree", "-xf", inputs.archive)
+
+
+def stats(directory: Path, inputs: Inputs) -> None:
+    paths = [f"{directory}/tree/{name}" for name in inputs.names]
+    for _ in range(STATS_PER_FILE):
+        for path in paths:
+            os.stat(path)
+
+
+def remove(directory: Path, _: Inputs) -> None:
+    run("rm", "-r", directory / "tree")
+
+
+def clone(directory: Path, inputs: Inputs) -> None:
+    run(*GIT, "clone", "--quiet", inputs.repository.as_uri(), directory / "clone")
+
+
+def appends(directory: Path, inputs: Inputs) -> None:
+    with opened(directory / "log", os.O_WRONLY | os.O_CREAT | os.O_APPEND) as file:
+        for number in range(len(inputs.names)):
+            os.write(file, b"%99d\n" % number)
+            os.fsync(file)
+
+
+def write(directory: Path, inputs: Inputs) -> None:
+    with opened(directory / "large", os.O_WRONLY | os.O_CREAT) as file:
+        for index in range(inputs.mebibytes):
+            os.write(file, inputs.content(index))
+        os.fsync(file)
+
+
+@contextlib.contextmanager
+def uncached(directory: Path) -> Iterator[int]:
+    """The large file without the kernel's pages of the mount. The servers' disks stay cached."""
+    with opened(directory / "large", os.O_RDONLY) as file:
+        os.posix_fadvise(file, 0, 0, os.POSIX_FADV_DONTNEED)
+        yield file
+
+
+def read(directory: Path, inputs: Inputs) -> None:
+    with uncached(directory) as file:
+        for index in range(inputs.mebibytes):
+            if os.read(file, MIB) != inputs.content(index):
+                raise RuntimeError(f"{directory}: wrong bytes in mebibyte {index}")
+
+
+def random_reads(directory: Path, inputs: Inputs) -> None:
+    with uncached(directory) as file:
+        for page in inputs.pages(1):
+            start = sum(divmod(page * PAGE, MIB))
+            if os.pread(file, PAGE, page * PAGE) != inputs.block[start:start + PAGE]:
+                raise RuntimeError(f"{directory}: wrong bytes in page {page}")
+
+
+def random_writes(directory: Path, inputs: Inputs) -> None:
+    with opened(directory / "large", os.O_WRONLY) as file:
+        for page in inputs.pages(2):
+            os.pwrite(file, inputs.block[:PAGE], page * PAGE)
+        os.fsync(file)
+
+
+@dataclasses.dataclass
+class Job:
+    title: str
+    work: Callable[[Path, Inputs], None]
+    needs: str = ""
+
+
+JOBS = {
+    "empty": Job("{files:,} empty files", empty_files),
+    "untar": Job("untar of {files:,} source files", untar),
+    "stat": Job("{stats:,} cached stats", stats, "untar"),
+    "rm": Job("`rm -r` of these files", remove, "untar"),
+    "clone": Job("`git clone` of these files", clone),
+    "append": Job("{files:,} appends of 100 bytes, each with `fsync`", appends),
+    "write": Job("write of {mebibytes} MiB, then `fsync`", write),
+    "read": Job("read of {mebibytes} MiB", read, "write"),
+    "random-read": Job("{files:,} random reads of 4 KiB", random_reads, "write"),
+    "random-write": Job("{files:,} random writes of 4 KiB, then `fsync`", random_writes, "write"),
+}
+
+
+class Machine(contextlib.ExitStack):
+    """Starts programs and mounts below one directory, and ends them in reverse order."""
+
+    def __init__(self, work: Path) -> None:
+        super().__init__()
+        self.work = work
+
+    def directory(self, name: str) -> Path:
+        (self.work / name).mkdir(parents=True, exist_ok=True)
+        return self.work / name
+
+    def start(self, name: str, ready: Callable[[], bool], *command: str | Path) -> None:
+        log = self.work / f"{name}.log"
+        with log.open("wb") as output:
+            # In a session of its own, so that Ctrl-C doesn't end a server before its mount.
+            process = subprocess.Popen(
+                command, cwd=self.work, stdin=subprocess.DEVNULL, stdout=output, stderr=output, start_new_session=True)
+        self.callback(end, process)
+        deadline = time.monotonic() + START_SECONDS
+        while not ready():
+            if process.poll() is not None or time.monotonic() > deadline:
+                raise RuntimeError(f"{name} did not start: {log.read_text(errors='replace')[-2000:]}")
+            time.sleep(0.05)
+
+    def mount(self, name: str, command: Callable[[Path], list[str | Path]]) -> Path:
+        point = self.directory(f"mounts/{name}")
+        self.callback(unmount, point)  # for a mount that comes only while it is given up
+        self.start(f"{name}-mount", lambda: os.path.ismount(point), *command(point))
+        self.callback(unmount, point)
+        # SeaweedFS creates its volumes for the first write, which takes seconds.
+        signal.alarm(START_SECONDS)
+        with opened(point / "first", os.O_WRONLY | os.O_CREAT) as file:
+            os.write(file, bytes(MIB))
+            os.fsync(file)
+        signal.alarm(0)
+        return point
+
+
+def end(process: "subprocess.Popen[bytes]") -> None:
+    process.terminate()
+    try:
+        process.wait(2)
+    except subprocess.TimeoutExpired:
+        process.kill()
+        process.wait()
+
+
+def unmount(point: Path) -> None:
+    subprocess.run(["fusermount3", "-u", "-z", "-q", point], check=False)
+
+
+def listens(port: int) -> Callable[[], bool]:
+    def ready() -> bool:
+        with socket.socket() as probe:
+            return probe.connect_ex((HOST, port)) == 0
+
+    return ready
+
+
+def require_free(port: int) -> int:
+    with socket.socket() as probe:
+        probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        try:
+            probe.bind((HOST, port))
+        except OSError as taken:
+            raise RuntimeError(f"port {port} is in use: give another --port") from taken
+    return port
+
+
+def metroon(machine: Machine, port: int) -> Path:
+    launcher = Path(os.environ["METROON"]).absolute()
+    data = machine.work / "metroon"
+    machine.callback(subprocess.run, [launcher, "down", "--data", data], capture_output=True, check=False)
+    run(launcher, "up", "--nodes", "3", "--data", data, "--http-port", str(port))
+    return machine.mount("metroon", lambda point: [launcher, "mount", "--foreground", "--data", data, "/", point])
+
+
+def seaweedfs(machine: Machine, port: int) -> Path:
+    ports = iter(range(port + 200, port + 220))
+
+    def server(name: str, kind: str, *options: str) -> str:
+        http, grpc = require_free(next(ports)), require_free(next(ports))
+        machine.start(name, listens(grpc), "weed", f"-logdir={machine.directory(name)}", kind,
+                      f"-ip={HOST}", f"-ip.bind={HOST}", f"-port={http}", f"-port.grpc={grpc}", *options)
+        return f"{HOST}:{http}.{grpc}"
+
+    master = server("master", "master", f"-mdir={machine.directory('master')}", "-peers=none", "-telemetry=false",
+                    "-defaultReplication=002", "-volumeSizeLimitMB=1024")
+    for name in ("volume-1", "volume-2", "volume-3"):
+        server(name, "volume", f"-dir={machine.directory(name)}", f"-master={master}", "-max=32")
+    filer = server("filer", "filer", f"-master={master}", f"-defaultStoreDir={machine.directory('filer')}",
+                   f"-localSocket={machine.work}/filer.sock")
+    cache = machine.directory("seaweedfs-cache")
+    return machine.mount("seaweedfs", lambda point: [
+        "weed", f"-logdir={cache}", "mount", f"-filer={filer}", f"-dir={point}", f"-cacheDir={cache}",
+        f"-localSocket={machine.work}/mount.sock"])
+
+
+def bindfs(machine: Machine, _: int) -> Path:
+    return machine.mount("bindfs", lambda point: ["bindfs", "-f", "--no-allow-other", machine.directory("bindfs"), point])
+
+
+@dataclasses.dataclass
+class System:
+    title: str
+    program: str
+    start: Callable[[Machine, int], Path]
+
+
+SYSTEMS = {
+    "metroon": System("Metroon", "java", metroon),
+    "seaweedfs": System("SeaweedFS", "weed", seaweedfs),
+    "bindfs": System("bindfs", "bindfs", bindfs),
+}
+# The seconds of each round, by job and system.
+Times = dict[str, dict[str, list[float]]]
+
+
+def measure(points: dict[str, Path], jobs: list[str], inputs: Inputs, warm_up: int, rounds: int) -> Times:
+    times: Times = {job: {system: [] for system in points} for job in jobs}
+    for number in range(-warm_up, rounds):
+        systems = list(points)
+        systems = systems[number % len(systems):] + systems[:number % len(systems)]
+        for system in systems:
+            (points[system] / f"round{number}").mkdir()
+        for job in jobs:
+            took = {}
+            for system in systems:
+                signal.alarm(JOB_SECONDS)
+                run("sync", "-f", inputs.archive)  # or this job would pay for what the last left unwritten
+                began = time.perf_counter()
+                JOBS[job].work(points[system] / f"round{number}", inputs)
+                took[system] = time.perf_counter() - began
+                if number >= 0:
+                    times[job][system].append(took[system])
+            signal.alarm(0)
+            figures = ", ".join(f"{system} {took[system]:.2f} s" for system in points)
+            print(f"{'warm-up' if number < 0 else f'round {number + 1}'}, {job}: {figures}", file=sys.stderr, flush=True)
+    return times
+
+
+def table(times: Times, inputs: Inputs) -> str:
+    systems = list(next(iter(times.values())))
+    others = [system for system in systems if system != "metroon"] if "metroon" in systems else []
+    rows = [["Seconds"] + [SYSTEMS[system].title for system in systems] + [f"÷ {SYSTEMS[other].title}" for other in others]]
+    files = len(inputs.names)
+    for job, of in times.items():
+        ratios = ([own / theirs for own, theirs in zip(of["metroon"], of[other], strict=True)] for other in others)
+        title = JOBS[job].title.format(files=files, stats=files * STATS_PER_FILE, mebibytes=inputs.mebibytes)
+        rows.append([title] + [f"{statistics.median(figures):.2f}" for figures in (*of.values(), *ratios)])
+    lines = ["| " + " | ".join(row) + " |" for row in rows]
+    return "\n".join([lines[0], "|" + "---|" * len(rows[0]), *lines[1:]])
+
+
+def options() -> argparse.Namespace:
+    def some_of(known: list[str]) -> Callable[[str], list[str]]:
+        def parse(text: str) -> list[str]:
+            if not set(text.split(",")) <= set(known):
+                raise argparse.ArgumentTypeError(f"choose from {','.join(known)}")
+            return text.split(",")
+
+        return parse
+
+    parser = argparse.ArgumentParser(prog="mounts.sh", description=__doc__)
+    parser.add_argument("--quick", action="store_true", help="other defaults: one round, 100 files, 16 MiB, no warm-up")
+    parser.add_argument("--rounds", type=int, default=3, help="measured rounds (default: 3)")
+    parser.add_argument("--warm-up", type=int, default=1, metavar="ROUNDS", help="rounds before them (default: 1)")
+    parser.add_argument("--files", type=int, default=1000, help="files, appends and random accesses of a job (default: 1000)")
+    parser.add_argument("--mebibytes", type=int, default=256, help="size of the large file (default: 256)")
+    parser.add_argument("--jobs", type=some_of(list(JOBS)), default=list(JOBS), help=",".join(JOBS))
+    parser.add_argument("--systems", type=some_of(list(SYSTEMS)), default=list(SYSTEMS), help=",".join(SYSTEMS))
+    parser.add_argument("--port", type=int, default=22000, help="the first of 220 ports that may be used (default: 22000)")
+    parser.add_argument("--directory", type=Path, help="where the data goes while it runs (default: the temporary directory)")
+    parser.add_argument("--json", type=Path, metavar="FILE", help="also write the seconds of each round to this file")
+    if parser.parse_args().quick:
+        parser.set_defaults(rounds=1, warm_up=0, files=100, mebibytes=16)
+    chosen = parser.parse_args()
+    if min(chosen.rounds, chosen.files, chosen.mebibytes) < 1 or chosen.warm_up < 0:
+        parser.error("--rounds, --files and --mebibytes must be positive, and --warm-up not negative")
+    return chosen
+
+
+def stop(number: int, _: object) -> None:
+    raise RuntimeError("a mount took too long to answer" if number == signal.SIGALRM else "stopped")
+
+
+def main() -> None:
+    chosen = options()
+    for number in (signal.SIGALRM, signal.SIGHUP, signal.SIGINT, signal.SIGTERM):
+        signal.signal(number, stop)
+    jobs = [job for job in JOBS if any(job in (wanted, JOBS[wanted].needs) for wanted in chosen.jobs)]
+    with tempfile.TemporaryDirectory(prefix="metroon-mounts-", dir=chosen.directory) as work, Machine(Path(work).resolve()) as machine:
+        inputs = prepare(machine.work, chosen.files, chosen.mebibytes)
+        points = {}
+        for name in chosen.systems:
+            if name == "metroon" or shutil.which(SYSTEMS[name].program):
+                points[name] = SYSTEMS[name].start(machine, chosen.port)
+            else:
+                print(f"{SYSTEMS[name].title} is left out: {SYSTEMS[name].program} is not on the PATH", file=sys.stderr)
+        if not points:
+            raise RuntimeError("nothing to measure")
+        times = measure(points, jobs, inputs, chosen.warm_up, chosen.rounds)
+        print(table(times, inputs), flush=True)
+        if chosen.json:
+            chosen.json.write_text(json.dumps(times))
+
+
+if __name__ == "__main__":
+    try:
+        main()
+    except (RuntimeError, OSError) as failure:
+        sys.exit(f"mounts.sh: {failure}")
