@@ -9,10 +9,11 @@
  *
  * <ul>
  *   <li>every name has an embedded inode, or leads to one with a row of its own;
- *   <li>every inode but the root has {@code nlink} names, or is a directory that is marked as detached or trashed;
- *   <li>a directory has one name, in its parent, and is not its own ancestor;
+ *   <li>every inode but the root has {@code nlink} names, or is a directory, whose {@code nlink} counts its subdirectories;
+ *   <li>all names of a file embed the same inode, and {@link FileNames} knows them if there are several or the file is open;
+ *   <li>a directory is marked as detached or trashed, or has one name, in its parent; it is not its own ancestor;
  *   <li>the {@link PathBounds} of a directory cover every path that was linked below it after the first feature level;
- *   <li>the usage counts every inode that is stored.
+ *   <li>the usage counts every name and every directory that is stored.
  * </ul>
  */
 @NullMarked

@@ -28,6 +28,7 @@ import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.TrashLimits;
+import io.metroon.namespace.restore.RollbackTest;
 import io.metroon.namespace.store.Budget;
 import io.metroon.namespace.tree.Checks;
 import java.io.IOException;
@@ -226,5 +227,23 @@ class EntryBudgetTest {
         tester.must(deleteAll("/copy"));
         tester.pass(TrashLimits.DEFAULT.keepMillis());
         assertThat(tester.namespace.usage().bytes()).isEqualTo(bytes);
+    }
+
+    @Test
+    void aLargeRollback_costsItsCommandInProportionToTheLinkedNames_andNothingForOtherFiles() {
+        assertThat(rowsOfRollback(1_000, 20_000)).isEqualTo(rowsOfRollback(1_000, 2_000));
+        assertThat(rowsOfRollback(10_000, 2_000)).isLessThan(11 * rowsOfRollback(1_000, 2_000));
+    }
+
+    private long rowsOfRollback(int linkedFiles, int otherFiles) {
+        tester = new Tester();
+        tester.must(directory("/d"), directory("/d/links"), directory("/d/plain"));
+        create(otherFiles, i -> Tester.file("/d/plain/" + i));
+        create(linkedFiles, i -> Tester.file("/d/links/" + i));
+        create(linkedFiles, i -> Tester.hardLink("/d/links/" + i, "/d/links/too" + i));
+        tester.must(take("/d", "s"), Tester.deleteAll("/d/links"), Tester.deleteAll("/d/plain"));
+        long rows = costOf(RollbackTest.back("/d", "s", "kept")).rows();
+        assertThat(tester.stat("/d/links/too7").nlink()).isEqualTo(2);
+        return rows;
     }
 }
