@@ -105,8 +105,8 @@ final class FileReader {
 
     private void fetch(MetroonPath path, Block block) {
         long invalidations = file.invalidations();
-        MetroonClient client = file.isWritten() ? calls.client.reading(ReadMode.LINEARIZABLE) : calls.client;
-        calls.start(() -> fetch(client, path, block.start, block.length), (fetched, failure) -> {
+
+        calls.start(() -> request(path, block), (fetched, failure) -> {
             if (fetched == null) {
                 cache.remove(block);
                 block.fetched.completeExceptionally(failure);
@@ -118,6 +118,23 @@ final class FileReader {
                 block.fetched.complete(fetched);
             }
         });
+    }
+
+    /**
+     * A block of the known version is as good as one from the cache. So one node answers alone, without a round among the nodes,
+     * unless that version is in doubt or the node turns out to lag.
+     */
+    private CompletableFuture<Bytes> request(MetroonPath path, Block block) {
+        MetroonClient sure = file.isWritten() ? calls.client.reading(ReadMode.LINEARIZABLE) : calls.client;
+        if (file.isInDoubt()) {
+            return fetch(sure, path, block.start, block.length);
+        }
+        long version = file.known().version();
+        CompletableFuture<Bytes> quick = fetch(calls.client.reading(ReadMode.STALE), path, block.start, block.length);
+        return quick.handle((bytes, failure) -> failure == null
+                        ? bytes.stat().version() < version
+                        : Waits.cause(failure) instanceof RefusedException)
+                .thenCompose(mayLag -> mayLag ? fetch(sure, path, block.start, block.length) : quick);
     }
 
     static CompletableFuture<Bytes> fetch(MetroonClient client, MetroonPath path, long offset, int length) {

@@ -32,6 +32,7 @@ final class LeaseKeeper {
     private final Calls calls;
     private final String label;
     private final LongSupplier nanoClock;
+    private final Runnable activated;
     private @Nullable Held current;
 
     /** One lease, from the request for it to its end. */
@@ -63,7 +64,9 @@ final class LeaseKeeper {
     /** A new handle, and the answer to its open. */
     record Opened(OpenHandle handle, Outcome.Done answer) {}
 
-    LeaseKeeper(Calls calls, String label, LongSupplier nanoClock) {
+    /** {@code activated} runs when {@link #tick} is needed again. */
+    LeaseKeeper(Calls calls, String label, LongSupplier nanoClock, Runnable activated) {
+        this.activated = activated;
         this.calls = calls;
         this.label = label;
         this.nanoClock = nanoClock;
@@ -95,12 +98,13 @@ final class LeaseKeeper {
         Held lease = new Held();
         lease.renewedNanos = nanoClock.getAsLong();
         current = lease;
+        activated.run();
         calls.start(() -> calls.client.execute(new LeaseOperation.Acquire(label)), (granted, failure) -> {
             if (granted != null) {
                 lease.id.complete(granted.lease().id());
                 return;
             }
-            current = null;
+            current = lease.equals(current) ? null : current;
             // A lease that nobody knows expires, and no file was touched.
             lease.id.completeExceptionally(
                     failure instanceof OutcomeUnknownException

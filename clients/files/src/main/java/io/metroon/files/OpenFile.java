@@ -387,7 +387,7 @@ public final class OpenFile implements AutoCloseable {
                 return CompletableFuture.completedFuture(handle);
             }
             if (opening == null || opening.isCompletedExceptionally()) {
-                opening = files.openHandle(path, OpenOptions.READ).thenApply(opened -> {
+                opening = files.leases.open(path, OpenOptions.READ).thenApply(opened -> {
                     if (closed) {
                         files.leases.closeSoon(opened.handle());
                     } else {

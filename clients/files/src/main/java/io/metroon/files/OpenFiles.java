@@ -103,7 +103,7 @@ public final class OpenFiles implements AutoCloseable {
     OpenFiles(
             MetroonClient client, Settings settings, LongSupplier nanoClock, @Nullable ScheduledExecutorService timer) {
         this.calls = new Calls(client);
-        this.leases = new LeaseKeeper(calls, settings.label(), nanoClock);
+        this.leases = new LeaseKeeper(calls, settings.label(), nanoClock, this::tickSoon);
         this.budget = new WriteBuffer.Budget(settings.writeBytes());
         this.cache = new ReadCache(settings.readBytes());
         this.nanoClock = nanoClock;
@@ -171,7 +171,7 @@ public final class OpenFiles implements AutoCloseable {
         synchronized (calls.monitor) {
             requireOpen();
             long before = invalidations;
-            opened = openHandle(path, options)
+            opened = leases.open(path, options)
                     .thenApply(answer -> add(shared(path, answer.answer().entry()), path, options, answer, before));
         }
         try {
@@ -180,12 +180,6 @@ public final class OpenFiles implements AutoCloseable {
             CompletableFuture<?> unused = opened.thenCompose(OpenFile::startClose);
             throw abandoned;
         }
-    }
-
-    CompletableFuture<LeaseKeeper.Opened> openHandle(MetroonPath path, OpenOptions options) {
-        CompletableFuture<LeaseKeeper.Opened> opened = leases.open(path, options);
-        tickSoon();
-        return opened;
     }
 
     private SharedFile shared(MetroonPath path, Stat stat) {

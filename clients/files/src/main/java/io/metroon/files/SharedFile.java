@@ -80,9 +80,14 @@ final class SharedFile implements WriteQueue.Listener {
         return emptied;
     }
 
+    /** Whether the cluster may have a newer version than the known one, which a read must see. */
+    boolean isInDoubt() {
+        return validated != invalidations;
+    }
+
     /** The stored size; the largest number while it is in doubt. */
     long storedEnd() {
-        return validated == invalidations ? known.size() : Long.MAX_VALUE;
+        return isInDoubt() ? Long.MAX_VALUE : known.size();
     }
 
     /** Whether this client has changed the file, so that a node that lags must not answer its reads. */

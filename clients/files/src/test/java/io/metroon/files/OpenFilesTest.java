@@ -345,6 +345,40 @@ class OpenFilesTest {
     }
 
     @Test
+    void readFromANodeThatLags_isAskedAgain() {
+        direct.putContent(A, new byte[MIB]);
+        try (OpenFile file = files.open(A, OpenOptions.READ)) {
+            Stat old = file.stat();
+            long before = relay.replyBytes.get();
+            file.read(MIB / 2, ByteBuffer.allocate(10_000));
+            assertThat(relay.replyBytes.get() - before).isBetween(10_000L, 20_000L);
+
+            // A version that the node doesn't have yet.
+            files.merge(new Stat(
+                    A,
+                    old.inode(),
+                    old.type(),
+                    old.size(),
+                    old.mode(),
+                    old.owner(),
+                    old.group(),
+                    old.atime(),
+                    old.mtime(),
+                    old.ctime(),
+                    old.version() + 1,
+                    old.contentVersion() + 1,
+                    1,
+                    false,
+                    null,
+                    old.xattrs(),
+                    null));
+            file.read(MIB / 4, ByteBuffer.allocate(10_000));
+
+            assertThat(relay.replyBytes.get() - before).isBetween(30_000L, 40_000L);
+        }
+    }
+
+    @Test
     void randomReads_fetchOnlyTheirBytes_andSequentialOnesFetchAheadAndOnce() {
         direct.putContent(A, new byte[8 * MIB]);
         ByteBuffer page = ByteBuffer.allocate(4096);

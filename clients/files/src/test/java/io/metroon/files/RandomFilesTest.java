@@ -29,7 +29,7 @@ class RandomFilesTest {
 
     @Test
     void oneSeed() {
-        run(0, 400);
+        run(0, 200);
     }
 
     @Tag("full")

@@ -22,6 +22,8 @@ class LayersTest {
     private static final String CONTENT = "io.metroon.content..";
     private static final String S3 = "io.metroon.content.s3..";
     private static final String CLIENT = "io.metroon.client..";
+    private static final String FILES = "io.metroon.files..";
+    private static final String FUSE = "io.metroon.fuse..";
     private static final String CLI = "io.metroon.cli..";
     private static final String NODE = "io.metroon.node..";
     private static final String LOCAL = "io.metroon.localcluster..";
@@ -43,9 +45,9 @@ class LayersTest {
                 classesIn(NAMESPACE).doNotSee(CONSENSUS, REPLICA, GATEWAY, CLIENT, CLI, NODE, "io.vertx.."),
                 classesIn(CONTENT).doNotSee(CONSENSUS, REPLICA, MAPDB, GATEWAY, CLIENT, CLI, NODE, "io.vertx.."),
                 classesIn(GATEWAY).doNotSee(CONSENSUS, REPLICA, MAPDB, CLIENT, CLI, NODE),
-                classesIn(CLIENT, CLI).doNotSee(CONSENSUS, REPLICA, NAMESPACE, CONTENT, GATEWAY),
+                classesIn(CLIENT, FILES, FUSE, CLI).doNotSee(CONSENSUS, REPLICA, NAMESPACE, CONTENT, GATEWAY),
                 classesIn(CONSENSUS, REPLICA, NAMESPACE, GATEWAY, CLIENT, CLI).doNotSee(NODE, LOCAL),
-                classesIn(NODE).doNotSee(CLIENT, CLI, LOCAL, "picocli.."),
+                classesIn(NODE).doNotSee(CLIENT, FILES, FUSE, CLI, LOCAL, "picocli.."),
                 noClasses()
                         .that()
                         .resideOutsideOfPackage(MAPDB)
