@@ -243,7 +243,7 @@ def require_free(port: int) -> int:
 def metroon(machine: Machine, port: int) -> Path:
     launcher = Path(os.environ["METROON"]).absolute()
     data = machine.work / "metroon"
-    machine.callback(subprocess.run, [launcher, "down", "--data", data], capture_output=True, check=False)
+    machine.callback(lambda: subprocess.run([launcher, "down", "--data", data], capture_output=True, check=False))
     run(launcher, "up", "--nodes", "3", "--data", data, "--http-port", str(port))
     return machine.mount("metroon", lambda point: [launcher, "mount", "--foreground", "--data", data, "/", point])
 
@@ -289,26 +289,39 @@ SYSTEMS = {
 Times = dict[str, dict[str, list[float]]]
 
 
-def measure(points: dict[str, Path], jobs: list[str], inputs: Inputs, warm_up: int, rounds: int) -> Times:
-    times: Times = {job: {system: [] for system in points} for job in jobs}
-    for number in range(-warm_up, rounds):
-        systems = list(points)
-        systems = systems[number % len(systems):] + systems[:number % len(systems)]
-        for system in systems:
-            (points[system] / f"round{number}").mkdir()
+def timed(job: str, directory: Path, inputs: Inputs) -> float:
+    signal.alarm(JOB_SECONDS)
+    run("sync", "-f", inputs.archive)  # or this job would pay for what the last left unwritten
+    began = time.perf_counter()
+    JOBS[job].work(directory, inputs)
+    took = time.perf_counter() - began
+    signal.alarm(0)
+    return took
+
+
+def warm_up(point: Path, jobs: list[str], inputs: Inputs, seconds: float) -> None:
+    """Runs the jobs once, and then again until the time is over."""
+    deadline = time.monotonic() + seconds
+    while True:
+        directory = Path(tempfile.mkdtemp(dir=point))
         for job in jobs:
-            took = {}
+            timed(job, directory, inputs)
+        if time.monotonic() >= deadline:
+            return
+
+
+def measure(points: dict[str, Path], jobs: list[str], inputs: Inputs, rounds: int) -> Times:
+    times: Times = {job: {system: [] for system in points} for job in jobs}
+    systems = list(points)
+    for number in range(1, rounds + 1):
+        for system in systems:
+            (points[system] / f"round-{number}").mkdir()
+        for job in jobs:
             for system in systems:
-                signal.alarm(JOB_SECONDS)
-                run("sync", "-f", inputs.archive)  # or this job would pay for what the last left unwritten
-                began = time.perf_counter()
-                JOBS[job].work(points[system] / f"round{number}", inputs)
-                took[system] = time.perf_counter() - began
-                if number >= 0:
-                    times[job][system].append(took[system])
-            signal.alarm(0)
-            figures = ", ".join(f"{system} {took[system]:.2f} s" for system in points)
-            print(f"{'warm-up' if number < 0 else f'round {number + 1}'}, {job}: {figures}", file=sys.stderr, flush=True)
+                times[job][system].append(timed(job, points[system] / f"round-{number}", inputs))
+            figures = ", ".join(f"{system} {seconds[-1]:.2f} s" for system, seconds in times[job].items())
+            print(f"round {number}, {job}: {figures}", file=sys.stderr, flush=True)
+        systems = systems[1:] + systems[:1]
     return times
 
 
@@ -335,9 +348,10 @@ def options() -> argparse.Namespace:
         return parse
 
     parser = argparse.ArgumentParser(prog="mounts.sh", description=__doc__)
-    parser.add_argument("--quick", action="store_true", help="other defaults: one round, 100 files, 16 MiB, no warm-up")
+    parser.add_argument("--quick", action="store_true", help="other defaults: one round, 100 files, 16 MiB, the shortest warm-up")
     parser.add_argument("--rounds", type=int, default=3, help="measured rounds (default: 3)")
-    parser.add_argument("--warm-up", type=int, default=1, metavar="ROUNDS", help="rounds before them (default: 1)")
+    parser.add_argument("--warm-up", type=int, default=45, metavar="SECONDS",
+                        help="each system runs small jobs once; Metroon repeats them for so long, while its JVMs compile (default: 45)")
     parser.add_argument("--files", type=int, default=1000, help="files, appends and random accesses of a job (default: 1000)")
     parser.add_argument("--mebibytes", type=int, default=256, help="size of the large file (default: 256)")
     parser.add_argument("--jobs", type=some_of(list(JOBS)), default=list(JOBS), help=",".join(JOBS))
@@ -372,7 +386,11 @@ def main() -> None:
                 print(f"{SYSTEMS[name].title} is left out: {SYSTEMS[name].program} is not on the PATH", file=sys.stderr)
         if not points:
             raise RuntimeError("nothing to measure")
-        times = measure(points, jobs, inputs, chosen.warm_up, chosen.rounds)
+        small = prepare(machine.directory("warm-up"), min(chosen.files, 200), min(chosen.mebibytes, 16))
+        for name, point in points.items():
+            print(f"warming up {name}", file=sys.stderr, flush=True)
+            warm_up(point, jobs, small, chosen.warm_up if name == "metroon" else 0)
+        times = measure(points, jobs, inputs, chosen.rounds)
         print(table(times, inputs), flush=True)
         if chosen.json:
             chosen.json.write_text(json.dumps(times))
