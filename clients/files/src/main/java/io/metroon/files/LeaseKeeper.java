@@ -22,11 +22,14 @@ import org.jspecify.annotations.Nullable;
  * has handles, and ended soon after the last, so that an idle client causes no log entries. When the cluster says that it has
  * ended, its handles are useless, and the next open takes another.
  *
- * <p>Nobody waits for a close without data or locks. It joins the request of the next open, or goes out at the next tick.
+ * <p>Nobody waits for a close without data or locks. It joins the request of the next open, or goes out at a tick soon after.
  */
 final class LeaseKeeper {
     static final long RENEW_NANOS = TimeUnit.SECONDS.toNanos(5);
     static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(3);
+    /** How long a close waits for an open to go with. */
+    private static final long CLOSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
     private static final int CLOSES_MAX = 200;
 
     private final Calls calls;
@@ -45,6 +48,7 @@ final class LeaseKeeper {
         private long lastHandle;
         private long renewedNanos;
         private long usedNanos;
+        private long unclosedSinceNanos;
         private boolean renewing;
         private @Nullable MetroonException fenced;
 
@@ -152,7 +156,11 @@ final class LeaseKeeper {
     }
 
     void closeSoon(OpenHandle handle) {
-        handle.lease().unclosed.add(handle);
+        Held lease = handle.lease();
+        if (lease.unclosed.isEmpty()) {
+            lease.unclosedSinceNanos = nanoClock.getAsLong();
+        }
+        lease.unclosed.add(handle);
     }
 
     /** Takes the answer to a close. One that may not have arrived is sent again. */
@@ -182,10 +190,11 @@ final class LeaseKeeper {
         if (lease == null || !lease.id.isDone()) {
             return;
         }
-        for (int waiting = lease.unclosed.size(); waiting > 0; waiting -= CLOSES_MAX) {
+        long now = nanoClock.getAsLong();
+        int due = now - lease.unclosedSinceNanos >= CLOSE_NANOS ? lease.unclosed.size() : 0;
+        for (; due > 0; due -= CLOSES_MAX) {
             sendCloses(lease, List.of(), none -> {});
         }
-        long now = nanoClock.getAsLong();
         if (lease.fenced != null) {
             current = null;
         } else if (lease.handles == 0 && now - lease.usedNanos >= IDLE_NANOS) {

@@ -23,11 +23,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -138,6 +140,7 @@ class OpenFilesTest {
                 file.write(0, text("x"));
                 file.flush();
             }
+            files.tick();
         }
         assertThat(revision()).isEqualTo(before + 8);
         assertThat(direct.leases().list()).extracting(Lease::handles).containsExactly(1);
@@ -259,6 +262,69 @@ class OpenFilesTest {
                 OpenFile past = files.open(MetroonPath.of("/d/.snapshot/s/a"), OpenOptions.READ)) {
             live.write(0, text("newer"));
             assertThat(List.of(read(live), read(past))).containsExactly("newer", "old");
+        }
+    }
+
+    @Test
+    void openFile_followsARollback() {
+        MetroonPath directory = MetroonPath.of("/d");
+        direct.createDirectory(directory);
+        direct.putContent("/d/a", "the old content");
+        direct.snapshots().create(directory, Octets.of("s"), false);
+        try (OpenFile file = files.open(MetroonPath.of("/d/a"), OpenOptions.READ_WRITE)) {
+            file.truncate(0);
+            file.append(text("new"));
+            direct.snapshots().rollBack(directory, Octets.of("s"));
+            files.invalidateAll();
+            assertThat(List.of(read(file), read(file))).containsOnly("the old content");
+            assertThat(file.stat().size()).isEqualTo(15);
+        }
+    }
+
+    @Test
+    void threadsThatShareAFile_eachReadTheirOwnLastWrite() {
+        int region = 300_000;
+        byte[] expected = new byte[4 * region];
+        try (OpenFile file = files.open(A, CREATE)) {
+            file.truncate(expected.length);
+            IntStream.range(0, 4)
+                    .mapToObj(thread -> CompletableFuture.runAsync(
+                            () -> writeAndRead(file, expected, thread * region, region),
+                            task -> new Thread(task).start()))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+        assertThat(Arrays.mismatch(direct.getContent(A), expected)).isEqualTo(-1);
+    }
+
+    private static void writeAndRead(OpenFile file, byte[] expected, int start, int region) {
+        Random random = new Random(start);
+        ByteBuffer into = ByteBuffer.allocate(region);
+        for (int step = 0; step < 25; step++) {
+            int offset = start + random.nextInt(region);
+            int length = 1 + random.nextInt(start + region - offset);
+            Arrays.fill(expected, offset, offset + length, (byte) (step + 1));
+            file.write(offset, ByteBuffer.wrap(expected, offset, length));
+            if (random.nextInt(5) == 0) {
+                file.flush();
+            }
+            assertThat(file.read(start, into.clear())).isEqualTo(region);
+            assertThat(into.flip().mismatch(ByteBuffer.wrap(expected, start, region)))
+                    .isEqualTo(-1);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void writeWithoutAnAnswerInTime_staysUnknown_alsoWhenTheClusterIsBack() {
+        try (OpenFiles impatient = over(client.within(Duration.ofSeconds(5)))) {
+            OpenFile file = impatient.open(A, CREATE);
+            file.write(0, text("doubtful"));
+            relay.hold();
+            assertThatThrownBy(file::flush).isInstanceOf(OutcomeUnknownException.class);
+            relay.release();
+            assertThatThrownBy(file::flush).isInstanceOf(OutcomeUnknownException.class);
+            assertThatThrownBy(file::close).isInstanceOf(OutcomeUnknownException.class);
         }
     }
 
