@@ -121,6 +121,13 @@ class PosixCommandsTest {
     }
 
     @Test
+    void truncateInAnOlderCluster_leavesNoUnreadableFile() {
+        assertThat(metroon.run("truncate", "-s", "1M", "/a")).isEqualTo(ExitCode.REFUSED);
+        assertThat(metroon.err()).contains("feature level 11");
+        assertThat(metroon.run("cat", "/a")).isZero();
+    }
+
+    @Test
     void clients_areListedAndEvicted() {
         long id = fs.execute(new LeaseOperation.Acquire("a mount")).lease().id();
         fs.createFile("/a");

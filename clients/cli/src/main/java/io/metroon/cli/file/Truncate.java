@@ -6,8 +6,10 @@ import io.metroon.cli.console.Output;
 import io.metroon.client.Attributes;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
 import io.metroon.client.Operation;
 import io.metroon.client.Precondition;
+import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -48,10 +50,18 @@ public final class Truncate implements Runnable {
                 if (!noCreate) {
                     Put.createIfMissing(client.blocking(), path);
                 }
+                boolean hadContent = !client.blocking().stat(path).contentAbsent();
                 Operation resize =
                         new Operation.SetAttributes(path, true, Attributes.NONE.size(size), Precondition.NONE);
                 // As a batch, for the reason that Touch gives.
                 Stat resized = client.blocking().batch(List.of(resize)).get(0).entry();
+                if (hadContent && resized.contentAbsent()) {
+                    // An older cluster has taken the empty file for one whose content is stored elsewhere.
+                    client.blocking()
+                            .execute(new Operation.PutContent(
+                                    path, Octets.of(""), Attributes.NONE, Precondition.contentUnchanged(resized)));
+                    throw new RefusedException("EINVAL", 400, path, "holes need feature level 11: upgrade all nodes");
+                }
                 print.json(json -> StatText.fill(json, resized));
             }
         }
