@@ -163,11 +163,11 @@ JOBS = {
     "stat": Job("{stats:,} cached stats", stats, "untar"),
     "rm": Job("`rm -r` of these files", remove, "untar"),
     "clone": Job("`git clone` of these files", clone),
-    "append": Job("{files:,} appends of 100 bytes, each with `fsync`", appends),
+    "append": Job("{files:,} appends of a line, each with `fsync`", appends),
     "write": Job("write of {mebibytes} MiB, then `fsync`", write),
     "read": Job("read of {mebibytes} MiB", read, "write"),
-    "random-read": Job("{files:,} random reads of 4 KiB", random_reads, "write"),
-    "random-write": Job("{files:,} random writes of 4 KiB, then `fsync`", random_writes, "write"),
+    "random-read": Job("{files:,} random reads of a page", random_reads, "write"),
+    "random-write": Job("{files:,} random writes of a page, then `fsync`", random_writes, "write"),
 }
 
 
