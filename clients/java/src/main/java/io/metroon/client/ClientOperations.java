@@ -74,7 +74,11 @@ final class ClientOperations {
     }
 
     ClientOperations within(Duration limit) {
-        return new ClientOperations(sender, calls, batchers, limit, inFlight, executor, readMode, watching);
+        // Calls that share a request share its deadline.
+        Batchers own = new Batchers(
+                batchers.reads().map(RequestBatcher::another),
+                batchers.changes().map(RequestBatcher::another));
+        return new ClientOperations(sender, calls, own, limit, inFlight, executor, readMode, watching);
     }
 
     /** The same operations with the token of a lock, each in its own request. */

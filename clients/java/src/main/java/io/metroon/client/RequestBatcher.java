@@ -79,6 +79,11 @@ final class RequestBatcher {
         this.nanoClock = nanoClock;
     }
 
+    /** A batcher with the same settings, and no calls yet. */
+    RequestBatcher another() {
+        return new RequestBatcher(sender, transport, requestsMax, nanoClock);
+    }
+
     /** Sends a call, alone or with others. Fails with an {@link UnavailableException} if too many are waiting. */
     CompletableFuture<OperationReply> submit(KeyedOperation keyed, ReadMode mode, long deadlineNanos) {
         Waiting call = new Waiting(keyed, mode, deadlineNanos, new CompletableFuture<>());

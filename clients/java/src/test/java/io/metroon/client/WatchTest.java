@@ -12,10 +12,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -68,6 +71,18 @@ class WatchTest {
         assertThat(cluster.node(1).requests()).isNotEmpty();
         assertThat(cluster.node(2).requests()).isNotEmpty();
         assertThat(watches()).contains("GET /v1/watch/d?after=3", "GET /v1/watch/d?after=5", "GET /v1/watch/d?after=7");
+    }
+
+    @Test
+    void theEndOfAStream_isToldBeforeTheEventsOfTheNext() {
+        cluster.stream(event("progress", 5), event("progress", 7));
+        List<String> told = new CopyOnWriteArrayList<>();
+
+        CompletableFuture<Void> unused = ConsumedEvents.of(
+                client.watch("/d", 3, () -> told.add("broken")), event -> told.add("at " + event.revision()));
+
+        Awaitility.await().until(() -> told.contains("at 7"));
+        assertThat(told).containsSubsequence("broken", "at 7");
     }
 
     @Test

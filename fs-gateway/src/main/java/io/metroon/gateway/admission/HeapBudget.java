@@ -67,6 +67,11 @@ public final class HeapBudget {
         return left + overdraft < 0 || !isWithinShare(client, -overdraft / 2);
     }
 
+    /** Whether it is little used, so that a request may take more than it needs to be faster. */
+    public synchronized boolean isHalfFree() {
+        return left >= capacity / 2;
+    }
+
     /** Reserves memory for no particular client, if it is free and nobody waits for it. */
     public boolean tryReserve(long bytes) {
         return tryReserve(bytes, NO_CLIENT);

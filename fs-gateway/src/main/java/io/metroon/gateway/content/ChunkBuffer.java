@@ -27,14 +27,20 @@ final class ChunkBuffer {
     private final HeapBudget budget;
     private final String client;
     private final Context context;
+    private final int firstCapacity;
     private final Consumer<Throwable> onTimeout;
     private Room room = Room.NONE;
     private long timer;
     private byte[] bytes = {};
     private int length;
 
-    /** An empty buffer without a reservation. */
-    ChunkBuffer(HeapBudget budget, String client, Context context, Consumer<Throwable> onTimeout) {
+    /**
+     * An empty buffer without a reservation.
+     *
+     * @param expected how many bytes are still to come, as far as that is known: the array then need not grow
+     */
+    ChunkBuffer(HeapBudget budget, String client, Context context, long expected, Consumer<Throwable> onTimeout) {
+        firstCapacity = expected > 0 ? (int) Math.min(expected, Chunk.BYTES_MAX) : FIRST_CAPACITY;
         this.budget = budget;
         this.client = client;
         this.context = context;
@@ -94,7 +100,7 @@ final class ChunkBuffer {
     int append(Buffer piece) {
         int taken = Math.min(piece.length(), left());
         if (length + taken > bytes.length) {
-            int capacity = Math.max(Math.max(FIRST_CAPACITY, 2 * bytes.length), length + taken);
+            int capacity = Math.max(Math.max(firstCapacity, 2 * bytes.length), length + taken);
             bytes = Arrays.copyOf(bytes, Math.min(Chunk.BYTES_MAX, capacity));
         }
         piece.getBytes(0, taken, bytes, length);

@@ -74,6 +74,7 @@ final class ChunkUpload {
     private Buffer inline = Buffer.buffer();
     private ChunkBuffer buffer;
     private long bytes;
+    private long flushed;
     private long oldestChunkNanos;
     private @Nullable UploadId upload;
 
@@ -95,7 +96,7 @@ final class ChunkUpload {
     }
 
     private ChunkBuffer newBuffer() {
-        return new ChunkBuffer(budget, write.client(), context, this::fail);
+        return new ChunkBuffer(budget, write.client(), context, write.announced() - flushed, this::fail);
     }
 
     Future<RevisionedReply> start() {
@@ -319,6 +320,7 @@ final class ChunkUpload {
         }
         storing = true;
         ChunkBuffer filled = buffer;
+        flushed += filled.length();
         buffer = newBuffer();
         store(filled.takeLast())
                 .onComplete(stored -> filled.close())

@@ -3,6 +3,7 @@ package io.metroon.gateway.content;
 import io.metroon.gateway.admission.HeapBudget;
 import io.metroon.gateway.http.AsyncLoop;
 import io.metroon.gateway.http.BodyOutput;
+import io.metroon.gateway.http.Buffers;
 import io.metroon.namespace.model.Stat;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -14,8 +15,9 @@ import io.vertx.core.buffer.Buffer;
  * revision, so the file may be changed or replaced meanwhile.
  */
 final class ChunkedRead implements ContentRead {
-    private static final int WINDOW_BYTES = 2 << 16;
-    private static final int HELD_BYTES = 2 * WINDOW_BYTES + Pieces.INLINE_BYTES;
+    private static final int WINDOW_BYTES = 128 << 10;
+    /** While there is memory to spare. Larger arrays would take whole regions of a small heap. */
+    private static final int WIDE_WINDOW_BYTES = 448 << 10;
 
     private final Stat stat;
     private final long revision;
@@ -71,21 +73,25 @@ final class ChunkedRead implements ContentRead {
         if (length == 0) {
             return Future.succeededFuture();
         }
-        return budget.reserve(HELD_BYTES, context)
-                .compose(granted -> AsyncLoop.whileTrue(new Run(out, first, first + length)::step)
-                        .onComplete(done -> budget.release(HELD_BYTES)));
+        int window = length > WINDOW_BYTES && budget.isHalfFree() ? WIDE_WINDOW_BYTES : WINDOW_BYTES;
+        int held = 2 * window + Pieces.INLINE_BYTES;
+        return budget.reserve(held, context)
+                .compose(granted -> AsyncLoop.whileTrue(new Run(out, first, first + length, window)::step)
+                        .onComplete(done -> budget.release(held)));
     }
 
     /** One range that is being sent. */
     private final class Run {
         private final BodyOutput out;
         private final long end;
+        private final int window;
         private final Pieces pieces;
         private long at;
         private Future<Void> written = Future.succeededFuture();
 
-        Run(BodyOutput out, long first, long end) {
+        Run(BodyOutput out, long first, long end, int window) {
             this.out = out;
+            this.window = window;
             this.end = end;
             pieces = pieces(end);
             at = first;
@@ -96,16 +102,22 @@ final class ChunkedRead implements ContentRead {
             if (at == end) {
                 return written.map(false);
             }
-            return pieces.read(at, WINDOW_BYTES).compose(bytes -> written.compose(gone -> send(bytes)));
+            Future<byte[]> next = pieces.read(at, window);
+            // Holes wait for nothing, so they would keep the event loop for as long as the client reads.
+            return (next.isComplete() ? nextTurn().compose(turn -> next) : next)
+                    .compose(bytes -> written.map(gone -> send(bytes)));
         }
 
-        private Future<Boolean> send(byte[] bytes) {
+        private Future<Void> nextTurn() {
+            Promise<Void> turn = Promise.promise();
+            context.runOnContext(turn::complete);
+            return turn.future();
+        }
+
+        private boolean send(byte[] bytes) {
             at += bytes.length;
-            written = out.write(Buffer.buffer(bytes));
-            // Holes wait for nothing, so they would keep the event loop for as long as the client reads.
-            Promise<Boolean> later = Promise.promise();
-            context.runOnContext(turn -> later.complete(true));
-            return later.future();
+            written = out.write(Buffers.wrap(bytes));
+            return true;
         }
     }
 }

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param ends parts of existing files that come after the bytes sent
  * @param together commands that take effect in the same step, or not at all
  * @param client address of the client, for its share of the heap budget; empty for none
+ * @param announced how many bytes the client says it sends; 0 if it doesn't
  * @param place where a part goes; absent for the whole content
  */
 public record ContentWrite(
@@ -45,6 +46,7 @@ public record ContentWrite(
         List<Part> ends,
         List<Command> together,
         String client,
+        long announced,
         @Nullable Place place) {
 
     /** Copies the lists. */
@@ -92,58 +94,73 @@ public record ContentWrite(
     /** A write without attributes and key. */
     public static ContentWrite to(FilePath path, Condition condition, Duration timeout) {
         return new ContentWrite(
-                path, Attributes.NONE, condition, Guard.NONE, timeout, null, List.of(), List.of(), List.of(), "", null);
+                path,
+                Attributes.NONE,
+                condition,
+                Guard.NONE,
+                timeout,
+                null,
+                List.of(),
+                List.of(),
+                List.of(),
+                "",
+                0,
+                null);
     }
 
-    /** The same write, sent by this client. */
-    public ContentWrite from(String sender) {
+    /** The same write, sent by this client with this announced length. */
+    public ContentWrite from(String sender, long length) {
         return new ContentWrite(
-                path, attributes, condition, guard, timeout, key, begins, ends, together, sender, place);
+                path, attributes, condition, guard, timeout, key, begins, ends, together, sender, length, place);
     }
 
     /** The same write, which also sets attributes. */
     public ContentWrite with(Attributes set) {
-        return new ContentWrite(path, set, condition, guard, timeout, key, begins, ends, together, client, place);
+        return new ContentWrite(
+                path, set, condition, guard, timeout, key, begins, ends, together, client, announced, place);
     }
 
     /** The same write with an idempotency key. */
     public ContentWrite keyed(@Nullable Keyed once) {
         return new ContentWrite(
-                path, attributes, condition, guard, timeout, once, begins, ends, together, client, place);
+                path, attributes, condition, guard, timeout, once, begins, ends, together, client, announced, place);
     }
 
     /** The same write with more locks and another condition. */
     public ContentWrite under(Guard more) {
         Guard both = more.with(guard.tokens());
-        return new ContentWrite(path, attributes, condition, both, timeout, key, begins, ends, together, client, place);
+        return new ContentWrite(
+                path, attributes, condition, both, timeout, key, begins, ends, together, client, announced, place);
     }
 
     /** The same write, with these parts before the bytes sent. */
     public ContentWrite beginningWith(List<Part> parts) {
-        return new ContentWrite(path, attributes, condition, guard, timeout, key, parts, ends, together, client, place);
+        return new ContentWrite(
+                path, attributes, condition, guard, timeout, key, parts, ends, together, client, announced, place);
     }
 
     /** The same write, with these parts after the bytes sent. */
     public ContentWrite endingWith(List<Part> parts) {
         return new ContentWrite(
-                path, attributes, condition, guard, timeout, key, begins, parts, together, client, place);
+                path, attributes, condition, guard, timeout, key, begins, parts, together, client, announced, place);
     }
 
     /** The same write under another precondition. */
     public ContentWrite on(Condition other) {
-        return new ContentWrite(path, attributes, other, guard, timeout, key, begins, ends, together, client, place);
+        return new ContentWrite(
+                path, attributes, other, guard, timeout, key, begins, ends, together, client, announced, place);
     }
 
     /** The same write, in one step with these commands. */
     public ContentWrite togetherWith(List<Command> commands) {
         return new ContentWrite(
-                path, attributes, condition, guard, timeout, key, begins, ends, commands, client, place);
+                path, attributes, condition, guard, timeout, key, begins, ends, commands, client, announced, place);
     }
 
     /** The same write of a part, which changes the file in place. */
     public ContentWrite at(Place where) {
         return new ContentWrite(
-                path, attributes, condition, guard, timeout, key, begins, ends, together, client, where);
+                path, attributes, condition, guard, timeout, key, begins, ends, together, client, announced, where);
     }
 
     /** The command that writes bytes which the namespace keeps. */

@@ -35,6 +35,7 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
@@ -43,6 +44,7 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.streams.ReadStream;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -420,13 +422,39 @@ public final class Exchange {
         return BodyStream.of(request, vertx(), contents.bytesMax(), bounds);
     }
 
+    /** A body of exactly this length, in memory that the caller has reserved. Call it before the action returns. */
+    public Future<byte[]> exactBody(int length) {
+        requireNoCoding();
+        ByteBuffer all = ByteBuffer.allocate(length);
+        Promise<Void> ended = Promise.promise();
+        BodyStream.of(request, vertx(), length, bounds)
+                .exceptionHandler(ended::tryFail)
+                .endHandler(ended::tryComplete)
+                .handler(piece -> {
+                    piece.getBytes(all.array(), all.position());
+                    all.position(all.position() + piece.length());
+                })
+                .resume();
+        return ended.future().map(whole -> {
+            if (all.hasRemaining()) {
+                throw HttpErrors.bodyBroken();
+            }
+            return all.array();
+        });
+    }
+
     /** A write of content with the timeout, idempotency key and locks of this request. */
     public ContentWrite contentWrite(FilePath path, Condition condition) {
         boolean keyed = headers().contains(HeaderNames.IDEMPOTENCY_KEY);
         Guard locks = settled.with(RequestHeaders.lockTokens(headers()));
         ContentWrite write =
-                ContentWrite.to(path, condition, timeout()).under(locks).from(sender.client());
+                ContentWrite.to(path, condition, timeout()).under(locks).from(sender.client(), announcedLength());
         return keyed ? write.keyed(this::keyOf) : write;
+    }
+
+    private long announcedLength() {
+        String length = headers().get(HttpHeaders.CONTENT_LENGTH);
+        return length == null || length.length() > 18 ? 0 : Long.parseLong(length);
     }
 
     /** Writes the content of a file, or a part; see {@link ContentService#write}. */

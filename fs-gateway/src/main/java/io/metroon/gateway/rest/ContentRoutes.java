@@ -86,27 +86,30 @@ final class ContentRoutes {
                 throw HttpErrors.invalid("\"stat\" needs a \"length\" of at most " + MESSAGE_CONTENT_MAX);
             }
         }
-        return call.read(file(call), offset, length).map(content -> {
+        return call.read(file(call), offset, length).compose(content -> {
             long first = Math.min(offset, content.stat().size());
             long count = Math.min(length, content.stat().size() - first);
             return withStat
                     ? message(content, first, (int) count)
-                    : ContentResponse.ofPart(call, content, first, count);
+                    : Future.succeededFuture(ContentResponse.ofPart(call, content, first, count));
         });
     }
 
-    /** A {@code ResultMessage} whose last field is the content, which is streamed. */
-    private static Response message(ContentRead content, long first, int length) {
+    /** A {@code ResultMessage} whose last field is the content. A short one takes one write to the socket, others are streamed. */
+    private static Future<Response> message(ContentRead content, long first, int length) {
         if (content.stat().type().isSpecial()) {
             throw HttpErrors.invalid(content.stat().path() + ": not a regular file");
         }
         Buffer head = ReplyProtobuf.beforeContent(content.stat(), length);
-        return Response.measured(
+        String type = Format.PROTOBUF.mediaType();
+        Future<Response> response = length <= BatchRoutes.READ_BYTES_MAX
+                ? content.bytes(first, length).map(bytes -> Response.whole(Response.OK, type, head.appendBuffer(bytes)))
+                : Future.succeededFuture(Response.measured(
                         Response.OK,
-                        Format.PROTOBUF.mediaType(),
+                        type,
                         (long) head.length() + length,
-                        out -> out.write(head).compose(sent -> content.writeTo(out, first, length)))
-                .at(content.revision());
+                        out -> out.write(head).compose(sent -> content.writeTo(out, first, length))));
+        return response.map(made -> made.at(content.revision()));
     }
 
     private static Future<Response> ranges(Exchange call, QueryParameters parameters) {

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One HTTP server on one event loop; several share a port. Undeploying it lets requests in flight finish. */
 public final class HttpServerVerticle extends VerticleBase {
+    /** As much as one read from a socket brings. By default that is cut into pieces of 8 KiB, each an event of its own. */
+    private static final int BODY_PIECE_BYTES = 64 << 10;
+
     private final GatewayConfig config;
     private final int port;
     private final Router router;
@@ -43,6 +46,7 @@ public final class HttpServerVerticle extends VerticleBase {
                 .setInitialSettings(new Http2Settings()
                         .setMaxHeaderListSize((long) bounds.requestLineBytesMax() + bounds.headerBytesMax())
                         .setMaxConcurrentStreams(HttpServerOptions.DEFAULT_INITIAL_SETTINGS_MAX_CONCURRENT_STREAMS))
+                .setMaxChunkSize(BODY_PIECE_BYTES)
                 .setHttp2ClearTextEnabled(true)
                 // There are no WebSockets, and their extensions would look at each request.
                 .setPerFrameWebSocketCompressionSupported(false)

@@ -1,10 +1,15 @@
 package io.metroon.gateway.rest;
 
+import com.google.protobuf.TextFormat;
 import io.metroon.gateway.Golden;
 import io.metroon.gateway.http.ProblemException;
+import io.metroon.gateway.wire.BatchMessage;
 import io.metroon.namespace.Command;
+import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.machine.Tester;
+import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.RefusedException;
+import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.testing.DecoderContract;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -17,6 +22,28 @@ class OperationDecodersTest extends DecoderContract {
             List.of(ProblemException.class, RefusedException.class);
     private static final int ITEMS_MAX = 1_000;
 
+    private static final String OPEN_FILE = """
+            {"operations":[{"op":"acquire"},
+            {"op":"open","lease":2,"handle":1,"path":"/f","anchor":"inode:0:1","access":"read-write","create":{"mtime":"now"}},
+            {"op":"writeAt","path":"/f","anchor":"handle:2:1","offset":70000,"content":"YWJj"},
+            {"op":"punch","path":"/f","offset":1,"length":70000},{"op":"read","path":"/f","offset":9,"length":9},
+            {"op":"ranges","path":"/f"},{"op":"link","from":"/f","to":"/g"},
+            {"op":"create","path":"/d","type":"block-device","major":8,"minor":1},
+            {"op":"lock","lease":2,"handle":1,"type":"shared","start":1,"end":9},{"op":"close","lease":2,"handle":1}]}""";
+
+    private static byte[] openFile() throws IOException {
+        return TextFormat.parse("""
+                operations { acquire {} }
+                operations { open { handle { lease: 2 id: 1 } path: "/f" access: READ_WRITE create {} } anchor { inode: 1 } }
+                operations { write_at { path: "/f" offset: 70000 content: "abc" } anchor { handle { lease: 2 id: 1 } } }
+                operations { punch { path: "/f" offset: 1 length: 70000 } }
+                operations { read { path: "/f" offset: 9 length: 9 } }
+                operations { link { from: "/f" to: "/g" } to_anchor { inode: 1 } }
+                operations { create { path: "/d" special: BLOCK_DEVICE device: 2049 } }
+                operations { lock { handle { lease: 2 id: 1 } lock { type: SHARED start: 1 end: 9 } } }
+                operations { close { lease: 2 id: 1 } }""", BatchMessage.class).toByteArray();
+    }
+
     @Override
     protected List<Decoder> decoders() throws IOException {
         return List.of(
@@ -24,12 +51,12 @@ class OperationDecodersTest extends DecoderContract {
                         "a batch in JSON",
                         body -> apply(BatchRoutes.listed("operations", "client", Buffer.buffer(body), ITEMS_MAX)),
                         REFUSALS,
-                        List.of(bytes(Golden.request("batch")))),
+                        List.of(bytes(Golden.request("batch")), bytes(OPEN_FILE))),
                 new Decoder(
                         "a batch in protobuf",
                         body -> apply(OperationProtobuf.parse(body, ITEMS_MAX, "client")),
                         REFUSALS,
-                        List.of(Golden.requestBytes("batch"))),
+                        List.of(Golden.requestBytes("batch"), openFile())),
                 new Decoder(
                         "attributes",
                         body -> AttributesJson.parse(Buffer.buffer(body)),
@@ -43,6 +70,7 @@ class OperationDecodersTest extends DecoderContract {
 
     /** No entry of the log may make the replicas fail. */
     private static void apply(List<Command.Keyed> items) {
-        new Tester().apply(new Command.Batch(items), null);
+        new Tester(NamespaceStore.inMemory(), Limits.DEFAULT, FeatureLevel.NEWEST)
+                .apply(new Command.Batch(items), null);
     }
 }

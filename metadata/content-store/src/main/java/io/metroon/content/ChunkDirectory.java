@@ -76,7 +76,7 @@ public final class ChunkDirectory {
         }
         Path temporary = root.resolve(UNFINISHED).resolve(chunk.name() + '.' + writes.incrementAndGet());
         try {
-            writeSynced(temporary, ChunkFormat.encode(chunk, bytes));
+            writeSynced(temporary, chunk, bytes);
             Path path = path(chunk);
             Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             sync(folder);
@@ -86,12 +86,9 @@ public final class ChunkDirectory {
         }
     }
 
-    private static void writeSynced(Path file, byte[] bytes) throws IOException {
+    private static void writeSynced(Path file, Chunk chunk, byte[] bytes) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-            ByteBuffer left = ByteBuffer.wrap(bytes);
-            while (left.hasRemaining()) {
-                channel.write(left);
-            }
+            ChunkFormat.write(chunk, bytes, channel);
             channel.force(true);
         }
     }

@@ -1,7 +1,9 @@
 package io.metroon.content;
 
 import io.metroon.namespace.model.Chunk;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.WritableByteChannel;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
@@ -24,6 +26,7 @@ public final class ChunkFormat {
     static final int HEADER_BYTES = 16;
     private static final byte[] MAGIC = {'M', 'E', 'T', 'R', 'O', 'O', 'N', 'C'};
     private static final int CRC_BYTES = 4;
+    private static final int WRITTEN_BLOCKS = 4;
 
     private ChunkFormat() {}
 
@@ -47,12 +50,35 @@ public final class ChunkFormat {
     /** Encodes a chunk as a file. */
     public static byte[] encode(Chunk chunk, byte[] bytes) {
         ByteBuffer file = ByteBuffer.allocate((int) fileBytes(bytes.length));
-        file.put(MAGIC).putShort((short) FORMAT).putShort((short) 0).putInt(bytes.length);
-        for (int block = 0, at = 0; at < bytes.length; block++, at += BLOCK_BYTES) {
-            int length = Math.min(BLOCK_BYTES, bytes.length - at);
-            file.put(bytes, at, length).putInt(crc(chunk, block, bytes, at, length));
-        }
+        encode(chunk, bytes, 0, file);
         return file.array();
+    }
+
+    /** Writes a chunk as a file, without a second copy of it in memory. */
+    static void write(Chunk chunk, byte[] bytes, WritableByteChannel file) throws IOException {
+        ByteBuffer some = ByteBuffer.allocate((int) fileBytes(Math.min(bytes.length, WRITTEN_BLOCKS * BLOCK_BYTES)));
+        for (int block = 0; block < blocks(bytes.length); ) {
+            block = encode(chunk, bytes, block, some.clear());
+            for (some.flip(); some.hasRemaining(); ) {
+                file.write(some);
+            }
+        }
+    }
+
+    /** Encodes as many blocks as fit, the header before the first one, and returns the index of the next. */
+    private static int encode(Chunk chunk, byte[] bytes, int first, ByteBuffer into) {
+        if (first == 0) {
+            into.put(MAGIC).putShort((short) FORMAT).putShort((short) 0).putInt(bytes.length);
+        }
+        int block = first;
+        for (int at = first * BLOCK_BYTES; at < bytes.length; block++, at += BLOCK_BYTES) {
+            int length = Math.min(BLOCK_BYTES, bytes.length - at);
+            if (into.remaining() < length + CRC_BYTES) {
+                break;
+            }
+            into.put(bytes, at, length).putInt(crc(chunk, block, bytes, at, length));
+        }
+        return block;
     }
 
     private static int crc(Chunk chunk, int block, byte[] bytes, int offset, int length) {

@@ -9,13 +9,12 @@ import io.metroon.gateway.auth.Access;
 import io.metroon.gateway.facade.Exchange;
 import io.metroon.gateway.facade.Facade;
 import io.metroon.gateway.facade.Resource;
+import io.metroon.gateway.http.Buffers;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.Response;
 import io.metroon.namespace.model.Chunk;
-import io.metroon.namespace.model.ErrorCode;
 import io.metroon.node.peer.PeerGuard;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import java.io.IOException;
 import java.util.List;
@@ -66,23 +65,23 @@ final class ChunkFacade implements Facade {
         reserve();
         return call.onWorker(() -> directory.readWhole(chunk))
                 .onComplete(read -> budget.release(Chunk.BYTES_MAX))
-                .map(bytes -> Response.whole(Response.OK, MEDIA_TYPE, Buffer.buffer(bytes)));
+                .map(bytes -> Response.whole(Response.OK, MEDIA_TYPE, Buffers.wrap(bytes)));
     }
 
     private Future<Response> put(Exchange call) {
         Chunk chunk = chunk(call);
         reserve();
-        return body(call)
+        return body(call, chunk)
                 .compose(body -> call.onWorker(() -> {
-                    keep(chunk, body.getBytes());
+                    keep(chunk, body);
                     return Response.empty(Response.NO_CONTENT);
                 }))
                 .onComplete(done -> budget.release(Chunk.BYTES_MAX));
     }
 
-    private static Future<Buffer> body(Exchange call) {
+    private static Future<byte[]> body(Exchange call, Chunk chunk) {
         try {
-            return call.body(Chunk.BYTES_MAX, ErrorCode.EFBIG);
+            return call.exactBody(chunk.length());
         } catch (RuntimeException refused) {
             return Future.failedFuture(refused);
         }

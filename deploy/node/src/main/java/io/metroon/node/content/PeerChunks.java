@@ -3,6 +3,7 @@ package io.metroon.node.content;
 import io.metroon.content.ContentStoreException;
 import io.metroon.content.ContentStoreException.Kind;
 import io.metroon.content.Hashes;
+import io.metroon.gateway.http.Buffers;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.node.peer.Peer;
 import io.metroon.node.peer.PeerClient;
@@ -40,7 +41,7 @@ final class PeerChunks {
     }
 
     private Future<Void> put(Peer peer, Chunk chunk, byte[] bytes, int retries) {
-        return exchange(HttpMethod.PUT, peer, chunk, Buffer.buffer(bytes)).compose(response -> {
+        return exchange(HttpMethod.PUT, peer, chunk, Buffers.wrap(bytes)).compose(response -> {
             if (response.statusCode() == BUSY && retries > 0) {
                 return vertx.timer(RETRY_MILLIS, TimeUnit.MILLISECONDS)
                         .compose(later -> put(peer, chunk, bytes, retries - 1));
