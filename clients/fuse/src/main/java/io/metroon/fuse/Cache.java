@@ -164,8 +164,9 @@ final class Cache {
                 .toList();
     }
 
-    synchronized boolean isComplete(Node directory) {
-        return directory.complete;
+    /** Whether {@link #items} may know them. */
+    synchronized boolean isListed(Node directory) {
+        return directory.complete && directory.listedVersion >= 0;
     }
 
     // Answers
@@ -188,7 +189,8 @@ final class Cache {
 
     /** Takes the attributes of a node that the kernel gets too. */
     synchronized void learn(Node node, Stat stat, Ticket ticket) {
-        if (node.isLive() && stat.version() < node.stat.version()) {
+        // A lower version is a late answer, unless a restore has brought it back.
+        if (node.isLive() && stat.version() < node.stat.version() && (node.fresh || !isCurrent(node, ticket))) {
             return;
         }
         boolean fresh = isCurrent(node, ticket) && stat.version() >= node.toldVersion;
@@ -206,6 +208,7 @@ final class Cache {
      */
     synchronized void learnOwn(Node node, Stat stat) {
         if (node.isLive() && stat.version() > node.stat.version()) {
+            recent.note(node.inode);
             table.setStat(node, stat);
         }
     }
@@ -338,6 +341,7 @@ final class Cache {
     /** Takes the removal of a name, with the attributes of the directory after it if they are known. */
     synchronized void removed(Node directory, Octets name, @Nullable Stat after, Ticket ticket) {
         Link link = directory.child(name);
+        directory.listedVersion = -1;
         if (after == null) {
             directory.fresh = false;
         } else {
@@ -409,6 +413,7 @@ final class Cache {
     private void touch(Node directory, Instant time, int subdirectories, Ticket ticket) {
         Stat stat = directory.stat;
         directory.fresh &= isCurrent(directory, ticket);
+        directory.listedVersion = -1;
         table.setStat(directory, Stats.with(stat, time, time, stat.nlink() < 2 ? 1 : stat.nlink() + subdirectories));
         recent.note(directory.inode);
     }
@@ -445,7 +450,7 @@ final class Cache {
             dropAll();
             return;
         }
-        if (stat.isDirectory() && from != null && to != null) {
+        if (stat.isDirectory() && from != null) {
             table.moveStrays(from, to);
         }
         boolean lost = from != null && !echoes.remove(new Echo(false, stat.inode(), from.name()));
@@ -549,6 +554,7 @@ final class Cache {
         echoes.clear();
         for (Node node : table.all()) {
             node.fresh = false;
+            node.toldVersion = 0;
             node.complete = false;
             node.links.forEach(link -> link.trusted = false);
         }

@@ -322,9 +322,12 @@ final class FileHandles implements Operations.Files {
             throw Errno.EAGAIN.exception();
         }
         Stat stat = handle.file.stat();
+        long version = node.stat.version();
         cache.learn(node, stat, ticket);
         if (hasOtherContent(node, stat)) {
             kernel.dropPages(node.id);
+        } else if (stat.version() != version) {
+            kernel.dropAttributes(node.id);
         }
     }
 

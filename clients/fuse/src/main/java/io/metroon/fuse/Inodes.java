@@ -88,6 +88,11 @@ record Inodes(Cache cache, Remote remote, Owners owners) {
         if (changes.size() != null) {
             requireSize(changes.size(), 0);
             wanted = wanted.size(changes.size());
+            // On Linux also a truncation to the same size changes the time. Only the owner may ask the cluster for
+            // that.
+            if (changes.mtime() == null && owners.mayActAsOwner(node.stat)) {
+                wanted = wanted.mtime(Attributes.NOW);
+            }
         }
         if (changes.mode() != null) {
             wanted = wanted.mode(changes.mode() & Stats.PERMISSIONS);

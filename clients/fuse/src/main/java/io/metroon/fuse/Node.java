@@ -55,7 +55,7 @@ final class Node {
     /** Whether a directory has no other names than its trusted links. */
     boolean complete;
 
-    /** A version that the directory had no later than when it was listed. */
+    /** A version that the directory had no later than when it was listed; -1 if this mount has changed it since. */
     long listedVersion;
 
     enum Fate {

@@ -169,11 +169,16 @@ final class NodeTable {
         }
     }
 
-    /** Lets the nodes without a link follow a directory above them. */
-    void moveStrays(MetroonPath from, MetroonPath to) {
-        for (Node node : strays) {
+    /** Lets the nodes without a link follow a directory above them, which is deleted if it goes nowhere. */
+    void moveStrays(MetroonPath from, @Nullable MetroonPath to) {
+        for (Node node : List.copyOf(strays)) {
             MetroonPath path = node.stray;
-            if (path != null && path.startsWith(from) && !path.equals(from)) {
+            if (path == null || !path.startsWith(from) || path.equals(from)) {
+                continue;
+            }
+            if (to == null) {
+                setStray(node, path, Fate.GONE);
+            } else {
                 node.stray = MetroonPath.ofEncoded(
                         to.encoded() + path.encoded().substring(from.encoded().length()));
             }

@@ -112,7 +112,7 @@ final class OpenDirectories implements Operations.Directories {
             cursor = null;
             lastName = null;
             List<Item> items = null;
-            if (cache.isComplete(directory)) {
+            if (cache.isListed(directory)) {
                 remote.refresh(directory);
                 items = cache.items(directory);
             }

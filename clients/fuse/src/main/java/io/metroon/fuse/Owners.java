@@ -117,6 +117,10 @@ final class Owners {
         return stat.mode() & ~(keepsGroup ? Stats.SET_USER : Stats.SET_USER | Stats.SET_GROUP);
     }
 
+    boolean mayActAsOwner(Stat stat) {
+        return superuser || stat.owner().equals(userName);
+    }
+
     /** Whether the mount must clear set-ID bits. The cluster does so for those who are no superusers. */
     boolean clearsSetId() {
         return superuser;

@@ -133,7 +133,19 @@ final class Remote {
     Stat stat(Node node) {
         // A directory or FIFO without a name can still be in use, and nothing can change it.
         boolean last = cache.isRemoved(node) && !hasHandle(node);
-        return last || cache.isFresh(node) ? merged(node, node.stat) : refresh(node);
+        if (last || cache.isFresh(node)) {
+            return merged(node, node.stat);
+        }
+        try {
+            return refresh(node);
+        } catch (ErrnoException failed) {
+            if (failed.errno() != Errno.ESTALE || node.opens == 0) {
+                throw failed;
+            }
+            // Another machine has deleted or replaced it. What was read ahead, all of a small file, can still be read.
+            Stat stat = merged(node, node.stat);
+            return Stats.with(stat, stat.mtime(), stat.ctime(), 0);
+        }
     }
 
     /** The same, from the cluster. */

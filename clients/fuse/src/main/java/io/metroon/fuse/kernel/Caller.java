@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * The thread that waits for a request. What the request doesn't tell of it comes from {@code /proc}, see proc(5).
@@ -18,6 +19,7 @@ public record Caller(int uid, int gid, int pid) {
     /** SIGHUP, SIGINT, SIGQUIT, SIGKILL and SIGTERM. The kernel adds SIGKILL for any signal that ends the process. */
     private static final long ENDING_SIGNALS = 1 | 1 << 1 | 1 << 2 | 1 << 8 | 1 << 14;
 
+    private static final int LOOKS_MAX = 2;
     private static final int O_CREAT = 0100;
     private static final Calls CALLS = Calls.of(System.getProperty("os.arch", ""));
 
@@ -55,7 +57,13 @@ public record Caller(int uid, int gid, int pid) {
 
     /** False only if it is certainly in a system call that opens nothing, or that would create what it opens. */
     public boolean mayNeedToOpen() {
-        String[] call = proc("syscall").orElse("").split(" ", 5);
+        String text = proc("syscall").orElse("");
+        // It may not have fallen asleep yet, above all if this thread has taken its processor.
+        for (int i = 0; i < LOOKS_MAX && text.startsWith("running"); i++) {
+            LockSupport.parkNanos(1);
+            text = proc("syscall").orElse("");
+        }
+        String[] call = text.split(" ", 5);
         if (call.length == 5 && call[0].equals(CALLS.openat)) {
             return (Long.parseUnsignedLong(call[3].substring(2), 16) & O_CREAT) == 0;
         }

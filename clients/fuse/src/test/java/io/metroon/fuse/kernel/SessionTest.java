@@ -1,0 +1,319 @@
+package io.metroon.fuse.kernel;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.metroon.fuse.kernel.Operations.Created;
+import io.metroon.fuse.kernel.Operations.Entry;
+import io.metroon.fuse.kernel.Operations.NewName;
+import io.metroon.fuse.kernel.Operations.Opened;
+import io.metroon.fuse.kernel.Operations.Status;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
+
+/** The protocol without a kernel. The requests in {@code requests.csv} were recorded from Linux on x86-64. */
+@Timeout(60)
+class SessionTest {
+    private static final int LOOKUP = 1;
+    private static final int GETATTR = 3;
+    private static final int INIT = 26;
+    private static final int SETLKW = 33;
+    private static final int INTERRUPT = 36;
+    private static final int READDIRPLUS = 44;
+    private static final Status STATUS = new Status(
+            7,
+            8,
+            9,
+            Instant.ofEpochSecond(-1, 4),
+            Instant.ofEpochSecond(2, 5),
+            Instant.ofEpochSecond(3, 6),
+            0100644,
+            1,
+            10,
+            11,
+            12,
+            60);
+    private static final Entry ENTRY = new Entry(5, STATUS, 30);
+
+    private final BlockingQueue<byte[]> requests = new LinkedBlockingQueue<>();
+    private final BlockingQueue<ByteBuffer> replies = new LinkedBlockingQueue<>();
+    private final List<String> calls = new CopyOnWriteArrayList<>();
+    private final List<String> failures = new CopyOnWriteArrayList<>();
+    private final CompletableFuture<KernelCache> cache = new CompletableFuture<>();
+    private final CountDownLatch answerLookups = new CountDownLatch(1);
+
+    private final Channel channel = size -> new Channel.Slot() {
+        private final ByteBuffer bytes = little(size);
+
+        @Override
+        public ByteBuffer bytes() {
+            return bytes;
+        }
+
+        @Override
+        public boolean receive() throws IOException {
+            try {
+                byte[] request = requests.take();
+                bytes.clear().put(request).flip();
+                if (request.length == 0) {
+                    requests.add(request);
+                }
+                return request.length > 0;
+            } catch (InterruptedException stray) {
+                throw new IOException(stray);
+            }
+        }
+
+        @Override
+        public boolean send() {
+            return replies.add(little(bytes.position())
+                    .put(bytes.slice(0, bytes.position()))
+                    .flip());
+        }
+
+        @Override
+        public void close() {}
+    };
+
+    private static ByteBuffer little(int size) {
+        return ByteBuffer.allocate(size).order(ByteOrder.LITTLE_ENDIAN);
+    }
+
+    private void send(int opcode, long unique, byte[] body) {
+        int length = Header.BYTES + body.length;
+        ByteBuffer header =
+                little(length).putInt(length).putInt(opcode).putLong(unique).putLong(1);
+        requests.add(all(header.position(Header.BYTES).put(body)));
+    }
+
+    private CompletableFuture<@Nullable Void> start(int minor) throws IOException {
+        send(
+                INIT,
+                2,
+                little(64)
+                        .putInt(7)
+                        .putInt(minor)
+                        .putInt(131_072)
+                        .putInt(-1)
+                        .putInt(-1)
+                        .array());
+        Class<?>[] all = {
+            Operations.class, Operations.Files.class, Operations.Directories.class, Operations.Xattrs.class
+        };
+        Operations operations = (Operations) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                all,
+                (proxy, method, arguments) -> arguments == null ? proxy : call(method.getName(), arguments));
+        return new Session(channel)
+                .start(
+                        true,
+                        kernel -> {
+                            cache.complete(kernel);
+                            return operations;
+                        },
+                        (what, failure) -> failures.add(what));
+    }
+
+    private ByteBuffer started() throws Exception {
+        var unused = start(45);
+        return replies.take();
+    }
+
+    private @Nullable Object call(String name, Object[] arguments) {
+        calls.add(name + Arrays.stream(arguments).map(SessionTest::text).collect(Collectors.joining(" ", "(", ")")));
+        try {
+            if (name.equals("lookup") || (name.equals("lock") && ((Operations.Lock) arguments[1]).end() == 0)) {
+                answerLookups.await();
+            }
+        } catch (InterruptedException interrupted) {
+            throw Errno.EINTR.exception();
+        }
+        return switch (name) {
+            case "lookup", "make", "symlink" -> ENTRY;
+            case "create" -> new Created(ENTRY, new Opened(1, false, false));
+            case "change" -> STATUS;
+            case "get" -> new byte[3];
+            case "status" -> throw new IllegalStateException("a bug");
+            case "read" -> {
+                Operations.Listing into = (Operations.Listing) arguments[2];
+                for (int next = 1; into.fits(3); next++) {
+                    into.add(new byte[] {'a', 'b', 'c'}, 7, 0100000, next, next == 1 ? ENTRY : null);
+                }
+                yield null;
+            }
+            default -> null;
+        };
+    }
+
+    private static String text(Object value) {
+        if (value instanceof byte[] bytes) {
+            return new String(bytes, StandardCharsets.UTF_8);
+        } else if (value instanceof ByteBuffer buffer) {
+            return StandardCharsets.UTF_8.decode(buffer).toString();
+        } else if (value instanceof NewName name) {
+            return text(name.name()) + " " + Integer.toOctalString(name.mode()) + " "
+                    + Integer.toOctalString(name.umask());
+        }
+        return value instanceof Caller caller ? "pid=" + caller.pid() : Objects.toString(value);
+    }
+
+    private static String hex(ByteBuffer reply) {
+        return HexFormat.of().formatHex(all(reply));
+    }
+
+    private static byte[] all(ByteBuffer buffer) {
+        byte[] bytes = new byte[buffer.capacity()];
+        buffer.get(0, bytes);
+        return bytes;
+    }
+
+    @AfterEach
+    void unmount() {
+        answerLookups.countDown();
+        requests.add(new byte[0]);
+    }
+
+    @ParameterizedTest
+    @CsvFileSource(resources = "requests.csv", delimiter = '|')
+    void aRecordedRequest_becomesItsCall(String call, int replyBytes, String recorded) throws Exception {
+        started();
+        byte[] request = HexFormat.of().parseHex(recorded);
+        requests.add(request);
+
+        ByteBuffer reply = replies.take();
+
+        assertThat(calls).containsExactly(call);
+        assertThat(reply.getInt()).isEqualTo(replyBytes).isEqualTo(reply.limit());
+        assertThat(reply.getInt()).isZero();
+        assertThat(reply.getLong())
+                .isEqualTo(little(request.length).put(request).getLong(8));
+    }
+
+    @Test
+    void theHandshake_asksForLargeWrites_andNoWriteBackCache() throws Exception {
+        ByteBuffer reply = started();
+
+        assertThat(reply.limit()).isEqualTo(80);
+        assertThat(reply.getInt(28) & (1 << 16)).isZero();
+        assertThat(reply.getInt(36)).isEqualTo(1 << 20);
+        assertThat(reply.getShort(44)).isEqualTo((short) 256);
+    }
+
+    @Test
+    void anOldKernel_isNamed() {
+        assertThatThrownBy(() -> start(27)).hasMessageContaining("Linux 4.20").hasMessageContaining("7.27");
+    }
+
+    @Test
+    void aListing_hasAlignedEntries_andStaysWithinItsRoom() throws Exception {
+        started();
+        send(READDIRPLUS, 4, little(40).putLong(1).putLong(0).putInt(479).array());
+
+        assertThat(hex(replies.take()))
+                .isEqualTo("50010000000000000400000000000000"
+                        + "050000000000000000000000000000001e000000000000003c000000000000000000000000000000"
+                        + "070000000000000008000000000000000900000000000000"
+                        + "ffffffffffffffff02000000000000000300000000000000040000000500000006000000"
+                        + "a4810000010000000a0000000b0000000c0000000000020000000000"
+                        + "0700000000000000010000000000000003000000080000006162630000000000"
+                        + "00".repeat(128)
+                        + "0700000000000000020000000000000003000000080000006162630000000000");
+    }
+
+    @Test
+    void notifications_haveTheKernelsLayout() throws Exception {
+        started();
+
+        cache.get().dropAttributes(5);
+        cache.get().dropName(1, new byte[] {'a'}, false);
+        cache.get().prune(List.of(6L));
+
+        assertThat(replies.stream().map(SessionTest::hex))
+                .containsExactly(
+                        "280000000200000000000000000000000500000000000000ffffffffffffffff0000000000000000",
+                        "22000000030000000000000000000000010000000000000001000000010000006100",
+                        "28000000090000000000000000000000010000000000000000000000000000000600000000000000");
+    }
+
+    @Test
+    void aBug_isLogged_andTheProgramGetsEio() throws Exception {
+        started();
+        send(GETATTR, 4, new byte[16]);
+
+        assertThat(hex(replies.take())).isEqualTo("10000000fbffffff0400000000000000");
+        assertThat(failures).containsExactly("GETATTR");
+    }
+
+    @Test
+    void aWaitForALock_isInterrupted_whileMoreRequestsWaitThanThereAreThreads() throws Exception {
+        started();
+        for (int i = 0; i < 100; i++) {
+            send(LOOKUP, 100 + 2 * i, new byte[] {'a', 0});
+        }
+        send(SETLKW, 4, new byte[48]);
+
+        ByteBuffer reply;
+        do {
+            // As the kernel does after EAGAIN.
+            send(INTERRUPT, 5, little(8).putLong(4).array());
+            reply = replies.take();
+        } while (reply.getLong(8) == 5);
+
+        assertThat(hex(reply)).isEqualTo("10000000fcffffff0400000000000000");
+        answerLookups.countDown();
+        List<Integer> errors = new ArrayList<>();
+        while (errors.size() < 100) {
+            errors.add(replies.take().getInt(4));
+        }
+        assertThat(errors).containsOnly(0);
+    }
+
+    @Test
+    void theSession_endsWithTheMount() throws Exception {
+        CompletableFuture<@Nullable Void> ended = start(45);
+        assertThat(ended).isNotDone();
+
+        requests.add(new byte[0]);
+
+        assertThat(ended.get()).isNull();
+    }
+
+    @Test
+    void onlySignalsThatEndAProgram_endItsRequest() {
+        String none = "0000000000000000";
+        String alarmAndChild = "0000000000012000";
+        String interrupt = "0000000000000002";
+
+        assertThat(Caller.hasEndingSignal(status(alarmAndChild, alarmAndChild, none)))
+                .isFalse();
+        assertThat(Caller.hasEndingSignal(status("0000000000000100", none, none)))
+                .isTrue();
+        assertThat(Caller.hasEndingSignal(status(none, interrupt, none))).isTrue();
+        assertThat(Caller.hasEndingSignal(status(none, interrupt, interrupt))).isFalse();
+    }
+
+    private static String status(String thread, String process, String blocked) {
+        return "Name:\tcat\nSigPnd:\t" + thread + "\nShdPnd:\t" + process + "\nSigBlk:\t" + blocked + "\n";
+    }
+}
