@@ -1,0 +1,207 @@
+#!/usr/bin/env python3
+"""Checks what two mounts of one directory promise each other.
+
+  two.py CHECK FIRST SECOND
+"""
+
+import errno
+import fcntl
+import os
+import signal
+import sqlite3
+import statistics
+import struct
+import sys
+import time
+from collections.abc import Callable
+from concurrent.futures import ProcessPoolExecutor
+from pathlib import Path
+
+LINES = 1000
+ROWS = 100
+LOCK = struct.Struct("hhqqi4x")
+
+
+def on_both(work: Callable[[Path, int], None], first: Path, second: Path) -> None:
+    with ProcessPoolExecutor(2) as pool:
+        list(pool.map(work, [first, second], [0, 1]))
+
+
+def fails(call: Callable[[], object], *errnos: int) -> bool:
+    try:
+        call()
+    except OSError as error:
+        if error.errno not in errnos:
+            raise
+        return True
+    return False
+
+
+def until(condition: Callable[[], bool]) -> float:
+    """The seconds until it holds."""
+    began = time.monotonic()
+    while not condition():
+        assert time.monotonic() - began < 20, "the change did not show"
+        time.sleep(0.001)
+    return time.monotonic() - began
+
+
+def line(writer: int, number: int) -> str:
+    return f"writer {writer} line {number} {'.' * (number % 97)}"
+
+
+def append_lines(directory: Path, writer: int) -> None:
+    file = os.open(directory / "log", os.O_WRONLY | os.O_APPEND | os.O_CREAT)
+    for number in range(LINES):
+        os.write(file, f"{line(writer, number)}\n".encode())
+    os.close(file)
+
+
+def appends(first: Path, second: Path) -> None:
+    on_both(append_lines, first, second)
+    for directory in first, second:
+        lines = (directory / "log").read_text().splitlines()
+        assert len(lines) == 2 * LINES, len(lines)
+        for writer in 0, 1:
+            own = [text for text in lines if text.startswith(f"writer {writer} ")]
+            assert own == [line(writer, number) for number in range(LINES)]
+
+
+def insert_rows(directory: Path, writer: int) -> None:
+    database = sqlite3.connect(directory / "db", timeout=120, isolation_level=None)
+    for number in range(ROWS):
+        database.execute("begin immediate")
+        database.execute("insert into rows values (?, ?, randomblob(3000))", (writer, number))
+        database.execute("update total set count = count + 1")
+        database.execute("commit")
+        # SQLite's waiters poll, so the other would get no turn.
+        time.sleep(0.01)
+    database.close()
+
+
+def sqlite(first: Path, second: Path) -> None:
+    database = sqlite3.connect(first / "db")
+    database.executescript(
+        "create table rows (writer, number, data); create index by_data on rows (data);"
+        "create table total (count); insert into total values (0);"
+    )
+    database.close()
+    on_both(insert_rows, first, second)
+    for directory in first, second:
+        database = sqlite3.connect(directory / "db")
+        assert database.execute("pragma integrity_check").fetchall() == [("ok",)]
+        assert database.execute("select count(*), (select * from total) from rows").fetchone() == (2 * ROWS, 2 * ROWS)
+        database.close()
+
+
+def count_up(directory: Path, _: int) -> None:
+    file = os.open(directory / "counter", os.O_RDWR)
+    for _ in range(ROWS):
+        fcntl.flock(file, fcntl.LOCK_EX)
+        os.pwrite(file, b"%8d" % (int(os.pread(file, 8, 0)) + 1), 0)
+        fcntl.flock(file, fcntl.LOCK_UN)
+    os.close(file)
+
+
+def give_up(*_: object) -> None:
+    raise OSError(errno.EINTR, "the timer has run out")
+
+
+def locks(first: Path, second: Path) -> None:
+    (first / "counter").write_bytes(b"%8d" % 0)
+    on_both(count_up, first, second)
+    assert int((second / "counter").read_bytes()) == 2 * ROWS
+
+    with open(first / "counter", "rb") as here, open(second / "counter", "rb") as there:
+        fcntl.flock(here, fcntl.LOCK_EX)
+        assert fails(lambda: fcntl.flock(there, fcntl.LOCK_SH | fcntl.LOCK_NB), errno.EAGAIN)
+        signal.signal(signal.SIGALRM, give_up)
+        signal.setitimer(signal.ITIMER_REAL, 0.2)
+        assert fails(lambda: fcntl.flock(there, fcntl.LOCK_SH), errno.EINTR)
+        here.close()
+        fcntl.flock(there, fcntl.LOCK_SH)
+    # The lock of a file that was just closed is in nobody's way.
+    for _ in range(50):
+        with open(second / "counter", "rb") as file:
+            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+
+    with open(first / "counter", "r+b") as here, open(second / "counter", "r+b") as there:
+        fcntl.lockf(here, fcntl.LOCK_EX, 10, 5)
+        held = LOCK.unpack(fcntl.fcntl(there, fcntl.F_GETLK, LOCK.pack(fcntl.F_RDLCK, 0, 0, 0, 0)))
+        assert held[:4] == (fcntl.F_WRLCK, 0, 5, 10), held
+        assert fails(lambda: fcntl.lockf(there, fcntl.LOCK_SH | fcntl.LOCK_NB, 1, 14), errno.EAGAIN)
+        fcntl.lockf(there, fcntl.LOCK_EX | fcntl.LOCK_NB, 1, 15)
+        # Closing any descriptor ends the locks of a process.
+        (first / "counter").read_bytes()
+        fcntl.lockf(there, fcntl.LOCK_EX | fcntl.LOCK_NB)
+
+
+def opens(first: Path, second: Path) -> None:
+    """An open sees what was closed before it, whatever the other mount has cached."""
+    for number in range(40):
+        name, text = f"file-{number}", str(number) * (1 + number * 997 % 5000)
+        os.listdir(second)
+        assert not (second / name).exists()
+        (first / name).write_text(text)
+        assert (second / name).read_text() == text
+        (first / name).write_text(text[::-1] + "longer")
+        assert (second / name).read_text() == text[::-1] + "longer"
+        (first / "new").write_text("replaced")
+        (first / "new").rename(first / name)
+        assert (second / name).read_text() == "replaced"
+        (first / name).unlink()
+        assert fails((second / name).read_text, errno.ENOENT)
+        (first / name).mkdir()
+        assert name in os.listdir(second)
+
+
+def moves(first: Path, second: Path) -> None:
+    """Open files and working directories follow what the other mount does to their names."""
+    data = os.urandom(1 << 20)
+    (first / "from/below").mkdir(parents=True)
+    (first / "unseen/deep").mkdir(parents=True)
+    (first / "from/below/file").write_bytes(data)
+    os.chdir(second / "from/below")
+    reader, writer = os.open("file", os.O_RDONLY), os.open("written", os.O_RDWR | os.O_CREAT)
+    (first / "from").rename(first / "unseen/deep/to")
+    assert os.pread(reader, 1000, 900_000) == data[900_000:901_000]
+    (first / "unseen").rename(first / "seen")
+    Path("made").write_text("here")
+    assert (first / "seen/deep/to/below/made").read_text() == "here"
+    (first / "seen/deep/to/below/written").unlink()
+    os.write(writer, data)
+    os.fsync(writer)
+    os.posix_fadvise(writer, 0, 0, os.POSIX_FADV_DONTNEED)
+    assert os.pread(writer, len(data), 0) == data
+    until(lambda: os.fstat(writer).st_nlink == 0)
+    with open("made") as small:
+        (first / "seen/deep/to/below/made").unlink()
+        until(lambda: os.fstat(small.fileno()).st_nlink == 0)
+        assert small.read() == "here"
+
+
+def delays(first: Path, second: Path) -> None:
+    """Changes show without an open. Prints how soon."""
+    seconds = []
+    for number in range(20):
+        here, there = first / f"shown-{number}", second / f"shown-{number}"
+        os.listdir(second)
+        here.write_text("old")
+        seconds.append(until(there.exists))
+        file = os.open(there, os.O_RDONLY)
+        assert os.pread(file, 9, 0) == b"old"
+        changes: list[tuple[Callable[[], object], Callable[[], bool]]] = [
+            (lambda: here.chmod(0o600), lambda: there.stat().st_mode & 0o777 == 0o600),  # noqa: B023
+            (lambda: here.write_text("newer"), lambda: os.pread(file, 9, 0) == b"newer"),  # noqa: B023
+            (here.unlink, lambda: not there.exists()),  # noqa: B023
+        ]
+        for change, has_shown in changes:
+            change()
+            seconds.append(until(has_shown))
+        os.close(file)
+    print(f"median {statistics.median(seconds) * 1000:.0f} ms, longest {max(seconds) * 1000:.0f} ms")
+
+
+if __name__ == "__main__":
+    checks = {check.__name__: check for check in (appends, sqlite, locks, opens, moves, delays)}
+    checks[sys.argv[1]](Path(sys.argv[2]).absolute(), Path(sys.argv[3]).absolute())

@@ -1,0 +1,178 @@
+package io.metroon.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** How a mount begins and ends, and what it does without a majority. The cluster has TLS and users. */
+@Tag("full")
+class MountProcessTest {
+    private static TestCluster cluster;
+    private Mounts mounts;
+
+    @BeforeAll
+    static void start() {
+        cluster = TestCluster.in(TestCluster.temporaryDirectory(), 3);
+        cluster.up("--tls");
+        cluster.run("user", "add", "root", "--timeout", "60");
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @BeforeEach
+    void prepare() throws IOException {
+        mounts = new Mounts(cluster);
+        Program.requireMounts();
+    }
+
+    @AfterEach
+    void clean() throws IOException {
+        mounts.close();
+    }
+
+    private String failure(Program.Started started) throws Exception {
+        assertThat(started.process().waitFor(Mounts.MINUTES_MAX, TimeUnit.MINUTES))
+                .isTrue();
+        assertThat(started.process().exitValue()).isNotZero();
+        return started.said();
+    }
+
+    @Test
+    void afterAKill_mountingAgainWorks_andUnmountLeavesNothing() throws Exception {
+        cluster.run("mkdir", "/killed");
+        assertThat(failure(mounts.start("/nothing", "m"))).contains("/nothing");
+        Path mounted = mounts.mount("/killed", "m");
+        mounts.sh("echo closed > m/file");
+        ProcessHandle killed = mounts.process("m");
+        killed.destroyForcibly();
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> mounts.sh("LC_ALL=C stat -f m 2>&1 || true").contains("not connected"));
+
+        mounts.mount("/killed", "m");
+        assertThat(mounts.sh("cat m/file")).isEqualTo("closed\n");
+        assertThat(failure(mounts.start("/killed", "m"))).contains("already mounted");
+        try (var open = Files.newInputStream(mounted.resolve("file"))) {
+            assertThat(failure(mounts.metroon(List.of("unmount", "m")))).contains("fuser -vm");
+            assertThat(open.read()).isEqualTo('c');
+        }
+
+        assertThat(mounts.unmount(mounted)).contains("is unmounted");
+        assertThat(mounts.user.mounts()).isEmpty();
+        assertThat(mounts.user.work().resolve(".metroon/mounts")).isEmptyDirectory();
+    }
+
+    @Test
+    void inTheForeground_aSignalUnmounts() throws Exception {
+        Program.Started mount = mounts.start("/", "m", "--foreground");
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(2))
+                .until(() -> mount.said().contains("is mounted"));
+
+        mount.process().destroy();
+
+        assertThat(mount.process().waitFor(2, TimeUnit.MINUTES)).isTrue();
+        assertThat(mounts.user.mounts()).isEmpty();
+    }
+
+    @Test
+    void theHelperOfMount_takesTheOptionsOfFstab() throws Exception {
+        cluster.run("mkdir", "-p", "/fstab/inside");
+        Path data = cluster.directory();
+        String endpoints = String.join(",endpoint=", cluster.urls()).replace("http:", "https:");
+
+        assertThat(mounts.sh("export LC_ALL=C; mkdir m; " + Launcher.home().resolve("bin/mount.metroon")
+                        + " metroon:/fstab $PWD/m -o ro,_netdev,x-systemd.automount,endpoint=" + endpoints + ",ca="
+                        + data.resolve("certs/ca.crt") + ",token-file=" + data.resolve("root.token")
+                        + "; findmnt -no SOURCE,FSTYPE $PWD/m; ls m; ! mkdir m/new; umount m"))
+                .contains("metroon:/fstab fuse.metroon\ninside\n", "Read-only file system");
+    }
+
+    @Test
+    void aUserWithoutRoot_hasTheRightsOfTheToken() throws Exception {
+        Program.require("fusermount3", "setpriv");
+        String metroon = Launcher.home().resolve("bin/metroon") + " ";
+        String data = " --timeout 60 --data " + cluster.directory();
+        mounts.sh("mkdir home; echo 'correct horse' | " + metroon + "user add ada --group staff --password-stdin" + data
+                + "; METROON_USER='ada:correct horse' " + metroon + "token create" + data + " > home/token");
+        cluster.run("mkdir", "-p", "/homes/ada", "/homes/closed");
+        cluster.run("chown", "ada:staff", "/homes/ada");
+        cluster.run("chmod", "700", "/homes/closed");
+        Files.writeString(mounts.directory("home").resolve("script"), """
+                cd
+                mkdir m
+                dist/bin/metroon mount --endpoints "$1" --ca ca.crt --token-file token /homes m
+                echo private > m/ada/file
+                stat -c '%u %g' m/ada/file
+                ! ls m/closed
+                ! touch m/new
+                [ -w m/ada ] && [ ! -w m ]
+                exec 3< m/ada/file
+                chmod 0 m/ada/file
+                ! cat m/ada/file
+                cat <&3
+                exec 3<&-
+                dist/bin/metroon unmount m
+                """);
+
+        String said = mounts.sh("cp -RL " + Launcher.home() + " home/dist; cp " + cluster.directory()
+                + "/certs/ca.crt home; chown -R 65534:65534 home; HOME=$PWD/home LC_ALL=C setpriv --reuid 65534 --regid 65534"
+                + " --clear-groups sh -e home/script " + cluster.url(1).replace("http:", "https:"));
+
+        assertThat(said)
+                .containsSubsequence(
+                        "65534 65534\n",
+                        "'m/closed': Permission denied",
+                        "'m/new': Permission denied",
+                        "m/ada/file: Permission denied",
+                        "private\n",
+                        "is unmounted");
+        assertThat(cluster.run("ls", "-l", "/homes/ada").out()).containsPattern("ada +staff");
+    }
+
+    @Test
+    void withoutAMajority_programsWaitOrFail_andWeakReadsGoOn() throws Exception {
+        cluster.run("mkdir", "/minority");
+        mounts.mount("/minority", "patient");
+        mounts.mount("/minority", "hasty", "--timeout", "5");
+        mounts.mount("/minority", "weak", "--read", "own-writes");
+        mounts.sh("echo stored > patient/file; until cat weak/file; do sleep 0.1; done");
+        Program.Started waiting;
+        try (var unsent = Files.newOutputStream(mounts.user.work().resolve("hasty/unsent"))) {
+            cluster.kill(2);
+            cluster.kill(3);
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(2))
+                    .until(() -> !mounts.sh("LC_ALL=C cat hasty/file || true").startsWith("stored"));
+            waiting = mounts.user.start(Map.of(), "mkdir", "patient/later");
+
+            assertThat(mounts.sh("cat weak/file; ls weak")).isEqualTo("stored\nfile\nunsent\n");
+            assertThat(mounts.sh("timeout 1 cat patient/file || echo $?")).isEqualTo("124\n");
+            unsent.write(1);
+            assertThatThrownBy(unsent::close).isInstanceOf(IOException.class);
+            assertThat(mounts.logs()).contains("a request failed");
+            assertThat(waiting.process().isAlive()).isTrue();
+        } finally {
+            cluster.up();
+        }
+        mounts.user.ended(waiting, Mounts.MINUTES_MAX);
+        mounts.sh("ls hasty/later; echo again > hasty/file");
+    }
+}

@@ -1,0 +1,81 @@
+package io.metroon.cluster;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Mounts of a cluster below one directory. Closing ends their processes and unmounts them, whatever has happened. */
+final class Mounts implements AutoCloseable {
+    static final int MINUTES_MAX = 6;
+
+    final Program user = new Program("fuse");
+    private final TestCluster cluster;
+
+    Mounts(TestCluster cluster) throws IOException {
+        this.cluster = cluster;
+        Files.setPosixFilePermissions(user.work(), PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+
+    Path directory(String name) throws IOException {
+        return Files.createDirectories(user.work().resolve(name));
+    }
+
+    /** Mounts a path at the directory with this name. */
+    Path mount(String path, String name, String... options) throws Exception {
+        user.ended(start(path, name, options), MINUTES_MAX);
+        return user.work().resolve(name);
+    }
+
+    Program.Started start(String path, String name, String... options) throws IOException {
+        Path directory = user.work().resolve(name);
+        // Not Files.exists: a mount whose process was killed can't be examined.
+        if (!user.mounts().contains(directory.toString())) {
+            Files.createDirectories(directory);
+        }
+        List<String> words =
+                new ArrayList<>(List.of("mount", "--data", cluster.directory().toString(), path, directory.toString()));
+        words.addAll(List.of(options));
+        return metroon(words);
+    }
+
+    String unmount(Path directory) throws Exception {
+        return user.ended(metroon(List.of("unmount", directory.toString())), MINUTES_MAX);
+    }
+
+    Program.Started metroon(List<String> words) throws IOException {
+        String launcher = Launcher.home().resolve("bin/metroon").toString();
+        return user.start(
+                environment(),
+                Stream.concat(Stream.of(launcher), words.stream()).toArray(String[]::new));
+    }
+
+    private Map<String, String> environment() {
+        return Map.of("HOME", user.work().toString());
+    }
+
+    /** Runs a script in the directory that has the mounts. It must succeed. */
+    String sh(String script) throws Exception {
+        return user.ended(user.start(environment(), "sh", "-ec", script), MINUTES_MAX);
+    }
+
+    /** The process that serves the mount with this name. */
+    ProcessHandle process(String name) throws Exception {
+        long pid = Long.parseLong(sh("cat .metroon/mounts/" + name + "-*/pid").strip());
+        return ProcessHandle.of(pid).orElseThrow();
+    }
+
+    /** What the mounts have logged. */
+    String logs() throws Exception {
+        return sh("find .metroon -name log -exec cat {} +");
+    }
+
+    @Override
+    public void close() throws IOException {
+        user.close();
+    }
+}

@@ -1,0 +1,186 @@
+package io.metroon.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Programs work in two mounts of three nodes. The scripts in {@code mount/} say what they check. */
+@Tag("full")
+class PosixMountTest {
+    private static final String SEED = System.getProperty("mount.seed", "1");
+
+    private static TestCluster cluster;
+    private static Mounts mounts;
+    private static Path first;
+    private static Path second;
+
+    @BeforeAll
+    static void start() throws Exception {
+        Program.requireMounts();
+        Program.require("python3");
+        cluster = TestCluster.start(3);
+        mounts = new Mounts(cluster);
+        cluster.run("mkdir", "/shared");
+        first = mounts.mount("/shared", "first");
+        second = mounts.mount("/shared", "second");
+    }
+
+    @AfterEach
+    void noProgramGotAnError() throws Exception {
+        assertThat(mounts.logs()).isEmpty();
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        try {
+            if (mounts != null) {
+                mounts.close();
+            }
+        } finally {
+            if (cluster != null) {
+                cluster.close();
+            }
+        }
+    }
+
+    /** Makes a directory, and waits until the second mount has it too. */
+    private static String shared(String name) throws Exception {
+        mounts.sh("mkdir first/" + name + "; ls second");
+        return name;
+    }
+
+    private static void await(Callable<Boolean> condition) {
+        Awaitility.await()
+                .pollInterval(Duration.ofMillis(20))
+                .atMost(Duration.ofMinutes(Mounts.MINUTES_MAX))
+                .until(condition);
+    }
+
+    private static void killLeader() {
+        int leader = cluster.awaitLeader();
+        cluster.kill(leader);
+        cluster.revive(leader);
+        cluster.awaitReady();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"calls, 4000", "content, 400"})
+    void randomCalls_giveTheResultsOfALocalDirectory_alsoWhileTheLeaderIsKilled(String script, String steps)
+            throws Exception {
+        String name = shared(script);
+        Path local = mounts.directory("local-" + name);
+        Path end = mounts.user.work().resolve("end-" + name);
+        Program.Started calls = mounts.user.start(
+                Map.of(),
+                Program.script("mount/" + script + ".py"),
+                SEED,
+                steps,
+                first.resolve(name).toString(),
+                local.toString(),
+                second.resolve(name).toString(),
+                end.toString());
+
+        await(() -> !calls.process().isAlive() || calls.said().contains(" calls"));
+        killLeader();
+        Files.createFile(end);
+
+        assertThat(mounts.user.ended(calls, Mounts.MINUTES_MAX)).contains("equal");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"appends", "sqlite", "locks", "opens", "moves", "delays"})
+    void twoMounts_agree(String check) throws Exception {
+        String name = shared(check);
+        String said = mounts.user.run(
+                Mounts.MINUTES_MAX, Program.script("mount/two.py"), check, "first/" + name, "second/" + name);
+        if (check.equals("delays")) {
+            Report.line("mount, until a change shows in another mount: %s", said.strip());
+        }
+    }
+
+    @Test
+    void gitCompilersAndRsync_workWhileLeadersAreKilled() throws Exception {
+        Program.require("git", "rsync", "make", "gcc", "javac", "setfacl", "setfattr");
+        Path local = mounts.directory("local-programs");
+        Program.Started programs = mounts.user.start(
+                Map.of(),
+                Program.script("mount/programs.sh"),
+                first.resolve(shared("programs")).toString(),
+                local.toString(),
+                Program.script("../.."));
+
+        Path steps = local.resolve("steps");
+        for (String step : List.of("git", "build", "rsync")) {
+            await(() -> !programs.process().isAlive()
+                    || (Files.exists(steps) && Files.readAllLines(steps).contains(step)));
+            killLeader();
+        }
+
+        mounts.user.ended(programs, Mounts.MINUTES_MAX);
+        mounts.sh("git -C second/programs/clone fsck --full --strict");
+        cluster.awaitEqualDigests();
+    }
+
+    @Test
+    void snapshots_showOldFilesUnderOtherInodeNumbers_andRefuseChanges() throws Exception {
+        mounts.sh("mkdir -p first/kept/below; echo old > first/kept/below/file");
+        cluster.run("snapshot", "create", "/shared/kept", "monday");
+        mounts.sh("echo newer > first/kept/below/file");
+        cluster.run("snapshot", "create", "/shared/kept", "tuesday");
+
+        assertThat(mounts.sh("""
+                        cd first/kept
+                        export LC_ALL=C
+                        ls -A . .snapshot
+                        find .snapshot -type f | sort | xargs cat
+                        stat -c %i . .snapshot .snapshot/* below/file .snapshot/*/below/file | sort -u | wc -l
+                        ! touch .snapshot/monday/new .snapshot/monday/below/file
+                        cp .snapshot/monday/below/file below/file
+                        cat below/file
+                        """)).isEqualTo("""
+                        .:
+                        below
+
+                        .snapshot:
+                        monday
+                        tuesday
+                        old
+                        newer
+                        7
+                        touch: cannot touch '.snapshot/monday/new': Read-only file system
+                        touch: cannot touch '.snapshot/monday/below/file': Read-only file system
+                        old
+                        """);
+
+        mounts.sh("cat second/kept/below/file");
+        cluster.run("snapshot", "rollback", "/shared/kept", "tuesday");
+        assertThat(mounts.sh("cat second/kept/below/file")).isEqualTo("newer\n");
+    }
+
+    @Test
+    void aDirectoryOfSeveralPages_canBeRemovedWhileItIsRead() throws Exception {
+        mounts.sh("mkdir local-many; cd local-many; seq 2100 | xargs touch");
+        cluster.run("import", mounts.user.work().resolve("local-many").toString(), "/shared/many");
+
+        assertThat(mounts.sh("""
+                        ls first > /dev/null
+                        python3 -c 'import os; print(sum(os.unlink(e) is None for e in os.scandir("first/many")))'
+                        rmdir second/many
+                        """)).isEqualTo("2100\n");
+    }
+}
