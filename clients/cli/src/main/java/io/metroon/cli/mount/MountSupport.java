@@ -40,6 +40,6 @@ record MountSupport(Map<String, String> environment, boolean root, Path fuse) {
         return Files.exists(fuse)
                 ? Optional.empty()
                 : Optional.of("there is no " + fuse + ": \"modprobe fuse\" as root, or give the container that device;"
-                        + " on macOS and Windows see docs/mounting.md");
+                        + " on macOS and Windows see docs/mounting-webdav.md");
     }
 }

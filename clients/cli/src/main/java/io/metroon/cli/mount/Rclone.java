@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /**
  * Mounts with {@code rclone mount}, read-only: needs no root, and shows the times of files. With rclone 1.60, a file
- * that is renamed while it is uploaded keeps its old name on the server, without an error; docs/mounting.md has the
+ * that is renamed while it is uploaded keeps its old name on the server, without an error; docs/mounting-webdav.md has the
  * details.
  */
 record Rclone() implements MountDriver {
