@@ -19,13 +19,13 @@ public record Leases(View view) {
     private static final int PAGE_MAX = 1000;
 
     /** What a handle stands for. */
+    @SuppressWarnings("EnumOrdinal")
     public record Opened(long inode, LeaseChange.Access access) {
         public static Opened decode(byte[] value) {
             ByteReader in = RowFormat.payload(value);
             return new Opened(in.int64(), LeaseChange.Access.values()[in.int8()]);
         }
 
-        @SuppressWarnings("EnumOrdinal")
         public byte[] encode(long revision) {
             return RowFormat.begin(revision, 9)
                     .int64(inode)
