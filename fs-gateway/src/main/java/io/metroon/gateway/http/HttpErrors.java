@@ -162,7 +162,7 @@ public final class HttpErrors {
             case ELOCKED -> 423;
             case EIO -> 500;
             case EKEYSFULL, EAGAIN -> 503;
-            case ENOSPC -> 507;
+            case ENOSPC, EDQUOT -> 507;
         };
     }
 

@@ -96,6 +96,15 @@ public record ChangeSummary(
         }
 
         @Override
+        public ChangeSummary handle(Command.SetQuota set) {
+            ChangeSummary summary = set.subject() instanceof Quota.Owner owner
+                    ? only("set-quota").with(owner.group() ? "group" : "owner", owner.name())
+                    : on("set-quota", ((Quota.Directory) set.subject()).path());
+            return summary.with("entriesMax", set.quota().entriesMax())
+                    .with("bytesMax", set.quota().bytesMax());
+        }
+
+        @Override
         public ChangeSummary handle(Command.Write write) {
             return on("write", write.path());
         }

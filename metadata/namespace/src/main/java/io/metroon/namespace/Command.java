@@ -29,6 +29,9 @@ public sealed interface Command {
         if (this instanceof Trash) {
             return Feature.TRASH.level();
         }
+        if (this instanceof SetQuota) {
+            return Feature.QUOTAS.level();
+        }
         if (this instanceof Account) {
             return Feature.USERS.level();
         }
@@ -110,6 +113,8 @@ public sealed interface Command {
         R handle(Write write);
 
         R handle(Lease lease);
+
+        R handle(SetQuota setQuota);
     }
 
     /** What to do if the name exists. */
@@ -493,6 +498,17 @@ public sealed interface Command {
             }
         }
 
+        @Override
+        public <R> R dispatch(Handler<R> handler) {
+            return handler.handle(this);
+        }
+    }
+
+    /**
+     * Sets a quota, or removes it with {@link Quota#NONE}. It may be below the usage, which then can't grow. For superusers; that of a
+     * user or group for operators.
+     */
+    record SetQuota(Quota.Subject subject, Quota quota) implements Command {
         @Override
         public <R> R dispatch(Handler<R> handler) {
             return handler.handle(this);

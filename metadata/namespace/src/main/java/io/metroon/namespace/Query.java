@@ -133,6 +133,50 @@ public sealed interface Query {
     record GetUsage() implements Query {}
 
     /**
+     * The usage below a directory that the caller may list, in constant time. {@link Reply.Standings} has the directory first, and then
+     * those above it that have a quota, the nearest first. ENODATA in a snapshot and below {@link Feature#QUOTAS}, where there are no sums.
+     */
+    record GetDirectoryUsage(FilePath path) implements Query {}
+
+    /**
+     * The same for the subdirectories of a directory that the caller may list, as a page of {@link Reply.Standings} by name.
+     *
+     * @param cursor from the previous page; absent for the first
+     */
+    record GetSubdirectoryUsage(FilePath path, @Nullable String cursor) implements Query {}
+
+    /**
+     * A page of the usage of users or of groups by name, as {@link Reply.Standings}: all for operators, else the caller's own.
+     *
+     * @param only the one name that is asked for; absent for all that own something or have a quota
+     */
+    record GetOwnerUsage(
+            boolean group, @Nullable String only, @Nullable String cursor) implements Query {}
+
+    /** A page of the quotas whose usage the caller may see, as {@link Reply.Standings}. */
+    record GetQuotas(@Nullable String cursor) implements Query {}
+
+    /**
+     * EDQUOT if the caller's writing a file would exceed a quota now; otherwise {@link Reply.Done}. Other refusals are left to the write.
+     *
+     * @param size that the file would have
+     */
+    record CheckQuota(FilePath path, long size) implements Query {}
+
+    /**
+     * A page of the entries at and below a path that match, as {@link Reply.Found}. A directory comes before its entries, and these in
+     * byte order. Symlinks are not followed, other than among the parents of the path. All pages show the same revision.
+     *
+     * @param limit 1 to 10,000 entries
+     * @param cursor from the previous page; absent for the first
+     */
+    record Find(
+            FilePath path,
+            Search search,
+            int limit,
+            @Nullable String cursor) implements Query {}
+
+    /**
      * The pieces of a part of a content, as it was when {@link GetContent} was answered on this node. ESTALE once it is gone: replaced
      * content stays for the retention of {@link Command.Reclaim}. The number stands for the right to read the content, so it must not
      * come from a client.

@@ -31,6 +31,8 @@ public sealed interface Reply
                 Reply.Locked,
                 Reply.Locks,
                 Reply.Counted,
+                Reply.Standings,
+                Reply.Found,
                 Reply.Chunked,
                 Reply.Extent,
                 Reply.Range,
@@ -187,6 +189,28 @@ public sealed interface Reply
      * @param usage of the whole namespace
      */
     record Counted(Usage usage) implements Reply {}
+
+    /**
+     * Usage and quotas.
+     *
+     * @param exact false while housekeeping counts the entries of an earlier release, or writes a large restore
+     * @param cursor for the next page, which may show a later revision; absent on the last
+     */
+    record Standings(
+            List<Quota.Standing> standings,
+            boolean exact,
+            @Nullable String cursor) implements Reply {}
+
+    /**
+     * A page of a search. It may have fewer entries than the limit, even none, without being the last.
+     *
+     * @param denied directories that were not entered, since the caller may not list them
+     * @param cursor for the next page; absent on the last
+     */
+    record Found(
+            List<Stat> entries,
+            List<FilePath> denied,
+            @Nullable String cursor) implements Reply {}
 
     /**
      * What only one snapshot holds.

@@ -2,10 +2,13 @@ package io.metroon.namespace.codec;
 
 import com.google.protobuf.ByteString;
 import io.metroon.namespace.AccountChange;
+import io.metroon.namespace.Command;
+import io.metroon.namespace.Quota;
 import io.metroon.namespace.wire.AccountMessage;
 import io.metroon.namespace.wire.CreateTokenMessage;
 import io.metroon.namespace.wire.GroupsMessage;
 import io.metroon.namespace.wire.PutUserMessage;
+import io.metroon.namespace.wire.SetQuotaMessage;
 
 /** Converts changes of users and tokens to protobuf messages and back. */
 final class AccountMessages {
@@ -77,5 +80,26 @@ final class AccountMessages {
         public AccountMessage.Builder handle(AccountChange.RevokeToken revoke) {
             return message.setRevokeToken(revoke.number());
         }
+    }
+
+    static SetQuotaMessage setQuota(Command.SetQuota set) {
+        SetQuotaMessage.Builder message = SetQuotaMessage.newBuilder()
+                .setEntriesMax(set.quota().entriesMax())
+                .setBytesMax(set.quota().bytesMax());
+        if (set.subject() instanceof Quota.Owner owner) {
+            return (owner.group() ? message.setGroup(owner.name()) : message.setUser(owner.name())).build();
+        }
+        return message.setDirectory(OperationMessages.path(((Quota.Directory) set.subject()).path()))
+                .build();
+    }
+
+    static Command.SetQuota setQuota(SetQuotaMessage message) {
+        Quota.Subject subject = switch (message.getSubjectCase()) {
+            case DIRECTORY -> new Quota.Directory(OperationMessages.path(message.getDirectory()));
+            case USER -> new Quota.Owner(false, message.getUser());
+            case GROUP -> new Quota.Owner(true, message.getGroup());
+            case SUBJECT_NOT_SET -> throw new IllegalArgumentException("unknown subject of a quota");
+        };
+        return new Command.SetQuota(subject, new Quota(message.getEntriesMax(), message.getBytesMax()));
     }
 }

@@ -132,6 +132,7 @@ public final class CommandCodec {
             case LINK -> OperationMessages.link(envelope.getLink());
             case WRITE -> OperationMessages.write(envelope.getWrite());
             case LEASE -> new Command.Lease(LeaseMessages.change(envelope.getLease()));
+            case SET_QUOTA -> AccountMessages.setQuota(envelope.getSetQuota());
             case RAISE_LEVEL -> new Command.RaiseLevel(envelope.getRaiseLevel().getLevel());
             case COMMAND_NOT_SET -> throw new IllegalArgumentException("unknown kind of command");
         };
@@ -321,6 +322,11 @@ public final class CommandCodec {
         @Override
         public CommandEnvelope.Builder handle(Command.Link link) {
             return envelope.setLink(OperationMessages.link(link));
+        }
+
+        @Override
+        public CommandEnvelope.Builder handle(Command.SetQuota setQuota) {
+            return envelope.setSetQuota(AccountMessages.setQuota(setQuota));
         }
 
         @Override

@@ -38,6 +38,8 @@ import io.metroon.namespace.tree.Checks;
 import io.metroon.namespace.tree.Principal;
 import io.metroon.namespace.tree.Tree;
 import io.metroon.namespace.tree.TreeView;
+import io.metroon.namespace.usage.QuotaHandler;
+import io.metroon.namespace.usage.SumKeeper;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -58,8 +60,10 @@ final class CommandHandler implements Command.Handler<Reply> {
     private final RestoreHandler restores;
     private final CopyOnWrite copyOnWrite;
     private final LeaseHandler leases;
+    private final SumKeeper sums;
 
-    CommandHandler(Tree tree, CopyOnWrite copyOnWrite, IdempotencyTable keys) {
+    CommandHandler(Tree tree, CopyOnWrite copyOnWrite, SumKeeper sums, IdempotencyTable keys) {
+        this.sums = sums;
         this.tree = tree;
         this.copyOnWrite = copyOnWrite;
         this.keys = keys;
@@ -68,8 +72,8 @@ final class CommandHandler implements Command.Handler<Reply> {
         lockRules = new LockRules(tree, locks);
         accounts = new AccountHandler(tree);
         snapshots = new SnapshotHandler(tree, copyOnWrite);
-        restores = new RestoreHandler(tree, snapshots, copyOnWrite, lockRules);
-        trash = new TrashHandler(tree, lockRules);
+        restores = new RestoreHandler(tree, snapshots, copyOnWrite, lockRules, new QuotaHandler(tree, sums));
+        trash = new TrashHandler(tree, lockRules, sums);
         lock = new LockHandler(tree, locks, new CreateHandler(tree, lockRules)::makeFile);
         leases = new LeaseHandler(tree, lockRules);
         reclaim = new ReclaimHandler(
@@ -77,6 +81,7 @@ final class CommandHandler implements Command.Handler<Reply> {
                 keys,
                 locks,
                 leases,
+                sums,
                 snapshots,
                 restores,
                 trash,
@@ -126,7 +131,11 @@ final class CommandHandler implements Command.Handler<Reply> {
         try {
             return endsByItself(command)
                     ? rows.counted(true, () -> command.dispatch(this))
-                    : rows.within(Budget.COMMAND, () -> command.dispatch(this));
+                    : rows.within(Budget.COMMAND, () -> {
+                        Reply reply = command.dispatch(this);
+                        sums.requireWithinQuotas();
+                        return reply;
+                    });
         } catch (RefusedException e) {
             tree.rollback();
             return Refusal.of(e);
@@ -213,6 +222,11 @@ final class CommandHandler implements Command.Handler<Reply> {
     }
 
     @Override
+    public Reply handle(Command.SetQuota command) {
+        return new QuotaHandler(tree, sums).handle(command);
+    }
+
+    @Override
     public Reply handle(Command.Guarded command) {
         rows.within(Budget.COMMAND, () -> {
             lockRules.hold(command.guard());
@@ -244,6 +258,7 @@ final class CommandHandler implements Command.Handler<Reply> {
     public Reply handle(Command.RaiseLevel command) {
         int level = FeatureLevel.requireKnown(command.level());
         boolean indexed = tree.has(Feature.INDEXES);
+        boolean summed = tree.has(Feature.QUOTAS);
         boolean posix = tree.has(Feature.POSIX);
         rows.count(rows.counters().withLevel(Math.max(level, tree.level())));
         if (!indexed && tree.has(Feature.INDEXES)) {
@@ -252,6 +267,9 @@ final class CommandHandler implements Command.Handler<Reply> {
         }
         if (!posix && tree.has(Feature.POSIX)) {
             tree.annotate(tree.directory(TreeView.ROOT), root -> root.nlink = tree.countLinks(TreeView.ROOT));
+        }
+        if (!summed && tree.has(Feature.QUOTAS)) {
+            sums.beginCounting(tree.limits().batchItemsMax());
         }
         return new Reply.Done();
     }

@@ -49,6 +49,8 @@ import io.metroon.namespace.tree.PathBoundsKeeper;
 import io.metroon.namespace.tree.Principal;
 import io.metroon.namespace.tree.Tree;
 import io.metroon.namespace.tree.UsageCounter;
+import io.metroon.namespace.usage.Standings;
+import io.metroon.namespace.usage.SumKeeper;
 import io.metroon.namespace.watch.ChangeFeed;
 import java.io.IOException;
 import java.io.InputStream;
@@ -83,6 +85,7 @@ public final class Namespace implements AutoCloseable {
     private final Rows rows;
     private final Tree tree;
     private final CopyOnWrite copyOnWrite;
+    private final SumKeeper sums;
     private final IdempotencyTable keys;
     private final CommandHandler commands;
     private final LogClock clock;
@@ -107,7 +110,8 @@ public final class Namespace implements AutoCloseable {
         tree = new Tree(rows, limits, this::overlay);
         copyOnWrite = new CopyOnWrite(tree);
         keys = new IdempotencyTable(rows, limits, tree::clockMillis);
-        commands = new CommandHandler(tree, copyOnWrite, keys);
+        sums = new SumKeeper(tree);
+        commands = new CommandHandler(tree, copyOnWrite, sums, keys);
         clock = new LogClock(nanoTime);
         changes = new ChangeFeed(tree);
         tree.observe(
@@ -115,6 +119,7 @@ public final class Namespace implements AutoCloseable {
                 new NewNames(rows, copyOnWrite),
                 new PathBoundsKeeper(tree),
                 new UsageCounter(rows),
+                sums,
                 changes.observer());
         reads = new Queries(limits, changes, this::clockMillis, nanoTime);
         state = store.publish(store.reopened().map(this::resume).orElseGet(this::format));
@@ -184,7 +189,9 @@ public final class Namespace implements AutoCloseable {
 
     private RevisionedReply execute(CommandCodec.Request request) {
         try {
-            return commands.execute(request.command(), request.key());
+            RevisionedReply answer = commands.execute(request.command(), request.key());
+            sums.flush();
+            return answer;
         } catch (UncheckedIOException | UnknownFormatException ofThisNode) {
             throw ofThisNode;
         } catch (RuntimeException e) {
@@ -360,6 +367,7 @@ public final class Namespace implements AutoCloseable {
                 || IdempotencyTable.hasExpired(view, nowMillis)
                 || LockView.firstExpired(view, nowMillis) != null
                 || new Leases(view).hasWork(nowMillis)
+                || Standings.isCounting(view)
                 || new TrashView(view).hasWork(nowMillis, restores.unwritten().isEmpty())
                 || Snapshots.firstDeleted(view).isPresent()
                 || Extents.hasReclaimable(view, nowMillis, retentionMillis);

@@ -19,24 +19,29 @@ import io.metroon.namespace.tree.Inode;
 import io.metroon.namespace.tree.LookupResult;
 import io.metroon.namespace.tree.Tree;
 import io.metroon.namespace.tree.TreeKey;
+import io.metroon.namespace.usage.SumKeeper;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 
 /**
  * Frees deleted subtrees, snapshots and contents, expired keys, locks and leases, a limited number at a time. Or takes a snapshot that is
- * due. Also counts and empties the trash, and writes large restores.
+ * due. Also counts usage, empties the trash, and writes large restores.
  */
 record ReclaimHandler(
         Tree tree,
         IdempotencyTable keys,
         LockTable locks,
         LeaseHandler leases,
+        SumKeeper sums,
         SnapshotHandler snapshots,
         RestoreHandler restores,
         TrashHandler trash,
         PreimageReclaimer preimages) {
     private static final int RECLAIM_ENTRIES_MAX = 10_000;
+
+    /** Counting a name takes about this part of the time of freeing one. */
+    private static final int COUNTED_PER_ENTRY = 10;
 
     Reply handle(Command.Reclaim reclaim) {
         requireReclaimBound(reclaim.entriesMax());
@@ -45,6 +50,7 @@ record ReclaimHandler(
             return new Reply.Done();
         }
         trash.expire();
+        sums.countSome(COUNTED_PER_ENTRY * reclaim.entriesMax());
         if (tree.has(Feature.POSIX)) {
             leases.expire(reclaim.entriesMax());
         }

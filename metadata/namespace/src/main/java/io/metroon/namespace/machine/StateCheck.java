@@ -11,6 +11,7 @@ import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.Table;
 import io.metroon.namespace.trash.TrashCheck;
 import io.metroon.namespace.tree.TreeCheck;
+import io.metroon.namespace.usage.UsageCheck;
 import java.util.List;
 
 /** Checks that the rows of a snapshot form a consistent state; checksums only show that they are unchanged. Reads each row once. */
@@ -27,7 +28,8 @@ final class StateCheck implements SnapshotReader.RowCheck {
             new TrashCheck(tree),
             new IdempotencyCheck(tree),
             new LockCheck(tree),
-            new LeaseCheck(tree));
+            new LeaseCheck(tree),
+            new UsageCheck(tree));
 
     @Override
     public void add(Table table, Row row) {

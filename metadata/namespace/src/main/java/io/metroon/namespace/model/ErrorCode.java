@@ -59,7 +59,9 @@ public enum ErrorCode {
     /** The lease has expired or was evicted. Its handles and locks are gone. */
     EFENCED("the lease has ended"),
     /** A file has too many advisory locks. */
-    ENOLCK("too many locks");
+    ENOLCK("too many locks"),
+    /** The change would exceed a quota. The path is that of its directory, if it has one. */
+    EDQUOT("quota exceeded");
 
     private final String words;
 

@@ -1,5 +1,8 @@
 package io.metroon.namespace.model;
 
+import io.metroon.namespace.bytes.ByteReader;
+import io.metroon.namespace.bytes.ByteWriter;
+
 /**
  * Exact counts of the entries and bytes in the namespace. A deleted subtree counts until it is reclaimed, and a file counts once
  * for each of its names.
@@ -41,6 +44,20 @@ public record Usage(long files, long directories, long symlinks, long bytes) {
             case DIRECTORY -> new Usage(files, directories + count, symlinks, bytes);
             case SYMLINK -> new Usage(files, directories, symlinks + count, bytes);
         };
+    }
+
+    /** One entry. */
+    public static Usage of(EntryType type, long size) {
+        return NONE.plus(type, 1).plusBytes(size);
+    }
+
+    /** Writes it into a row. */
+    public ByteWriter write(ByteWriter out) {
+        return out.varint(files).varint(directories).varint(symlinks).varint(bytes);
+    }
+
+    public static Usage read(ByteReader in) {
+        return new Usage(in.varint(), in.varint(), in.varint(), in.varint());
     }
 
     /** These counts with more bytes, or fewer. The sum wraps around, so that it is right again once it fits. */

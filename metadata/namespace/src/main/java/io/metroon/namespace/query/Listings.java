@@ -149,6 +149,30 @@ final class Listings {
         return new RevisionedReply(state.revision(), page, false);
     }
 
+    /** Answers a page of a search. Without a cursor it shows the given state. */
+    RevisionedReply answer(Query.Find query, Principal principal, NamespaceState newest) {
+        Finder finder = new Finder(query);
+        Cursor cursor = query.cursor() == null ? null : Cursor.decode(query.cursor());
+        NamespaceState state = cursor == null ? newest : pinnedAt(query.path(), cursor);
+        // Whoever closes a directory closes it for the later pages too.
+        Principal asker = state == newest || principal.newest() != null
+                ? principal
+                : new Principal(
+                        principal.caller(), principal.token(), RevisionReads.tree(newest, limits, Principal.SYSTEM));
+        PathWalk.Found top = RevisionReads.tree(state, limits, asker).find(query.path(), false);
+        if (cursor != null && cursor.directory() != top.number()) {
+            throw Checks.invalid("the cursor belongs to another search");
+        }
+        Reply.Found page = finder.read(
+                top,
+                cursor == null ? null : cursor.after(),
+                position -> new Cursor(state.revision(), top.number(), position).encode());
+        if (page.cursor() != null) {
+            pinned.pin(state);
+        }
+        return new RevisionedReply(state.revision(), page, false);
+    }
+
     private static Differences.Side side(PathWalk.Found found, Name name) {
         long directory = found.number();
         DirectorySnapshot snapshot = Snapshots.require(found, name);

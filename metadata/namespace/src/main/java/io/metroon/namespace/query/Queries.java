@@ -7,10 +7,8 @@ import io.metroon.namespace.account.Accounts;
 import io.metroon.namespace.extent.ExtentReader;
 import io.metroon.namespace.lease.Leases;
 import io.metroon.namespace.model.Limits;
-import io.metroon.namespace.model.Usage;
 import io.metroon.namespace.snapshot.VisibleTree;
 import io.metroon.namespace.store.NamespaceState;
-import io.metroon.namespace.trash.TrashView;
 import io.metroon.namespace.tree.Permissions;
 import io.metroon.namespace.tree.Principal;
 import io.metroon.namespace.watch.ChangeFeed;
@@ -54,14 +52,14 @@ public final class Queries {
         if (query instanceof Query.GetExtent extent) {
             return new RevisionedReply(at.revision(), revisions.answer(extent, at.view()), false);
         }
-        if (query instanceof Query.GetUsage) {
-            Usage trash = new TrashView(at.view()).total().usage();
-            return new RevisionedReply(
-                    at.revision(),
-                    new Reply.Counted(at.head().counters().usage().minus(trash).capped()),
-                    false);
+        if (query instanceof Query.Find find) {
+            return listings.answer(find, principal, at);
         }
         VisibleTree newest = RevisionReads.tree(at, limits, principal);
+        if (UsageQueries.answers(query)) {
+            return new RevisionedReply(
+                    at.revision(), new UsageQueries(newest, at.head().counters()).answer(query), false);
+        }
         if (query instanceof Query.Account account) {
             Reply reply = new Accounts(at.view())
                     .answer(account.about(), principal, newest.permissions(), clockMillis.applyAsLong(at));

@@ -126,7 +126,7 @@ final class RevisionReads {
     }
 
     private static boolean needsMoreThanTheTree(Query query) {
-        return query instanceof Query.GetUsage
+        return UsageQueries.answers(query)
                 || query instanceof Query.GetTrash
                 || query instanceof Query.GetLeases
                 || query instanceof Query.GetSnapshots

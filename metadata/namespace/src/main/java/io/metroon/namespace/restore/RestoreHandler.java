@@ -23,6 +23,7 @@ import io.metroon.namespace.tree.LookupResult;
 import io.metroon.namespace.tree.PathWalk;
 import io.metroon.namespace.tree.SubtreeCheck;
 import io.metroon.namespace.tree.Tree;
+import io.metroon.namespace.usage.QuotaHandler;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -37,6 +38,7 @@ public final class RestoreHandler {
     private final SnapshotHandler snapshots;
     private final CopyOnWrite copyOnWrite;
     private final LockRules lockRules;
+    private final QuotaHandler quotas;
 
     /** What the attempt to write all rows at once may cost. */
     private static final Budget ATTEMPT = new Budget(500_000, 32 << 20);
@@ -50,7 +52,9 @@ public final class RestoreHandler {
     /** Whether the first attempt of the current command has checked the entries that come back. */
     private boolean checked;
 
-    public RestoreHandler(Tree tree, SnapshotHandler snapshots, CopyOnWrite copyOnWrite, LockRules lockRules) {
+    public RestoreHandler(
+            Tree tree, SnapshotHandler snapshots, CopyOnWrite copyOnWrite, LockRules lockRules, QuotaHandler quotas) {
+        this.quotas = quotas;
         rows = tree.rows();
         this.tree = tree;
         this.snapshots = snapshots;
@@ -123,8 +127,7 @@ public final class RestoreHandler {
                 });
             } else {
                 restorer.restoreDirectory(top);
-                RestoreWriter.begin(tree, copyOnWrite, place.path(), then, top, top);
-                linkAtOnce(place.path(), then, top, top);
+                begin(place.path(), then, top, top);
             }
             return tree.directory(top);
         });
@@ -196,16 +199,22 @@ public final class RestoreHandler {
             restorer.requireAllCopyable(before);
         }
         Inode made = restorer.copyAlone(before, to, 0);
-        RestoreWriter.begin(tree, copyOnWrite, to.path(), then, before.number(), made.number());
-        linkAtOnce(to.path(), then, before.number(), made.number());
+        begin(to.path(), then, before.number(), made.number());
         return made;
     }
 
-    private void linkAtOnce(FilePath path, SnapshotTree then, long source, long target) {
+    /** Lets a large restore take effect. */
+    private void begin(FilePath path, SnapshotTree then, long source, long target) {
+        quotas.reserve(then, source, tree.withOverlay(), target);
+        RestoreWriter.begin(tree, copyOnWrite, path, then, source, target);
         if (tree.has(Feature.POSIX)) {
             RestoredLinks links = new Restorer(tree, path, then, true, Restorer.Bounds.NONE).links();
             links.copyUp(path, then, source, target);
-            links.finish(target);
+            // As all rows of a large restore: the command has checked the bounds of paths and the quotas.
+            tree.during(Tree.Cause.BACKGROUND, () -> {
+                links.finish(target);
+                return target;
+            });
         }
     }
 

@@ -133,6 +133,11 @@ public record Restores(View view, List<PendingRestore> all, List<PendingRestore>
     }
 
     @Override
+    public boolean isWriting(long revision) {
+        return !upTo(revision).isEmpty();
+    }
+
+    @Override
     public boolean reads(long snapshot) {
         return all.stream().anyMatch(one -> one.revision() == snapshot);
     }

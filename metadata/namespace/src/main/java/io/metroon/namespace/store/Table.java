@@ -58,7 +58,9 @@ public enum Table {
     /** {@code LeaseKey}. */
     LEASE(60, 30),
     /** {@code SnapshotKey}. */
-    PREIMAGE_NAMES(61, 31);
+    PREIMAGE_NAMES(61, 31),
+    /** {@code UsageKey}. */
+    USAGE(62, 32);
 
     /** Every snapshot has the tables up to this code. Later tables are left out while they are empty. */
     private static final int FIRST_VERSION_CODES = 8;

@@ -22,6 +22,7 @@ import io.metroon.namespace.tree.Inode;
 import io.metroon.namespace.tree.LookupResult;
 import io.metroon.namespace.tree.Permissions;
 import io.metroon.namespace.tree.Tree;
+import io.metroon.namespace.usage.SumKeeper;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +30,7 @@ import java.util.stream.Stream;
 
 /**
  * Puts directories in the trash, gives them back, and detaches them when their time is over. None of this
- * touches the entries below them, which housekeeping counts a limited number at a time. Apply thread only.
+ * touches the entries below them. Where their sum is not exact, housekeeping counts them, a limited number at a time. Apply thread only.
  */
 public final class TrashHandler implements TrashChange.Handler<Reply> {
     private static final long KEEP_MILLIS_MAX = Duration.ofDays(366).toMillis();
@@ -41,8 +42,10 @@ public final class TrashHandler implements TrashChange.Handler<Reply> {
     private final Tree tree;
     private final TrashView trash;
     private final LockRules lockRules;
+    private final SumKeeper sums;
 
-    public TrashHandler(Tree tree, LockRules lockRules) {
+    public TrashHandler(Tree tree, LockRules lockRules, SumKeeper sums) {
+        this.sums = sums;
         rows = tree.rows();
         this.tree = tree;
         this.lockRules = lockRules;
@@ -69,12 +72,16 @@ public final class TrashHandler implements TrashChange.Handler<Reply> {
         long id = RevisionJump.nextNumber(rows.counters(), rows.revision());
         rows.count(rows.counters().withNextInode(id + 1));
 
+        Usage below = sums.below(directory);
+        Usage usage = below == null ? Usage.ROOT_ONLY : below.plus(Usage.ROOT_ONLY);
         TrashItem item =
-                new TrashItem(id, directory, path, user, tree.nowNanos(), tree.clockMillis(), Usage.ROOT_ONLY, false);
+                new TrashItem(id, directory, path, user, tree.nowNanos(), tree.clockMillis(), usage, below != null);
         save(item);
 
         rows.mark(new TrashKey.OfUser(user, id));
-        rows.mark(new TrashKey.Uncounted(id, directory));
+        if (!item.counted()) {
+            rows.mark(new TrashKey.Uncounted(id, directory));
+        }
         addToSums(user, 1, item.usage());
     }
 

@@ -33,31 +33,20 @@ public record TrashView(View view) {
         }
 
         byte[] encode(long writtenAt) {
-            return write(RowFormat.begin(writtenAt, 24).varint(items), usage).toBytes();
+            return usage.write(RowFormat.begin(writtenAt, 24).varint(items)).toBytes();
         }
 
         static Sum decode(byte[] value) {
             ByteReader in = RowFormat.payload(value);
-            return new Sum(in.varint(), readUsage(in));
+            return new Sum(in.varint(), Usage.read(in));
         }
-    }
-
-    private static ByteWriter write(ByteWriter bytes, Usage usage) {
-        return bytes.varint(usage.files())
-                .varint(usage.directories())
-                .varint(usage.symlinks())
-                .varint(usage.bytes());
-    }
-
-    private static Usage readUsage(ByteReader in) {
-        return new Usage(in.varint(), in.varint(), in.varint(), in.varint());
     }
 
     static byte[] encode(TrashItem item, long writtenAt) {
         ByteWriter bytes = RowFormat.begin(writtenAt, 96).int64(item.inode());
         item.path().write(bytes);
         bytes.string(item.user()).int64(item.deletedNanos()).int64(item.clockMillis());
-        return write(bytes, item.usage()).bool(item.counted()).toBytes();
+        return item.usage().write(bytes).bool(item.counted()).toBytes();
     }
 
     static byte[] encode(TrashLimits limits, long writtenAt) {
@@ -70,7 +59,7 @@ public record TrashView(View view) {
     static TrashItem decode(long id, byte[] value) {
         ByteReader in = RowFormat.payload(value);
         return new TrashItem(
-                id, in.int64(), FilePath.read(in), in.string(), in.int64(), in.int64(), readUsage(in), in.bool());
+                id, in.int64(), FilePath.read(in), in.string(), in.int64(), in.int64(), Usage.read(in), in.bool());
     }
 
     TrashLimits limits() {

@@ -102,7 +102,7 @@ public final class Checks {
     }
 
     /** A name or decimal id. Excludes what would break a line of a listing or a passwd file. */
-    private static void requirePrincipal(String what, @Nullable String principal) {
+    public static void requirePrincipal(String what, @Nullable String principal) {
         if (principal == null) {
             return;
         }

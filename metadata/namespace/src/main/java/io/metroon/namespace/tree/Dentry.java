@@ -27,6 +27,11 @@ public record Dentry(long inode, EntryType type, @Nullable Inode embedded) {
         return Arrays.copyOfRange(key, Long.BYTES, key.length);
     }
 
+    /** Whether the value of a row is that of a directory, without decoding it. */
+    public static boolean isDirectory(byte[] value) {
+        return value[RowFormat.HEADER_BYTES] == EntryType.DIRECTORY.code();
+    }
+
     public byte[] encode(long revision) {
         ByteWriter bytes = RowFormat.begin(revision, embedded == null ? 9 : 64);
         bytes.int8(type.code()).int64(inode);

@@ -29,6 +29,11 @@ public interface Overlay {
         return false;
     }
 
+    /** Whether a restore that began at or before a revision has rows left to write. */
+    default boolean isWriting(long revision) {
+        return false;
+    }
+
     /** Whether a restore needs the snapshot with this revision. */
     default boolean reads(long snapshot) {
         return false;

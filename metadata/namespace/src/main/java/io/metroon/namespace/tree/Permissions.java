@@ -192,6 +192,11 @@ public record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
         return caller == null || (at == TreeView.ROOT && maySearch(at));
     }
 
+    /** Whether the caller may list a directory that the caller has reached. */
+    public boolean mayList(Inode directory) {
+        return allows(directory, READ) && allows(directory, SEARCH);
+    }
+
     /** Whether the caller may know the path of an entry of a directory, having named one at or above that. */
     public boolean mayList(long directory, long named) {
         for (long at = directory; caller != null; at = tree.parent(at)) {

@@ -256,7 +256,9 @@ public final class Tree extends TreeView {
     public void closed(long number) {
         List<LookupResult> names = new FileNames(rows).of(FilePath.ROOT, number);
         if (names.isEmpty()) {
-            free(directory(number));
+            Inode orphan = directory(number);
+            observers.forEach(observer -> observer.orphan(orphan, null));
+            free(orphan);
         } else if (names.size() == 1) {
             rows.remove(new TreeKey.NameOf(number, names.get(0).directory(), Checks.requireName(names.get(0))));
         }
@@ -329,6 +331,7 @@ public final class Tree extends TreeView {
         updateNames(others, file, after);
         rows.remove(nameOf(from, file));
         if (others.isEmpty()) {
+            observers.forEach(observer -> observer.orphan(null, after.done()));
             rows.put(new TreeKey.Attributes(file.number()), after.done().encode(rows.revision()));
         } else if (others.size() == 1 && !isOpen(file)) {
             rows.remove(nameOf(others.get(0), file));
@@ -408,6 +411,7 @@ public final class Tree extends TreeView {
     private Inode update(LookupResult place, Inode before, Inode.Draft after, Consumer<Inode.Draft> edit) {
         if (before.nlink() == 0) {
             edit.accept(after);
+            observers.forEach(observer -> observer.orphan(before, after.done()));
             return write(place, after, false);
         }
         observers.forEach(observer -> observer.willUpdate(place, before));

@@ -19,8 +19,11 @@ public interface TreeObserver {
     /** Precedes an {@link #update}, before even the draft is edited, which may change content in place. */
     default void willUpdate(LookupResult place, Inode before) {}
 
-    /** An inode gets other attributes or content. A file is told under each of its names; one without any is not told. */
+    /** An inode gets other attributes or content. A file is told under each of its names. */
     default void update(LookupResult place, Inode before, Inode.Draft after) {}
+
+    /** A file that only handles keep changes. {@code before} is absent when it has just been unlinked, and {@code after} when it is freed. */
+    default void orphan(@Nullable Inode before, @Nullable Inode after) {}
 
     /** Two moves at once. */
     default void exchange(Tree.Move there, Tree.Move back) {

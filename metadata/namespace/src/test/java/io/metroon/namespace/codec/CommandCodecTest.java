@@ -15,6 +15,7 @@ import io.metroon.namespace.Guard;
 import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
+import io.metroon.namespace.Quota;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.TrashChange;
@@ -171,8 +172,13 @@ class CommandCodecTest {
                 new Query.GetStat(anchored, true, true),
                 new Query.GetRange(open, 1, 2),
                 new Query.GetConflict(handle, lock));
+        Stream<Command> quotas = Stream.of(
+                        new Quota.Directory(path("/a")), new Quota.Owner(false, "ada"), new Quota.Owner(true, "dev"))
+                .map(subject -> new Command.SetQuota(subject, new Quota(0, Quota.UNLIMITED)));
         return Stream.concat(
-                operations.stream().filter(Command.class::isInstance).map(Command.class::cast),
+                Stream.concat(
+                        quotas,
+                        operations.stream().filter(Command.class::isInstance).map(Command.class::cast)),
                 operations.stream().map(operation -> new Command.Batch(List.of(new Command.Keyed(operation, null)))));
     }
 

@@ -158,7 +158,7 @@ class LockTest {
         locked(rename("/g", "/d", RenameMode.OVERWRITE), "/d/f");
         tester.must(with(MINE, rename("/g", "/d", RenameMode.OVERWRITE)));
         assertThat(tester.stat("/d").type()).isEqualTo(EntryType.FILE);
-        assertThat(tester.hasReclaimable()).isTrue();
+        assertThat(tester.namespace.retained().trashItems()).isEqualTo(1);
     }
 
     @Test

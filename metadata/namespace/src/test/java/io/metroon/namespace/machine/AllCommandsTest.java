@@ -23,7 +23,9 @@ import io.metroon.namespace.IdempotencyKey;
 import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
+import io.metroon.namespace.Quota;
 import io.metroon.namespace.Reply;
+import io.metroon.namespace.Search;
 import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.Attributes;
@@ -209,6 +211,12 @@ class AllCommandsTest {
                         new SnapshotChange.Schedule(path(existing()), Name.of("h"), 60_000L * random.nextInt(3), 1));
             case 23 -> new Command.Copy(anywhere(), true, path(free()), true);
             case 24, 25 -> commands.next();
+            case 26 ->
+                new Command.SetQuota(
+                        random.nextBoolean()
+                                ? new Quota.Directory(path(existing()))
+                                : new Quota.Owner(random.nextBoolean(), pick(USERS)),
+                        random.nextInt(3) == 0 ? Quota.NONE : new Quota(random.nextInt(80), random.nextInt(900_000)));
             default -> posix();
         };
     }
@@ -289,7 +297,15 @@ class AllCommandsTest {
     private Query query() {
         FilePath snapshot = snapshots.isEmpty() ? path("/.snapshot/none") : pick(snapshots);
         FilePath directory = snapshot.parent().parent();
-        return switch (random.nextInt(12)) {
+        return switch (random.nextInt(14)) {
+            case 12 -> new Query.Find(anywhere(), Search.ALL, 1 + random.nextInt(50), null);
+            case 13 ->
+                pick(List.of(
+                        new Query.GetDirectoryUsage(anywhere()),
+                        new Query.GetSubdirectoryUsage(anywhere(), null),
+                        new Query.GetOwnerUsage(true, null, null),
+                        new Query.GetQuotas(null),
+                        new Query.CheckQuota(anywhere(), 500_000)));
             case 0 -> new Query.GetLocks(anywhere());
             case 1 -> new Query.GetDifferences(directory, snapshot.name(), null, 1 + random.nextInt(20), null);
             case 2 -> new Query.GetSnapshotCost(directory, snapshot.name());

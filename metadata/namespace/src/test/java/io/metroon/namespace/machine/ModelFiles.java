@@ -9,6 +9,7 @@ import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
+import io.metroon.namespace.Search;
 import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.TrashChange;
 import io.metroon.namespace.lease.Leases;
@@ -22,6 +23,7 @@ import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.RangeLock;
 import io.metroon.namespace.model.Stat;
+import io.metroon.namespace.model.Usage;
 import io.metroon.namespace.tree.TreeView;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
@@ -455,6 +457,8 @@ public final class ModelFiles {
         handles.forEach((handle, file) -> compareLinks(compare(FilePath.ROOT.with(handle), file), file, names));
         snapshots.forEach((top, snapshot) -> snapshot.all(top).forEach((path, node) -> compare(path(path), node)));
         compareFeed(now);
+        compareUsage(live);
+        compareSearch(live);
         snapshots.forEach(this::compareDiff);
         versions = now;
     }
@@ -487,6 +491,30 @@ public final class ModelFiles {
         if (!node.isDirectory() && (stat.nlink() < expected || !tester.hasReclaimable())) {
             assertThat(stat.nlink()).as("%s", stat.path()).isEqualTo(expected);
         }
+    }
+
+    private void compareUsage(Map<String, Node> live) {
+        live.forEach((path, node) -> {
+            Reply.Standings usage = node.isDirectory() ? tester.usage(path) : null;
+            if (usage != null && (usage.exact() || !tester.namespace.isRestoring())) {
+                Usage below = node.all("/").values().stream()
+                        .map(one -> Usage.of(one.type, one.content.length))
+                        .reduce(Usage.NONE, Usage::plus)
+                        .minus(Usage.ROOT_ONLY);
+                assertThat(usage.standings().get(0).usage()).as(path).isEqualTo(below);
+            }
+        });
+    }
+
+    private void compareSearch(Map<String, Node> live) {
+        List<String> found = new ArrayList<>();
+        String cursor = null;
+        do {
+            Reply.Found page = (Reply.Found) tester.ask(new Query.Find(FilePath.ROOT, Search.ALL, 7, cursor));
+            page.entries().forEach(stat -> found.add(stat.path().toString()));
+            cursor = page.cursor();
+        } while (cursor != null);
+        assertThat(found).isEqualTo(List.copyOf(live.keySet()));
     }
 
     /** A cache that follows the feed learns of a changed file under each of its names. */

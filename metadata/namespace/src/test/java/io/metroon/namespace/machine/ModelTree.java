@@ -573,6 +573,11 @@ public final class ModelTree implements Command.Handler<String> {
     }
 
     @Override
+    public String handle(Command.SetQuota setQuota) {
+        throw new IllegalStateException("see QuotaTest for quotas");
+    }
+
+    @Override
     public String handle(Command.SetAttributes change) {
         Node node = there(walk(change.path(), change.follow(), false));
         if (change.mustBeDirectory() && !node.isDirectory()) {

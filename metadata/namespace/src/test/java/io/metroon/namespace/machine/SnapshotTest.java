@@ -59,7 +59,7 @@ class SnapshotTest {
         assertThat(other.namespace.logClockMillis()).isEqualTo(tester.namespace.logClockMillis());
         assertThat(other.read("/l/f")).isEqualTo("content");
         assertThat(other.stat("/d/f").xattrs()).containsOnlyKeys("user.x");
-        assertThat(other.hasReclaimable()).isTrue();
+        assertThat(other.namespace.retained().trashItems()).isEqualTo(1);
         assertThat(other.apply(file("/k"), key("key")).replayed()).isTrue();
     }
 

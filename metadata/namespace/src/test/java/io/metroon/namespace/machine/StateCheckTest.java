@@ -31,6 +31,7 @@ import io.metroon.namespace.tree.Dentry;
 import io.metroon.namespace.tree.Inode;
 import io.metroon.namespace.tree.TreeKey;
 import io.metroon.namespace.tree.TreeView;
+import io.metroon.namespace.usage.UsageKey;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;
@@ -105,6 +106,8 @@ class StateCheckTest {
                         "names and inodes don't match",
                         rows -> rows.remove(Table.DENTRY, new TreeKey.Entry(E, bytes("f")).bytes())),
                 forged("names and inodes don't match", rows -> change(rows, F, draft -> draft.nlink = 2)),
+                forged("differs from a recount", rows -> changeEmbedded(rows, draft -> draft.owner = "ada")),
+                forged("differs from a recount", rows -> rows.remove(new UsageKey.OfDirectory(E))),
                 forged("counts no name", rows -> change(rows, D, draft -> draft.nlink = 0)),
                 forged("don't match its link count", rows -> changeEmbedded(rows, draft -> draft.nlink = 2)),
                 forged("the open files don't match", rows -> rows.mark(new TreeKey.NameOf(G, E, bytes("g")))),

@@ -10,6 +10,7 @@ import io.metroon.namespace.Condition;
 import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.IdempotencyKey;
 import io.metroon.namespace.Query;
+import io.metroon.namespace.Quota;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
@@ -146,6 +147,10 @@ public final class Tester {
 
     public static Command.Link hardLink(String from, String to) {
         return new Command.Link(path(from), path(to));
+    }
+
+    public static Command quota(String directory, long entriesMax, long bytesMax) {
+        return new Command.SetQuota(new Quota.Directory(path(directory)), new Quota(entriesMax, bytesMax));
     }
 
     public static Command.Write write(FilePath path, long offset, Command.Data data) {
@@ -303,6 +308,11 @@ public final class Tester {
 
     public byte[] range(String path) {
         return range(path(path));
+    }
+
+    /** The usage below a directory. */
+    public Reply.Standings usage(String directory) {
+        return (Reply.Standings) ask(new Query.GetDirectoryUsage(path(directory)));
     }
 
     /** A whole file, read in ranges. Its chunks must be in use. */

@@ -25,6 +25,7 @@ import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.Stat;
+import io.metroon.namespace.model.TrashItem;
 import io.metroon.namespace.model.TrashLimits;
 import io.metroon.namespace.model.Usage;
 import io.metroon.namespace.store.NamespaceStore;
@@ -33,6 +34,8 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Deleted directories come back whole, until the trash empties itself. */
 class TrashTest {
@@ -86,21 +89,23 @@ class TrashTest {
                 .isExhausted();
     }
 
-    @Test
-    void housekeeping_countsAFewEntriesAtATime_andUsageLeavesThemOut() {
-        tester.must(directory("/d"), directory("/d/e"), link("/d/l", "x"));
+    @ParameterizedTest
+    @CsvSource({"10, 4", "11, 23"})
+    void anItem_isCountedAtOnceOrByHousekeeping_andUsageLeavesItOut(int level, long countedAtFirst) {
+        Tester one = new Tester(NamespaceStore.inMemory(), Limits.DEFAULT, level);
+        one.must(directory("/d"), directory("/d/e"), link("/d/l", "x"));
         for (int i = 0; i < 10; i++) {
-            tester.must(content("/d/" + i, "x"), content("/d/e/" + i, "xy"));
+            one.must(content("/d/" + i, "x"), content("/d/e/" + i, "xy"));
         }
-        tester.must(deleteAll("/d"), new Command.Reclaim(3));
-        assertThat(tester.namespace.retained().trashEntries()).isEqualTo(4);
-        assertThat(page("root", 0).items().get(0).counted()).isFalse();
+        one.must(deleteAll("/d"), new Command.Reclaim(3));
+        assertThat(one.namespace.retained().trashEntries()).isEqualTo(countedAtFirst);
 
-        tester.reclaim();
+        one.reclaim();
 
-        assertThat(page("root", 0).items().get(0).usage()).isEqualTo(new Usage(20, 2, 1, 30));
-        assertThat(page("root", 0).items().get(0).counted()).isTrue();
-        assertThat(tester.ask(new Query.GetUsage())).isEqualTo(new Reply.Counted(Usage.ROOT_ONLY));
+        TrashItem item = ((Reply.Trash) one.ask(new Query.GetTrash(0))).items().get(0);
+        assertThat(item.usage()).isEqualTo(new Usage(20, 2, 1, 30));
+        assertThat(item.counted()).isTrue();
+        assertThat(one.ask(new Query.GetUsage())).isEqualTo(new Reply.Counted(Usage.ROOT_ONLY));
     }
 
     @Test

@@ -1,0 +1,97 @@
+package io.metroon.namespace.usage;
+
+import io.metroon.namespace.Command;
+import io.metroon.namespace.Feature;
+import io.metroon.namespace.Quota;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.RefusedException;
+import io.metroon.namespace.model.Usage;
+import io.metroon.namespace.store.Row;
+import io.metroon.namespace.store.RowKey;
+import io.metroon.namespace.tree.Checks;
+import io.metroon.namespace.tree.Dentry;
+import io.metroon.namespace.tree.Inode;
+import io.metroon.namespace.tree.Tree;
+import io.metroon.namespace.tree.TreeView;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Sets quotas, and holds large restores to them. Apply thread only. */
+public record QuotaHandler(Tree tree, SumKeeper sums) {
+    private static final int QUOTAS_MAX = 100_000;
+
+    public Reply handle(Command.SetQuota set) {
+        Quota quota = set.quota();
+        if (quota.entriesMax() < Quota.UNLIMITED || quota.bytesMax() < Quota.UNLIMITED) {
+            throw Checks.invalid("a quota is 0 or more");
+        }
+        sums.limit(keyOf(set.subject()), quota);
+        if (tree.rows().number(new UsageKey.Quotas()) > QUOTAS_MAX) {
+            throw new RefusedException(
+                    ErrorCode.E2BIG, "there are " + QUOTAS_MAX + " quotas, which is the limit: remove some");
+        }
+        return new Reply.Done();
+    }
+
+    private RowKey keyOf(Quota.Subject subject) {
+        if (subject instanceof Quota.Owner owner) {
+            tree.permissions().requireOperator();
+            Checks.requirePrincipal(owner.group() ? "group" : "owner", owner.name());
+            return new UsageKey.OfOwner(owner.group(), owner.name());
+        }
+        FilePath path = ((Quota.Directory) subject).path();
+        long directory = Checks.requireDirectory(tree.open(path, true)).inode();
+        tree.permissions().require(path, tree.permissions().isSuperuser());
+        return new UsageKey.OfDirectory(directory);
+    }
+
+    /**
+     * Reserves what a large restore will add, in the quotas at and above its target, and in those of owners unless a superuser restores.
+     * That reads all entries on both sides, so nothing is read if there is no such quota.
+     *
+     * @param now the tree without this restore
+     */
+    public void reserve(TreeView then, long source, TreeView now, long target) {
+        if (!tree.has(Feature.QUOTAS) || !tree.rows().contains(new UsageKey.Quotas())) {
+            return;
+        }
+        List<RowKey> directories = sums.limitedFrom(target);
+        boolean owners = !tree.permissions().isSuperuser();
+        if (owners || !directories.isEmpty()) {
+            Map<RowKey, Usage> owned = new LinkedHashMap<>();
+            Usage growth = count(then, source, true, owned).plus(count(now, target, false, owned));
+            directories.forEach(key -> sums.reserve(key, growth));
+            if (owners) {
+                owned.forEach(sums::reserve);
+            }
+        }
+    }
+
+    private static Usage count(TreeView tree, long top, boolean adds, Map<RowKey, Usage> owned) {
+        Usage all = Usage.NONE;
+        Deque<Iterator<Row>> open = new ArrayDeque<>(List.of(tree.children(top, new byte[0])));
+        while (!open.isEmpty()) {
+            if (!open.element().hasNext()) {
+                open.pop();
+                continue;
+            }
+            Inode inode = tree.inode(Dentry.decode(open.element().next().value()));
+            Usage one = adds
+                    ? Usage.of(inode.type(), inode.size())
+                    : Usage.NONE.minus(Usage.of(inode.type(), inode.size()));
+            all = all.plus(one);
+            owned.merge(new UsageKey.OfOwner(false, inode.owner()), one, Usage::plus);
+            owned.merge(new UsageKey.OfOwner(true, inode.group()), one, Usage::plus);
+            if (inode.isDirectory()) {
+                open.push(tree.children(inode.number(), new byte[0]));
+            }
+        }
+        return all;
+    }
+}

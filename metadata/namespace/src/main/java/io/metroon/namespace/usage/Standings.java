@@ -1,0 +1,223 @@
+package io.metroon.namespace.usage;
+
+import io.metroon.namespace.Query;
+import io.metroon.namespace.Quota;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Name;
+import io.metroon.namespace.model.RefusedException;
+import io.metroon.namespace.model.Usage;
+import io.metroon.namespace.store.Row;
+import io.metroon.namespace.store.RowKey;
+import io.metroon.namespace.store.Table;
+import io.metroon.namespace.store.View;
+import io.metroon.namespace.tree.Checks;
+import io.metroon.namespace.tree.Dentry;
+import io.metroon.namespace.tree.Inode;
+import io.metroon.namespace.tree.LookupResult;
+import io.metroon.namespace.tree.Overlay;
+import io.metroon.namespace.tree.Permissions;
+import io.metroon.namespace.tree.TreeView;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Tells a caller about usage and quotas at one revision. As thread-safe as its tree. */
+public record Standings(TreeView tree) {
+    private static final int PAGE_MAX = 1_000;
+
+    /** Rows that a page reads at most, also those that it leaves out. */
+    private static final int ROWS_MAX = 20_000;
+
+    /** Whether housekeeping has entries of an earlier release left to count. */
+    public static boolean isCounting(View view) {
+        return view.contains(new UsageKey.Counting());
+    }
+
+    /** Whether the sums agree with what readers see. */
+    public boolean isExact() {
+        return !isCounting(tree.view()) && !tree.overlay().isWriting(Overlay.NOW);
+    }
+
+    private Sum sum(RowKey key) {
+        return Sum.of(tree.view(), key);
+    }
+
+    private static Quota.Standing standing(Quota.Subject subject, Sum sum) {
+        return new Quota.Standing(subject, sum.usage().capped(), sum.quota());
+    }
+
+    /** The usage below a directory. */
+    public Usage below(long directory) {
+        return sum(new UsageKey.OfDirectory(directory)).usage();
+    }
+
+    /** A directory, and those above it that have a quota. A token that is limited to a directory learns of these too: they limit it. */
+    public Reply ofDirectory(FilePath path, long directory) {
+        Sum own = sum(new UsageKey.OfDirectory(directory));
+        List<Quota.Standing> all = new ArrayList<>(List.of(standing(new Quota.Directory(path.with(null)), own)));
+        for (long at = directory; at != TreeView.ROOT; ) {
+            at = tree.parent(at);
+            Sum above = sum(new UsageKey.OfDirectory(at));
+            FilePath place = above.isLimited() ? pathOf(at) : null;
+            if (place != null) {
+                all.add(standing(new Quota.Directory(place), above));
+            }
+        }
+        return new Reply.Standings(all, isExact(), null);
+    }
+
+    /** A page of the subdirectories that the caller may list. */
+    public Reply ofSubdirectories(FilePath path, long directory, @Nullable String cursor) {
+        return page(tree.children(directory, after(cursor)), Long.BYTES, row -> {
+            Dentry dentry = Dentry.isDirectory(row.value()) ? Dentry.decode(row.value()) : null;
+            Name name = Name.of(Dentry.name(row.key()));
+            return dentry == null
+                            || !path.hasRoomFor(name)
+                            || !tree.permissions().mayList(tree.inode(dentry))
+                    ? null
+                    : standing(new Quota.Directory(path.child(name)), sum(new UsageKey.OfDirectory(dentry.inode())));
+        });
+    }
+
+    public Reply ofOwners(Query.GetOwnerUsage query) {
+        if (query.only() != null) {
+            UsageKey.OfOwner key = new UsageKey.OfOwner(query.group(), query.only());
+            if (!maySee(key)) {
+                throw new RefusedException(ErrorCode.EPERM, "only superusers see the usage of other users and groups");
+            }
+            return new Reply.Standings(
+                    List.of(standing(new Quota.Owner(key.group(), key.name()), sum(key))), isExact(), null);
+        }
+        return page(
+                scan(query.group() ? UsageKey.GROUP : UsageKey.USER, query.cursor()),
+                1,
+                row -> visible(UsageKey.ofSum(row.key(), 0)));
+    }
+
+    public Reply quotas(@Nullable String cursor) {
+        return page(scan(UsageKey.QUOTA, cursor), 1, row -> visible(UsageKey.ofSum(row.key(), 1)));
+    }
+
+    private Iterator<Row> scan(char kind, @Nullable String cursor) {
+        return tree.view()
+                .scan(
+                        Table.USAGE,
+                        new ByteWriter(32).int8(kind).raw(after(cursor)).toBytes(),
+                        1);
+    }
+
+    private static byte[] after(@Nullable String cursor) {
+        try {
+            byte[] last = cursor == null ? null : Base64.getUrlDecoder().decode(cursor);
+            return last == null ? new byte[0] : Arrays.copyOf(last, last.length + 1);
+        } catch (IllegalArgumentException e) {
+            throw Checks.invalid("invalid cursor; list again without one");
+        }
+    }
+
+    private Reply page(Iterator<Row> rows, int prefixBytes, Function<Row, Quota.@Nullable Standing> standingOf) {
+        List<Quota.Standing> found = new ArrayList<>();
+        byte[] last = {};
+        for (int visited = 0; visited < ROWS_MAX && found.size() < PAGE_MAX && rows.hasNext(); visited++) {
+            Row row = rows.next();
+            Optional.ofNullable(standingOf.apply(row)).ifPresent(found::add);
+            last = row.key();
+        }
+        String cursor = rows.hasNext()
+                ? Base64.getUrlEncoder()
+                        .withoutPadding()
+                        .encodeToString(Arrays.copyOfRange(last, prefixBytes, last.length))
+                : null;
+        return new Reply.Standings(found, isExact(), cursor);
+    }
+
+    private Quota.@Nullable Standing visible(RowKey key) {
+        if (key instanceof UsageKey.OfOwner owner) {
+            return maySee(owner) ? standing(new Quota.Owner(owner.group(), owner.name()), sum(key)) : null;
+        }
+        long directory = ((UsageKey.OfDirectory) key).directory();
+        FilePath path = pathOf(directory);
+        Permissions permissions = tree.permissions();
+        boolean known = path != null
+                && tree.isWithin(directory, permissions.scope())
+                && permissions.mayList(directory, permissions.scope());
+        return path != null && known ? standing(new Quota.Directory(path), sum(key)) : null;
+    }
+
+    private boolean maySee(UsageKey.OfOwner owner) {
+        Caller caller = tree.permissions().caller();
+        return caller == null
+                || tree.permissions().isOperator()
+                || (owner.group() ? caller.isIn(owner.name()) : caller.user().equals(owner.name()));
+    }
+
+    /** Null for a directory that is deleted, or deeper than a path can name. */
+    private @Nullable FilePath pathOf(long directory) {
+        Deque<Name> names = new ArrayDeque<>();
+        int bytes = 0;
+        for (long at = directory; at != TreeView.ROOT; ) {
+            Inode inode = tree.find(at);
+            byte[] name = inode == null ? null : tree.nameOf(inode);
+            if (inode == null || name == null) {
+                return null;
+            }
+            names.push(Name.of(name));
+            bytes += name.length + 1;
+            at = inode.parent();
+        }
+        return names.size() > FilePath.DEPTH_MAX || bytes > FilePath.BYTES_MAX
+                ? null
+                : new FilePath(List.copyOf(names));
+    }
+
+    /** Requires that a file of a size would exceed no quota at a place: EDQUOT. */
+    public void requireRoom(LookupResult place, long size) {
+        Inode file = place.dentry() == null ? null : tree.inode(place.dentry());
+        Usage growth = file == null ? Usage.of(EntryType.FILE, size) : Usage.NONE.plusBytes(size - file.size());
+        List<RowKey> keys = new ArrayList<>();
+        for (long at = place.directory();
+                at != 0;
+                at = sum(keys.get(keys.size() - 1)).parent()) {
+            keys.add(new UsageKey.OfDirectory(at));
+        }
+        Caller caller = tree.permissions().caller();
+        if (file != null) {
+            keys.addAll(List.of(new UsageKey.OfOwner(false, file.owner()), new UsageKey.OfOwner(true, file.group())));
+        } else if (caller != null && !tree.permissions().isSuperuser()) {
+            // The request may name another group, and that of a superuser another owner.
+            keys.add(new UsageKey.OfOwner(false, caller.user()));
+        }
+        keys.forEach(key -> requireWithin(key, sum(key).plus(growth), growth));
+    }
+
+    /** Requires that a sum which has grown by so much is within its quota: EDQUOT. */
+    void requireWithin(RowKey key, Sum sum, Usage growth) {
+        String excess = sum.isLimited() ? sum.excess(growth, tree.overlay()) : null;
+        if (excess == null) {
+            return;
+        }
+        if (key instanceof UsageKey.OfOwner owner) {
+            throw new RefusedException(
+                    ErrorCode.EDQUOT,
+                    "the quota of " + (owner.group() ? "group " : "user ") + owner.name() + " " + excess);
+        }
+        long directory = ((UsageKey.OfDirectory) key).directory();
+        FilePath path = pathOf(directory);
+        // Another name of the file may be in a directory that the caller doesn't know.
+        throw path != null && tree.permissions().reaches(directory)
+                ? Checks.refused(ErrorCode.EDQUOT, path, "the quota of this directory " + excess)
+                : new RefusedException(ErrorCode.EDQUOT, "the quota of a directory " + excess);
+    }
+}

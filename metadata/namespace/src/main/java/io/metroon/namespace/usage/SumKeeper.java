@@ -1,0 +1,312 @@
+package io.metroon.namespace.usage;
+
+import io.metroon.namespace.Feature;
+import io.metroon.namespace.Quota;
+import io.metroon.namespace.model.Usage;
+import io.metroon.namespace.store.Row;
+import io.metroon.namespace.store.RowFormat;
+import io.metroon.namespace.store.RowKey;
+import io.metroon.namespace.store.Rows;
+import io.metroon.namespace.store.Table;
+import io.metroon.namespace.tree.Checks;
+import io.metroon.namespace.tree.Dentry;
+import io.metroon.namespace.tree.Inode;
+import io.metroon.namespace.tree.LookupResult;
+import io.metroon.namespace.tree.Overlay;
+import io.metroon.namespace.tree.Tree;
+import io.metroon.namespace.tree.TreeKey;
+import io.metroon.namespace.tree.TreeObserver;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the {@link Sum}s in step with the tree. It holds those that a log entry touches in memory and writes each once at the end, so a
+ * batch pays for the directories above its entries once. A directory adds its whole sum where it is linked, so a move costs the depth.
+ *
+ * <p>The entries of earlier releases are counted by a sweep over all names in the order of their keys. Until it ends, a change counts only
+ * if the sweep has passed its name. Apply thread only.
+ */
+public final class SumKeeper implements TreeObserver {
+    private final Rows rows;
+    private final Tree tree;
+
+    /** Each log entry begins without any, so all replicas read the same rows. */
+    private final Map<RowKey, Line> lines = new LinkedHashMap<>();
+
+    private final List<Line> changed = new ArrayList<>();
+
+    /** The payload of {@link UsageKey.Counting}, or empty if there is no such row; null if it wasn't read in this entry. */
+    private @Nullable Optional<byte[]> counted;
+
+    /** A sum during one log entry. */
+    private static final class Line {
+        final RowKey key;
+        final Sum stored;
+        Sum now;
+
+        /** Its value at the savepoint; null unless it has changed since. */
+        @Nullable Sum saved;
+
+        /** What requests have added since the savepoint, as opposed to the background. */
+        Usage growth = Usage.NONE;
+
+        Line(RowKey key, Sum stored) {
+            this.key = key;
+            this.stored = stored;
+            now = stored;
+        }
+    }
+
+    public SumKeeper(Tree tree) {
+        this.tree = tree;
+        rows = tree.rows();
+    }
+
+    @Override
+    public void on(Step step) {
+        if (step == Step.BACKDATED) {
+            return;
+        }
+        for (Line line : changed) {
+            line.now = step == Step.ROLLBACK ? Objects.requireNonNull(line.saved) : line.now;
+            line.saved = null;
+            line.growth = Usage.NONE;
+        }
+        changed.clear();
+        counted = step == Step.SAVEPOINT ? counted : null;
+        if (step == Step.BEGIN || step == Step.RESET) {
+            lines.clear();
+        }
+    }
+
+    /** Writes the sums, at the end of a log entry. */
+    public void flush() {
+        for (Line line : lines.values()) {
+            if (line.now.equals(line.stored)) {
+                continue;
+            }
+            if (line.now.equals(Sum.EMPTY)) {
+                rows.remove(line.key);
+            } else {
+                rows.put(line.key, line.now.encode(rows.revision()));
+            }
+        }
+        on(Step.BEGIN);
+    }
+
+    private Line line(RowKey key) {
+        return lines.computeIfAbsent(key, absent -> new Line(key, Sum.of(rows, key)));
+    }
+
+    private Line directory(long number) {
+        return line(new UsageKey.OfDirectory(number));
+    }
+
+    private void set(Line line, Sum next) {
+        if (line.saved == null) {
+            line.saved = line.now;
+            changed.add(line);
+        }
+        line.now = next;
+    }
+
+    private void add(Line line, Usage more) {
+        set(line, line.now.plus(more));
+        if (line.now.isLimited() && tree.cause() != Tree.Cause.BACKGROUND) {
+            line.growth = line.growth.plus(more);
+        }
+    }
+
+    private void addBelow(long directory, Usage more) {
+        for (long at = directory; at != 0; ) {
+            Line line = directory(at);
+            add(line, more);
+            at = line.now.parent();
+        }
+    }
+
+    private void addOwned(Inode inode, boolean adds) {
+        Usage usage = signed(Usage.of(inode.type(), inode.size()), adds);
+        add(line(new UsageKey.OfOwner(false, inode.owner())), usage);
+        add(line(new UsageKey.OfOwner(true, inode.group())), usage);
+    }
+
+    private static Usage signed(Usage usage, boolean adds) {
+        return adds ? usage : Usage.NONE.minus(usage);
+    }
+
+    /** Counts a name in a directory, with everything below it, or takes it away. */
+    private void count(long directory, Inode inode, boolean adds) {
+        Usage usage = Usage.of(inode.type(), inode.size());
+        if (inode.isDirectory()) {
+            Line own = directory(inode.number());
+            usage = usage.plus(own.now.usage());
+            set(own, own.now.in(adds ? directory : 0));
+        }
+        addBelow(directory, signed(usage, adds));
+        addOwned(inode, adds);
+    }
+
+    private boolean isCounted(LookupResult place) {
+        if (!tree.has(Feature.QUOTAS)) {
+            return false;
+        }
+        byte[] last = lastCounted().orElse(null);
+        return last == null
+                || Arrays.compareUnsigned(new TreeKey.Entry(place.directory(), Checks.requireName(place)).bytes(), last)
+                        <= 0;
+    }
+
+    private Optional<byte[]> lastCounted() {
+        if (counted == null) {
+            counted = Optional.ofNullable(rows.get(new UsageKey.Counting()))
+                    .map(value -> RowFormat.payload(value).rest());
+        }
+        return counted;
+    }
+
+    // ---- the changes of the tree ----
+
+    @Override
+    public void link(LookupResult to, @Nullable Inode before, Inode.Draft after) {
+        if (isCounted(to)) {
+            count(to.directory(), after.done(), true);
+        }
+    }
+
+    @Override
+    public void unlink(@Nullable LookupResult from, Inode before, Tree.Fate fate) {
+        if (from != null && isCounted(from)) {
+            count(from.directory(), before, false);
+        }
+        if (before.isDirectory() && fate == Tree.Fate.FREED && tree.has(Feature.QUOTAS)) {
+            limit(new UsageKey.OfDirectory(before.number()), Quota.NONE);
+        }
+    }
+
+    @Override
+    public void move(LookupResult from, Inode before, LookupResult to, Inode.Draft after) {
+        unlink(from, before, Tree.Fate.UNDECIDED);
+        link(to, before, after);
+    }
+
+    @Override
+    public void update(LookupResult place, Inode before, Inode.Draft after) {
+        if ((after.size == before.size() && after.owner.equals(before.owner()) && after.group.equals(before.group()))
+                || !tree.has(Feature.QUOTAS)) {
+            return;
+        }
+        if (before.isDirectory() ? directory(before.number()).now.parent() != 0 : isCounted(place)) {
+            addOwned(before, false);
+            addOwned(after.done(), true);
+            addBelow(before.isDirectory() ? 0 : place.directory(), Usage.NONE.plusBytes(after.size - before.size()));
+        }
+    }
+
+    @Override
+    public void orphan(@Nullable Inode before, @Nullable Inode after) {
+        Optional.ofNullable(before).ifPresent(file -> addOwned(file, false));
+        Optional.ofNullable(after).ifPresent(file -> addOwned(file, true));
+    }
+
+    // ---- the sweep ----
+
+    /** Begins to count the entries that exist, and counts so many of them. */
+    public void beginCounting(int entriesMax) {
+        rows.putPayload(new UsageKey.Counting(), new byte[0]);
+        counted = null;
+        countSome(entriesMax);
+    }
+
+    /** Counts so many more entries of earlier releases, if there are any. */
+    public void countSome(int entriesMax) {
+        byte[] last = tree.has(Feature.QUOTAS) ? lastCounted().orElse(null) : null;
+        if (last == null) {
+            return;
+        }
+        Iterator<Row> entries = rows.scan(Table.DENTRY, Arrays.copyOf(last, last.length + 1));
+        for (int left = entriesMax; left > 0 && entries.hasNext() && !rows.isSpent(); left--) {
+            Row entry = entries.next();
+            tree.during(Tree.Cause.BACKGROUND, () -> {
+                count(entry.keyNumber(0), tree.inode(Dentry.decode(entry.value())), true);
+                return entry;
+            });
+            last = entry.key();
+        }
+        if (entries.hasNext()) {
+            rows.putPayload(new UsageKey.Counting(), last);
+        } else {
+            rows.remove(new UsageKey.Counting());
+        }
+        counted = null;
+    }
+
+    /** The usage below a directory; null unless that is exact. */
+    public @Nullable Usage below(long directory) {
+        boolean exact = tree.has(Feature.QUOTAS)
+                && lastCounted().isEmpty()
+                && !tree.overlay().isWriting(Overlay.NOW);
+        return exact ? directory(directory).now.usage() : null;
+    }
+
+    // ---- quotas ----
+
+    /** Sets the quota of a sum. */
+    void limit(RowKey key, Quota quota) {
+        Line line = line(key);
+        boolean before = line.now.isLimited();
+        set(line, line.now.with(quota));
+        if (line.now.isLimited() && !before) {
+            rows.mark(new UsageKey.Limited(key));
+            rows.add(new UsageKey.Quotas(), 1);
+        } else if (before && !line.now.isLimited()) {
+            rows.remove(new UsageKey.Limited(key));
+            rows.add(new UsageKey.Quotas(), -1);
+        }
+    }
+
+    /** The sums at and above a directory that have a quota. */
+    List<RowKey> limitedFrom(long directory) {
+        List<RowKey> keys = new ArrayList<>();
+        for (long at = directory; at != 0; at = directory(at).now.parent()) {
+            if (directory(at).now.isLimited()) {
+                keys.add(new UsageKey.OfDirectory(at));
+            }
+        }
+        return keys;
+    }
+
+    /** Counts what a large restore will add to a sum as if it were there. */
+    void reserve(RowKey key, Usage growth) {
+        Line line = line(key);
+        Sum sum = line.now;
+        if (sum.isLimited()) {
+            Usage more = new Usage(Math.max(0, growth.entries()), 0, 0, Math.max(0, growth.bytes()));
+            set(
+                    line,
+                    new Sum(
+                            sum.parent(),
+                            sum.usage(),
+                            sum.quota(),
+                            sum.reserved(tree.overlay()).plus(more),
+                            rows.revision()));
+            line.growth = line.growth.plus(more);
+        }
+    }
+
+    /** Requires that what the current command has added, less what it has removed, exceeds no quota: EDQUOT. */
+    public void requireWithinQuotas() {
+        for (Line line : changed) {
+            if (!line.growth.equals(Usage.NONE)) {
+                new Standings(tree).requireWithin(line.key, line.now, line.growth);
+            }
+        }
+    }
+}

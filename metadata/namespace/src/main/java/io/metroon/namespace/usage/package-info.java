@@ -1,0 +1,13 @@
+/**
+ * The usage of directories, users and groups, and their quotas. Its rows are in {@link UsageKey}.
+ *
+ * <p>The {@link SumKeeper} observes the tree, so every way of changing it is counted, and a quota is checked on the net effect of a command.
+ * The sums are rows of their own: they change no version, and snapshots don't keep them.
+ *
+ * <p>Invariants between log entries, once everything is counted: the sum of a directory is that of its stored names and of the sums of its
+ * subdirectories; the sum of an owner is that of the stored names, and the open files without one, that have this owner.
+ */
+@NullMarked
+package io.metroon.namespace.usage;
+
+import org.jspecify.annotations.NullMarked;
