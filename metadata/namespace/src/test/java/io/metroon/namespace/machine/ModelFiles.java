@@ -142,8 +142,10 @@ public final class ModelFiles {
             return isFree(create.path()) ? () -> put(create.path(), made, reply) : null;
         } else if (command instanceof Command.Link link) {
             Node file = find(link.from());
-            boolean named = file != null && root.all("/").containsValue(file);
-            return named && !file.isDirectory() && isFree(link.to()) ? () -> put(link.to(), file, reply) : null;
+            if (file == null || !root.all("/").containsValue(file)) {
+                return null;
+            }
+            return !file.isDirectory() && isFree(link.to()) ? () -> put(link.to(), file, reply) : null;
         } else if (command instanceof Command.Copy copy) {
             return copy(copy, reply);
         } else if (command instanceof Command.Write write) {
