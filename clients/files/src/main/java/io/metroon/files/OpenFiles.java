@@ -363,6 +363,9 @@ public final class OpenFiles implements AutoCloseable {
                 }
             }
             leases.tick();
+            if (!leases.isActive()) {
+                budget.dropSpares();
+            }
         }
     }
 

@@ -6,7 +6,7 @@ package io.metroon.files;
  * order.
  */
 final class ReadAhead {
-    private static final int WINDOW_BYTES_MAX = 16 << 20;
+    private static final int WINDOW_BYTES_MAX = 8 << 20;
     private static final int BLOCKS_IN_WINDOW = 4;
     private static final int BLOCK_BYTES_MIN = 128 << 10;
     private static final int READS_OUT_OF_ORDER = 4;

@@ -1,9 +1,11 @@
 package io.metroon.files;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -28,6 +30,9 @@ final class WriteBuffer {
         final int runBytes;
 
         private final long limit;
+        /** Arrays of full ranges that are stored. New ones would live just long enough to keep the garbage collector copying them. */
+        private final Deque<byte[]> spare = new ArrayDeque<>();
+
         private long used;
 
         Budget(long limit) {
@@ -42,6 +47,27 @@ final class WriteBuffer {
 
         void release(Range range) {
             used -= range.bytes.length + RANGE_OVERHEAD;
+        }
+
+        /** Offers the array of a released range that the cluster has stored, so that no attempt to send it counts any more. */
+        void reuse(Range range) {
+            if (range.bytes.length == runBytes) {
+                spare.push(range.bytes);
+            }
+        }
+
+        void dropSpares() {
+            spare.clear();
+        }
+
+        private void grow(Range range, int capacity) {
+            byte[] larger = capacity == runBytes && !spare.isEmpty() ? spare.pop() : new byte[capacity];
+            System.arraycopy(range.bytes, 0, larger, 0, range.length);
+            used += capacity - range.bytes.length;
+            range.bytes = larger;
+            while (!spare.isEmpty() && used + (long) spare.size() * runBytes > limit) {
+                spare.pop();
+            }
         }
 
         long used() {
@@ -120,8 +146,7 @@ final class WriteBuffer {
     private void reserve(Range range, int needed, int room) {
         if (needed > range.bytes.length) {
             int capacity = range.start == runEnd ? room : Math.min(room, Math.max(needed, 2 * range.bytes.length));
-            budget.used += capacity - range.bytes.length;
-            range.bytes = Arrays.copyOf(range.bytes, capacity);
+            budget.grow(range, capacity);
         }
     }
 

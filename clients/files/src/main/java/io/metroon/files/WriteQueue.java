@@ -215,6 +215,9 @@ final class WriteQueue {
             MetroonException failure = Calls.failure(outcomes.get(i));
             if (failure == null) {
                 outcomes.get(i).done().stat().ifPresent(listener::changed);
+                if (i < request.ranges.size()) {
+                    budget.reuse(request.ranges.get(i));
+                }
             } else if (i < own) {
                 drop(Objects.requireNonNull(request.writer).lease(), failure);
             }
