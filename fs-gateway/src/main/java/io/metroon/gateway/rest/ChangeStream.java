@@ -35,6 +35,12 @@ final class ChangeStream {
     /** More are written on a worker thread, to keep the event loop free. */
     private static final int CHANGES_ON_LOOP_MAX = 1_000;
 
+    /**
+     * After telling changes, a stream lets the next ones gather for this long. A read and a message for each would slow
+     * down a client that makes one change after the other and watches them too, as a mount does.
+     */
+    private static final long PAUSE_MILLIS = 10;
+
     private final ChangeStreams streams;
     private final NamespaceService service;
     private final FilePath path;
@@ -153,15 +159,24 @@ final class ChangeStream {
         Future<Void> written = text.length() == 0 ? Future.succeededFuture() : out.write(text);
         written.onComplete(result -> {
             streams.release(kept);
-            busy = false;
             if (result.failed()) {
+                busy = false;
                 lose(result.cause());
-            } else if (!more && !live) {
-                finish();
-            } else if (more || changedMeanwhile) {
-                advance();
+            } else if (more || !live || held == 0 || text.length() == 0) {
+                goOn(more);
+            } else {
+                long unused = context.owner().setTimer(PAUSE_MILLIS, timer -> goOn(false));
             }
         });
+    }
+
+    private void goOn(boolean more) {
+        busy = false;
+        if (!more && !live) {
+            finish();
+        } else if (more || changedMeanwhile) {
+            advance();
+        }
     }
 
     private void lose(Throwable cause) {
