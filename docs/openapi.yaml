@@ -411,6 +411,252 @@ paths:
               schema: {$ref: "#/components/schemas/Usage"}
         default:
           $ref: "#/components/responses/Problem"
+  /v1/usage/{path}:
+    parameters:
+      - $ref: "#/components/parameters/Path"
+    get:
+      operationId: usageOfPath
+      tags: [namespace]
+      summary: What is below a directory, without a walk; or with `list` below each of its subdirectories
+      description: 409 `ENODATA` for a directory in a snapshot, and below feature level 11.
+      parameters:
+        - {name: list, in: query, description: "A page of the subdirectories that the caller may list", schema: {type: boolean}}
+        - $ref: "#/components/parameters/PageCursor"
+        - $ref: "#/components/parameters/Read"
+        - $ref: "#/components/parameters/At"
+      responses:
+        "200":
+          description: The answer
+          content:
+            application/json:
+              schema: {oneOf: [{$ref: "#/components/schemas/UsageOfPath"}, {$ref: "#/components/schemas/Subdirectories"}]}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/quota/{path}:
+    parameters:
+      - $ref: "#/components/parameters/Path"
+    get:
+      operationId: directoryQuota
+      tags: [namespace]
+      summary: The quota of a directory, with its usage
+      parameters:
+        - $ref: "#/components/parameters/Read"
+        - $ref: "#/components/parameters/At"
+      responses:
+        "200":
+          description: The answer
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/StandingAt"}
+        default:
+          $ref: "#/components/responses/Problem"
+    put:
+      operationId: setDirectoryQuota
+      tags: [namespace]
+      summary: Replace the quota of a directory. For superusers
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Prefer"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Quota"}
+      responses:
+        "204":
+          description: It is set
+        default:
+          $ref: "#/components/responses/Problem"
+    delete:
+      operationId: removeDirectoryQuota
+      tags: [namespace]
+      summary: Remove the quota of a directory. For superusers
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Prefer"
+      responses:
+        "204":
+          description: It has none
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/quotas:
+    get:
+      operationId: quotas
+      tags: [namespace]
+      summary: The quotas whose usage the caller may see
+      parameters:
+        - $ref: "#/components/parameters/PageCursor"
+        - $ref: "#/components/parameters/Read"
+        - $ref: "#/components/parameters/At"
+      responses:
+        "200":
+          description: The answer
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Quotas"}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/owners/users:
+    get:
+      operationId: usageOfUsers
+      tags: [namespace]
+      summary: The usage of each user that owns something or has a quota. Only superusers see others
+      parameters:
+        - $ref: "#/components/parameters/PageCursor"
+        - $ref: "#/components/parameters/Read"
+        - $ref: "#/components/parameters/At"
+      responses:
+        "200":
+          description: The answer
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Owners"}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/owners/users/{name}:
+    parameters:
+      - {name: name, in: path, required: true, schema: {type: string}}
+    get:
+      operationId: usageOfUser
+      tags: [namespace]
+      summary: The usage and quota of a user
+      parameters:
+        - $ref: "#/components/parameters/Read"
+        - $ref: "#/components/parameters/At"
+      responses:
+        "200":
+          description: The answer
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/StandingAt"}
+        default:
+          $ref: "#/components/responses/Problem"
+    put:
+      operationId: setUserQuota
+      tags: [namespace]
+      summary: Replace the quota of a user. For superusers
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Prefer"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Quota"}
+      responses:
+        "204":
+          description: It is set
+        default:
+          $ref: "#/components/responses/Problem"
+    delete:
+      operationId: removeUserQuota
+      tags: [namespace]
+      summary: Remove the quota of a user. For superusers
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Prefer"
+      responses:
+        "204":
+          description: It has none
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/owners/groups:
+    get:
+      operationId: usageOfGroups
+      tags: [namespace]
+      summary: The usage of each group that owns something or has a quota. Only superusers see others
+      parameters:
+        - $ref: "#/components/parameters/PageCursor"
+        - $ref: "#/components/parameters/Read"
+        - $ref: "#/components/parameters/At"
+      responses:
+        "200":
+          description: The answer
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Owners"}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/owners/groups/{name}:
+    parameters:
+      - {name: name, in: path, required: true, schema: {type: string}}
+    get:
+      operationId: usageOfGroup
+      tags: [namespace]
+      summary: The usage and quota of a group
+      parameters:
+        - $ref: "#/components/parameters/Read"
+        - $ref: "#/components/parameters/At"
+      responses:
+        "200":
+          description: The answer
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/StandingAt"}
+        default:
+          $ref: "#/components/responses/Problem"
+    put:
+      operationId: setGroupQuota
+      tags: [namespace]
+      summary: Replace the quota of a group. For superusers
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Prefer"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Quota"}
+      responses:
+        "204":
+          description: It is set
+        default:
+          $ref: "#/components/responses/Problem"
+    delete:
+      operationId: removeGroupQuota
+      tags: [namespace]
+      summary: Remove the quota of a group. For superusers
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Prefer"
+      responses:
+        "204":
+          description: It has none
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/find/{path}:
+    parameters:
+      - $ref: "#/components/parameters/Path"
+    get:
+      operationId: find
+      tags: [namespace]
+      summary: A page of the entries at and below a path that meet all conditions
+      description: A directory comes before its entries, and these in byte order. All pages show one revision. A page passes at most 10,000 names, so it may be empty without being the last.
+      parameters:
+        - {name: glob, in: query, description: "A shell pattern for the last name", schema: {type: string}}
+        - {name: type, in: query, description: "Types of entries, with commas between them", schema: {type: string}}
+        - {name: owner, in: query, description: "The owner", schema: {type: string}}
+        - {name: group, in: query, description: "The group", schema: {type: string}}
+        - {name: minSize, in: query, description: "In bytes, inclusive", schema: {type: integer, minimum: 0}}
+        - {name: maxSize, in: query, description: "In bytes, inclusive", schema: {type: integer, minimum: 0}}
+        - {name: modifiedAfter, in: query, description: "An RFC 3339 time", schema: {type: string}}
+        - {name: modifiedBefore, in: query, description: "An RFC 3339 time", schema: {type: string}}
+        - {name: xattr, in: query, description: "The name of an extended attribute", schema: {type: string}}
+        - {name: xattrValue, in: query, description: "Its bytes", schema: {type: string}}
+        - {name: maxDepth, in: query, description: "Names below the path; 0 for the path alone", schema: {type: integer, minimum: 0, maximum: 1024}}
+        - {name: limit, in: query, description: "Entries of a page", schema: {type: integer, minimum: 1, maximum: 10000, default: 1000}}
+        - $ref: "#/components/parameters/PageCursor"
+        - {name: after, in: query, description: "Begin behind this path: to go on when a cursor has expired", schema: {type: string}}
+        - $ref: "#/components/parameters/Read"
+        - $ref: "#/components/parameters/At"
+      responses:
+        "200":
+          description: The answer
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Found"}
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/me:
     get:
       operationId: me
@@ -1560,7 +1806,7 @@ components:
         ENOTDIR, EISDIR, EBUSY, ELOOP, EMLINK, ENODATA, EBADF, ENOLCK · 410 ESTALE, EKEYEXPIRED, EFENCED ·
         412 ECONDITION, or EEXIST with
         `If-None-Match: *` · 413 EFBIG, E2BIG · 422 EKEYREUSED · 423 ELOCKED · 500 EIO · 503 EAGAIN (nothing happened, with
-        `Retry-After`) · 504 ETIMEDOUT (may have happened: retry with the same key) · 507 ENOSPC.
+        `Retry-After`) · 504 ETIMEDOUT (may have happened: retry with the same key) · 507 ENOSPC, EDQUOT.
       headers:
         Metroon-Revision: {$ref: "#/components/headers/Revision"}
         Metroon-Epoch: {$ref: "#/components/headers/Epoch"}
@@ -1958,6 +2204,111 @@ components:
         entries: {type: integer, description: Names of all types}
         bytes: {type: integer, description: The sizes of all files}
         freeBytes: {type: integer, description: "On the disk of this node; 0 if unknown"}
+    Quota:
+      type: object
+      description: A member that is absent is no limit
+      properties:
+        files: {type: integer, minimum: 0, description: The most names of all types}
+        bytes: {type: integer, minimum: 0, description: The most bytes of all files}
+    Standing:
+      type: object
+      description: A directory, user or group with its usage, and its quota if it has one
+      required: [files, directories, symlinks, entries, bytes]
+      properties:
+        path: {type: string}
+        pathBytes: {type: string}
+        user: {type: string}
+        group: {type: string}
+        files: {type: integer, description: Regular and special files}
+        directories: {type: integer, description: With the directory itself}
+        symlinks: {type: integer}
+        entries: {type: integer, description: "What the quota counts: names of all types, without the directory itself"}
+        bytes: {type: integer, description: The sizes of the files}
+        quota: {$ref: "#/components/schemas/Quota"}
+    StandingAt:
+      type: object
+      required: [files, directories, symlinks, entries, bytes, revision, exact]
+      properties:
+        path: {type: string}
+        pathBytes: {type: string}
+        user: {type: string}
+        group: {type: string}
+        files: {type: integer, description: Regular and special files}
+        directories: {type: integer, description: With the directory itself}
+        symlinks: {type: integer}
+        entries: {type: integer, description: "What the quota counts: names of all types, without the directory itself"}
+        bytes: {type: integer, description: The sizes of the files}
+        quota: {$ref: "#/components/schemas/Quota"}
+        revision: {type: integer}
+        exact: {type: boolean, description: False while the cluster counts the entries of an earlier release or writes a large restore}
+    UsageOfPath:
+      type: object
+      description: The `quotas` are the directories at and above it that have one, the nearest first
+      required: [files, directories, symlinks, entries, bytes, quotas, revision, exact]
+      properties:
+        path: {type: string}
+        pathBytes: {type: string}
+        user: {type: string}
+        group: {type: string}
+        files: {type: integer, description: Regular and special files}
+        directories: {type: integer, description: With the directory itself}
+        symlinks: {type: integer}
+        entries: {type: integer, description: "What the quota counts: names of all types, without the directory itself"}
+        bytes: {type: integer, description: The sizes of the files}
+        quota: {$ref: "#/components/schemas/Quota"}
+        quotas:
+          type: array
+          items: {$ref: "#/components/schemas/Standing"}
+        revision: {type: integer}
+        exact: {type: boolean, description: False while the cluster counts the entries of an earlier release or writes a large restore}
+    Subdirectories:
+      type: object
+      required: [subdirectories, revision, exact]
+      properties:
+        subdirectories:
+          type: array
+          items: {$ref: "#/components/schemas/Standing"}
+        revision: {type: integer}
+        exact: {type: boolean, description: False while the cluster counts the entries of an earlier release or writes a large restore}
+        cursor: {type: string, description: For the next page; absent on the last}
+    Quotas:
+      type: object
+      required: [quotas, revision, exact]
+      properties:
+        quotas:
+          type: array
+          items: {$ref: "#/components/schemas/Standing"}
+        revision: {type: integer}
+        exact: {type: boolean, description: False while the cluster counts the entries of an earlier release or writes a large restore}
+        cursor: {type: string, description: For the next page; absent on the last}
+    Owners:
+      type: object
+      required: [owners, revision, exact]
+      properties:
+        owners:
+          type: array
+          items: {$ref: "#/components/schemas/Standing"}
+        revision: {type: integer}
+        exact: {type: boolean, description: False while the cluster counts the entries of an earlier release or writes a large restore}
+        cursor: {type: string, description: For the next page; absent on the last}
+    Found:
+      type: object
+      required: [revision, entries, denied]
+      properties:
+        revision: {type: integer}
+        entries:
+          type: array
+          items: {$ref: "#/components/schemas/Stat"}
+        denied:
+          type: array
+          description: Directories that were not entered, since the caller may not list them
+          items:
+            type: object
+            required: [path]
+            properties:
+              path: {type: string}
+              pathBytes: {type: string}
+        cursor: {type: string, description: For the next page; absent on the last}
     Me:
       type: object
       required: [superuser]

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import src.main.java.io.metroon.client.Quotas;
 
 /**
  * A {@link MetroonClient} with blocking methods, which return the result or throw a {@link MetroonException}.
@@ -234,10 +235,44 @@ public final class BlockingMetroonClient implements AutoCloseable {
      * text, {@code ?} any character, {@code [a-z]} one of a set.
      */
     public Stream<Stat> find(MetroonPath path, String glob) {
+        Stat top = stat(path);
+        // The server doesn't follow a symlink at the top.
+        if (top.isDirectory()
+                && searches()
+                && top.inode()
+                        == execute(new Operation.GetStat(path, false)).entry().inode()) {
+            return find(path, Search.ALL.named(glob));
+        }
         Glob pattern = Glob.of(glob);
         return walk(path)
                 .filter(found ->
                         !found.path().isRoot() && pattern.matches(found.path().name()));
+    }
+
+    /** Whether the node has {@link #find(MetroonPath, Search)} and {@link #quotas}. Those of the releases before don't. */
+    public boolean searches() {
+        for (JsonNode feature : operations.json("GET", "/v1", HttpCall.NO_BODY).path("features")) {
+            if (feature.asText().equals("find")) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * The entries at and below a path that match, found by a server at one revision, in the order of {@link #walk(MetroonPath)}. No symlink
+     * is followed, also not at the end of the path. Pages are fetched while the stream is read, which may throw a {@link MetroonException}:
+     * {@code EACCES} at a directory that the user may not list. The stream needs no closing.
+     */
+    public Stream<Stat> find(MetroonPath path, Search search) {
+        return find(path, search, directory -> {
+            throw new RefusedException("EACCES", 403, directory, directory + ": permission denied");
+        });
+    }
+
+    /** The same, but directories that the user may not list are told to {@code denied}, and left out. */
+    public Stream<Stat> find(MetroonPath path, Search search, Consumer<MetroonPath> denied) {
+        return stream(new Matches(operations, path, search, denied));
     }
 
     /** Same as {@link #find(MetroonPath, String)}. */
@@ -804,6 +839,11 @@ public final class BlockingMetroonClient implements AutoCloseable {
                 json.path("entries").asLong(),
                 json.path("bytes").asLong(),
                 json.path("freeBytes").asLong());
+    }
+
+    /** The usage of directories, users and groups, and their quotas. */
+    public Quotas quotas() {
+        return new Quotas(operations);
     }
 
     /** The users and tokens of the cluster. */

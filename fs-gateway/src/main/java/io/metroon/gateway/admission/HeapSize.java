@@ -7,6 +7,7 @@ import io.metroon.namespace.Command;
 import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
+import io.metroon.namespace.Quota;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
@@ -162,6 +163,15 @@ public final class HeapSize {
                     + sum(
                             range.extent().pieces(),
                             piece -> PIECE_BYTES + (piece instanceof Piece.Bytes ? piece.length() : 0L));
+        } else if (reply instanceof Reply.Found page) {
+            return sum(page.entries(), entry -> of(entry) + of(entry.path())) + sum(page.denied(), HeapSize::of);
+        } else if (reply instanceof Reply.Standings page) {
+            return sum(
+                    page.standings(),
+                    one -> 2L * RECORD_BYTES
+                            + (one.subject() instanceof Quota.Owner owner
+                                    ? of(owner.name())
+                                    : of(((Quota.Directory) one.subject()).path())));
         } else if (reply instanceof Reply.Leases page) {
             return sum(page.leases(), lease -> RECORD_BYTES + of(lease.user()) + of(lease.label()));
         } else if (reply instanceof Refusal refusal) {

@@ -25,6 +25,7 @@ import io.metroon.namespace.NamespaceService;
 import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.ReadMode;
+import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.model.ErrorCode;
@@ -51,6 +52,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -463,11 +465,37 @@ public final class Exchange {
                 permit.memory()
                         .change(
                                 0,
-                                () -> contents.write(write, bytes).toCompletionStage(),
+                                () -> withinQuotas(write)
+                                        .compose(refused -> refused == null
+                                                ? contents.write(write, bytes)
+                                                : Future.succeededFuture(refused))
+                                        .toCompletionStage(),
                                 HeapSize::withResponse,
                                 context,
                                 timeout()),
                 (by, result) -> AuditLog.wrote(by, write, result));
+    }
+
+    /**
+     * The refusal of a large, whole file that a quota has no room for, before its bytes are sent; otherwise null. This node's own state is
+     * enough to let it pass, since the write is checked again.
+     */
+    private Future<@Nullable RevisionedReply> withinQuotas(ContentWrite write) {
+        if (write.announced() <= limits().contentBytesMax()
+                || write.place() != null
+                || !write.together().isEmpty()
+                || !write.begins().isEmpty()
+                || !write.ends().isEmpty()) {
+            return Future.succeededFuture();
+        }
+        Query check = new Query.CheckQuota(write.path(), write.announced());
+        Function<ReadMode, Future<@Nullable RevisionedReply>> refusal = mode -> here(service.query(
+                        check, mode, timeout()))
+                .map(answer ->
+                        answer.reply() instanceof Refusal full && full.code() == ErrorCode.EDQUOT ? answer : null);
+        return refusal.apply(new ReadMode.Stale())
+                .compose(refused ->
+                        refused == null ? Future.succeededFuture() : refusal.apply(new ReadMode.Linearizable()));
     }
 
     /** Looks up a file to read its content, at the read level of the request; see {@link ContentReader#read}. */

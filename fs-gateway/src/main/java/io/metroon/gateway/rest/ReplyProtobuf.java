@@ -3,6 +3,7 @@ package io.metroon.gateway.rest;
 import io.metroon.gateway.facade.HiddenAttributes;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.Problem;
+import io.metroon.gateway.http.ProtobufWriter;
 import io.metroon.gateway.http.Response;
 import io.metroon.gateway.wire.PageMessage;
 import io.metroon.gateway.wire.ProblemMessage;

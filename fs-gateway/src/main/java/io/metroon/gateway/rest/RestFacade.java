@@ -36,7 +36,8 @@ public final class RestFacade implements Facade {
         resources.add(new ContentRoutes().resource());
         resources.addAll(new NameRoutes().resources());
         resources.addAll(new LeaseRoutes().resources());
-        resources.add(new UsageRoute(node).resource());
+        resources.addAll(new UsageRoutes(node).resources());
+        resources.add(new FindRoute().resource());
         resources.addAll(new BatchRoutes().resources());
         resources.add(new WatchRoute(streams).resource());
         resources.add(new LockRoutes().resource());

@@ -35,6 +35,8 @@ final class VersionRoute {
             "anchors",
             "leases",
             "usage",
+            "quotas",
+            "find",
             "users",
             "webdav",
             "webhdfs",

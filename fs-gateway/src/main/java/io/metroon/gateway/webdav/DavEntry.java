@@ -12,7 +12,7 @@ import java.util.List;
  * @param path as requested
  * @param stat its attributes; for a symlink those of its target
  * @param locks that cover the entry
- * @param quota of the namespace, or zeros if not requested
+ * @param quota of the directory that was asked for, or zeros if not requested
  */
 record DavEntry(FilePath path, Stat stat, List<LockState> locks, Quota quota) {
     /**

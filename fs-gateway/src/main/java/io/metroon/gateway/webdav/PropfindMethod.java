@@ -10,6 +10,7 @@ import io.metroon.gateway.http.PathDecoder.Target;
 import io.metroon.gateway.http.Response;
 import io.metroon.gateway.http.Response.Header;
 import io.metroon.namespace.Query;
+import io.metroon.namespace.Quota;
 import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.model.EntryType;
@@ -55,7 +56,7 @@ final class PropfindMethod {
                 .compose(answer -> {
                     Stat stat = DavRefusals.stat(answer);
                     Future<Reply.Locks> locks = locks(call, target.path(), depth, requested, answer.revision());
-                    Future<DavEntry.Quota> quota = quota(call, requested, answer.revision());
+                    Future<DavEntry.Quota> quota = quota(call, target.path(), requested);
                     return Future.all(locks, quota).compose(both -> {
                         Run run = new Run(
                                 call, target.path(), requested, locks.result(), quota.result(), answer.revision());
@@ -83,18 +84,31 @@ final class PropfindMethod {
                 .map(answer -> (Reply.Locks) DavRefusals.found(answer));
     }
 
-    private Future<DavEntry.Quota> quota(Exchange call, RequestedProperties requested, long revision) {
+    private Future<DavEntry.Quota> quota(Exchange call, FilePath path, RequestedProperties requested) {
         if (!requested.includes(LiveProperty.QUOTA_USED_BYTES)
                 && !requested.includes(LiveProperty.QUOTA_AVAILABLE_BYTES)) {
             return Future.succeededFuture(DavEntry.Quota.UNASKED);
         }
+        List<Query> both = List.of(new Query.GetUsage(), new Query.GetDirectoryUsage(path));
         return call.here(node.diskFree())
-                .compose(free -> call.query(new Query.GetUsage(), new ReadMode.AtLeast(revision), call.timeout())
-                        .map(answer -> new DavEntry.Quota(
-                                ((Reply.Counted) DavRefusals.found(answer))
-                                        .usage()
-                                        .bytes(),
-                                free)));
+                .compose(free -> call.query(both).map(answer -> {
+                    List<Reply.Result> results = ((Reply.Results) DavRefusals.found(answer)).items();
+                    DavEntry.Quota tightest = new DavEntry.Quota(
+                            results.get(0).reply() instanceof Reply.Counted all
+                                    ? all.usage().bytes()
+                                    : 0,
+                            free);
+                    for (Quota.Standing above : results.get(1).reply() instanceof Reply.Standings found
+                            ? found.standings()
+                            : List.<Quota.Standing>of()) {
+                        long left = Math.max(
+                                0, above.quota().bytesMax() - above.usage().bytes());
+                        if (above.quota().bytesMax() != Quota.UNLIMITED && left < tightest.availableBytes()) {
+                            tightest = new DavEntry.Quota(above.usage().bytes(), left);
+                        }
+                    }
+                    return tightest;
+                }));
     }
 
     /** One response. */

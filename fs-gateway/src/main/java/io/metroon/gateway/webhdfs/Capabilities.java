@@ -21,7 +21,7 @@ import java.util.Map;
  */
 final class Capabilities {
     private static final String NO_TOKENS = "tokens of Metroon take the place of passwords instead";
-    private static final String NO_QUOTAS = "there are no quotas yet";
+
     private static final String NO_POLICIES = "there is one way to keep content, for all files";
     private static final String NO_ERASURE_CODES = "content is copied whole, without erasure codes";
 
@@ -66,7 +66,7 @@ final class Capabilities {
                         served(PUT, "SETPERMISSION", 1, AttributeOperations::setPermission),
                         served(PUT, "SETOWNER", 1, AttributeOperations::setOwner),
                         served(PUT, "SETTIMES", 1, AttributeOperations::setTimes),
-                        refused(PUT, "SETQUOTA", 1, NO_QUOTAS),
+                        served(PUT, "SETQUOTA", 1, SummaryOperations::setQuota),
                         served(PUT, "CREATESYMLINK", 2, TreeOperations::createSymlink),
                         served(PUT, "SETXATTR", 2, XattrOperations::set),
                         served(PUT, "REMOVEXATTR", 2, XattrOperations::remove),
@@ -82,7 +82,7 @@ final class Capabilities {
                         refused(PUT, "RENEWDELEGATIONTOKEN", 2, NO_TOKENS),
                         refused(PUT, "CANCELDELEGATIONTOKEN", 2, NO_TOKENS),
                         served(PUT, "SETREPLICATION", 2, StorageOperations::setReplication),
-                        refused(PUT, "SETQUOTABYSTORAGETYPE", 3, NO_QUOTAS),
+                        refused(PUT, "SETQUOTABYSTORAGETYPE", 3, "there is one type of storage"),
                         refused(PUT, "SETSTORAGEPOLICY", 3, NO_POLICIES),
                         refused(PUT, "SATISFYSTORAGEPOLICY", 3, NO_POLICIES),
                         refused(PUT, "SETECPOLICY", 3, NO_ERASURE_CODES),

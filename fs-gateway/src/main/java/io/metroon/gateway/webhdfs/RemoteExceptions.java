@@ -102,6 +102,14 @@ final class RemoteExceptions {
     }
 
     private static JavaClass classOf(Problem problem) {
+        if (problem.code().equals(ErrorCode.EDQUOT.name())) {
+            // A stored refusal no longer says which limit it was.
+            String kind = problem.detail().contains(" entries, ")
+                    ? "NS"
+                    : problem.detail().contains(" bytes, ") ? "DS" : "";
+            return new JavaClass(
+                    "org.apache.hadoop.hdfs.protocol." + kind + "QuotaExceededException", Status.FORBIDDEN);
+        }
         boolean malformed =
                 problem.code().equals(HttpErrors.PROTOCOL) && problem.status() == Status.BAD_REQUEST.number();
         // A precondition in a header is reported as in HTTP. Only an entry that changed

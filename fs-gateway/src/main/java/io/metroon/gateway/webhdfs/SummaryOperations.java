@@ -4,21 +4,27 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.metroon.gateway.facade.TreeWalk;
 import io.metroon.gateway.http.AsyncLoop;
 import io.metroon.gateway.http.Response;
+import io.metroon.namespace.Command;
 import io.metroon.namespace.Query;
+import io.metroon.namespace.Quota;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.model.Usage;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 
 /**
- * Counts the files and bytes below a directory. For the root the namespace has the counts; other directories are
- * walked, in constant memory and each at one revision. Symlinks are neither counted as files nor followed.
+ * Tells the files and bytes below a directory, and its quota. Where the namespace has no exact sum, the directory is walked, in constant
+ * memory and at one revision. Symlinks are neither counted as files nor followed. HDFS counts a directory against its own quota.
  */
 final class SummaryOperations {
     private static final int NO_QUOTA = -1;
+
+    /** In a request: leaves a limit as it is. */
+    private static final long UNCHANGED = Long.MAX_VALUE;
 
     private SummaryOperations() {}
 
@@ -43,11 +49,11 @@ final class SummaryOperations {
         }
     }
 
-    private record Counted(Usage usage, long revision) {}
+    private record Counted(Usage usage, Quota quota, long revision) {}
 
     static Future<Response> contentSummary(HdfsRequest request) {
         return count(request)
-                .map(counted -> HdfsResponses.object("ContentSummary", json -> writeSummary(json, counted.usage()))
+                .map(counted -> HdfsResponses.object("ContentSummary", json -> writeSummary(json, counted))
                         .at(counted.revision()));
     }
 
@@ -56,50 +62,89 @@ final class SummaryOperations {
                 .map(counted -> HdfsResponses.object("QuotaUsage", json -> {
                             Usage usage = counted.usage();
                             json.writeNumberField("fileAndDirectoryCount", usage.files() + usage.directories());
-                            writeQuotas(json, usage);
+                            writeQuotas(json, counted);
                         })
                         .at(counted.revision()));
     }
 
-    private static Future<Counted> count(HdfsRequest request) {
-        if (request.path().isRoot()) {
-            return request.call().query(new Query.GetUsage()).map(answer -> {
-                Reply.Counted counted = (Reply.Counted) HdfsResponses.found(answer);
-                return new Counted(counted.usage(), answer.revision());
-            });
+    static Future<Response> setQuota(HdfsRequest request) {
+        long names = request.number("namespacequota", UNCHANGED);
+        long bytes = request.number("storagespacequota", UNCHANGED);
+        if (names < NO_QUOTA || names == 0 || bytes < NO_QUOTA) {
+            throw HdfsRequest.invalid(
+                    names < 1 ? "namespacequota" : "storagespacequota", "it must be a limit, or -1 for none");
         }
         return request.call()
-                .query(new Query.GetStat(request.path(), true, false))
-                .compose(answer -> count(request, answer));
+                .query(new Query.GetDirectoryUsage(request.path()))
+                .compose(answer -> {
+                    Quota before = ((Reply.Standings) HdfsResponses.found(answer))
+                            .standings()
+                            .get(0)
+                            .quota();
+                    Quota after = new Quota(
+                            names == UNCHANGED ? before.entriesMax() : Math.max(Quota.UNLIMITED, names - 1),
+                            bytes == UNCHANGED ? before.bytesMax() : bytes);
+                    return request.call()
+                            .execute(new Command.SetQuota(new Quota.Directory(request.path()), after), Buffer.buffer());
+                })
+                .map(answer -> {
+                    Reply unused = HdfsResponses.found(answer);
+                    return Response.empty(Response.OK).at(answer);
+                });
     }
 
-    private static Future<Counted> count(HdfsRequest request, RevisionedReply answer) {
+    private static Future<Counted> count(HdfsRequest request) {
+        return request.call().query(new Query.GetDirectoryUsage(request.path())).compose(sum -> {
+            Reply.Standings found = sum.reply() instanceof Reply.Standings standings ? standings : null;
+            Quota quota = found == null ? Quota.NONE : found.standings().get(0).quota();
+            if (found != null && found.exact()) {
+                return Future.succeededFuture(
+                        new Counted(found.standings().get(0).usage().plus(Usage.ROOT_ONLY), quota, sum.revision()));
+            }
+            return request.path().isRoot() && found == null
+                    ? countAll(request)
+                    : request.call()
+                            .query(new Query.GetStat(request.path(), true, false))
+                            .compose(answer -> count(request, answer, quota));
+        });
+    }
+
+    private static Future<Counted> countAll(HdfsRequest request) {
+        return request.call()
+                .query(new Query.GetUsage())
+                .map(answer -> new Counted(
+                        ((Reply.Counted) HdfsResponses.found(answer)).usage(), Quota.NONE, answer.revision()));
+    }
+
+    private static Future<Counted> count(HdfsRequest request, RevisionedReply answer, Quota quota) {
         Count count = new Count();
         Stat stat = HdfsResponses.stat(answer);
         count.add(stat);
         if (stat.type() != EntryType.DIRECTORY) {
-            return Future.succeededFuture(new Counted(count.usage(), answer.revision()));
+            return Future.succeededFuture(new Counted(count.usage(), quota, answer.revision()));
         }
         TreeWalk walk = new TreeWalk(request.call(), HdfsResponses::found, request.path(), true, answer.revision());
         return AsyncLoop.whileTrue(() -> walk.next().map(slice -> {
                     slice.forEach(met -> count.add(met.stat()));
                     return !slice.isEmpty();
                 }))
-                .map(done -> new Counted(count.usage(), answer.revision()));
+                .map(done -> new Counted(count.usage(), quota, answer.revision()));
     }
 
-    private static void writeSummary(JsonGenerator json, Usage usage) throws IOException {
+    private static void writeSummary(JsonGenerator json, Counted counted) throws IOException {
+        Usage usage = counted.usage();
         json.writeNumberField("directoryCount", usage.directories());
         json.writeNumberField("fileCount", usage.files());
         json.writeNumberField("length", usage.bytes());
         json.writeStringField("ecPolicy", "");
-        writeQuotas(json, usage);
+        writeQuotas(json, counted);
     }
 
-    private static void writeQuotas(JsonGenerator json, Usage usage) throws IOException {
-        json.writeNumberField("quota", NO_QUOTA);
-        json.writeNumberField("spaceConsumed", usage.bytes() * FileStatusJson.REPLICATION);
-        json.writeNumberField("spaceQuota", NO_QUOTA);
+    private static void writeQuotas(JsonGenerator json, Counted counted) throws IOException {
+        Quota quota = counted.quota();
+        json.writeNumberField("quota", quota.entriesMax() == Quota.UNLIMITED ? NO_QUOTA : quota.entriesMax() + 1);
+        json.writeNumberField("spaceConsumed", counted.usage().bytes() * FileStatusJson.REPLICATION);
+        json.writeNumberField("spaceQuota", quota.bytesMax() == Quota.UNLIMITED ? NO_QUOTA : quota.bytesMax());
         json.writeObjectFieldStart("typeQuota");
         json.writeEndObject();
     }

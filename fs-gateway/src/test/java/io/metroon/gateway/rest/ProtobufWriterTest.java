@@ -3,6 +3,7 @@ package io.metroon.gateway.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.metroon.gateway.http.ProtobufWriter;
 import io.metroon.gateway.wire.StatMessage;
 import io.metroon.gateway.wire.XattrMessage;
 import org.junit.jupiter.api.Test;

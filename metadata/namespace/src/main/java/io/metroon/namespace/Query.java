@@ -169,12 +169,19 @@ public sealed interface Query {
      *
      * @param limit 1 to 10,000 entries
      * @param cursor from the previous page; absent for the first
+     * @param after begin behind this path, which need not exist: to go on in the current state when a cursor has expired. Ignored with a cursor
      */
     record Find(
             FilePath path,
             Search search,
             int limit,
-            @Nullable String cursor) implements Query {}
+            @Nullable String cursor,
+            @Nullable FilePath after) implements Query {
+        /** A page of a search that begins at the top. */
+        public Find(FilePath path, Search search, int limit, @Nullable String cursor) {
+            this(path, search, limit, cursor, null);
+        }
+    }
 
     /**
      * The pieces of a part of a content, as it was when {@link GetContent} was answered on this node. ESTALE once it is gone: replaced

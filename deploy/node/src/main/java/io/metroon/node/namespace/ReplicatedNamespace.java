@@ -165,6 +165,7 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
                 || (command instanceof Command.Snapshot snapshot && snapshot.change() instanceof SnapshotChange.Delete)
                 || (command instanceof Command.Trash trash && !(trash.change() instanceof TrashChange.Undelete))
                 || command instanceof Command.Reclaim
+                || command instanceof Command.SetQuota
                 || (command instanceof Command.Batch batch
                         && batch.items().stream().allMatch(item -> isHarmless(item.operation())));
         return shrinks ? SpaceEffect.SHRINKS : SpaceEffect.GROWS;

@@ -301,6 +301,16 @@ final class AccessMatrixTest {
         matrix.put("POST /v1/leases/{path}", new Ask(Row.REVOKE, "/v1/leases/999999", ""));
         matrix.put("DELETE /v1/leases/{path}", new Ask(Row.REVOKE, "/v1/leases/999999", ""));
         matrix.put("GET /v1/usage", new Ask(Row.ANY_USER, "/v1/usage", ""));
+        matrix.put("GET /v1/usage/{path}", new Ask(Row.READ, "/v1/usage/private", ""));
+        matrix.put("GET /v1/find/{path}", new Ask(Row.READ, "/v1/find/private/f", ""));
+        matrix.put("GET /v1/quotas", new Ask(Row.ANY_USER, "/v1/quotas", ""));
+        for (String route : List.of("/v1/quota", "/v1/owners/users", "/v1/owners/groups")) {
+            matrix.put("GET " + route + "/{path}", new Ask(Row.READ, route + "/private", ""));
+            matrix.put("PUT " + route + "/{path}", new Ask(Row.CHANGE, route + "/private", "{\"files\":999}"));
+            matrix.put("DELETE " + route + "/{path}", new Ask(Row.CHANGE, route + "/private", ""));
+        }
+        matrix.put("GET /v1/owners/users", new Ask(Row.ANY_USER, "/v1/owners/users", ""));
+        matrix.put("GET /v1/owners/groups", new Ask(Row.ANY_USER, "/v1/owners/groups", ""));
         matrix.put("GET /v1/me", new Ask(Row.ANY_USER, "/v1/me", ""));
         matrix.put("GET /v1/audit/{path}", new Ask(Row.READ, "/v1/audit/elsewhere", ""));
         matrix.put("GET /v1/watch/{path}", new Ask(Row.READ, "/v1/watch/private/f?live=false", ""));
@@ -455,8 +465,13 @@ final class AccessMatrixTest {
                 "GET GETTRASHROOT",
                 "GET GETSERVERDEFAULTS",
                 "GET GETSTATUS");
-        Map<String, String> elsewhere =
-                Map.of("PUT CREATESYMLINK", "/webhdfs/v1/private/link", "PUT MKDIRS", "/webhdfs/v1/private/d");
+        Map<String, String> elsewhere = Map.of(
+                "PUT CREATESYMLINK",
+                "/webhdfs/v1/private/link",
+                "PUT MKDIRS",
+                "/webhdfs/v1/private/d",
+                "PUT SETQUOTA",
+                "/webhdfs/v1/private");
         Map<String, Ask> matrix = new LinkedHashMap<>();
         HdfsOperations.all().forEach((operation, served) -> {
             // SETREPLICATION only looks at the file.

@@ -75,7 +75,9 @@ final class Finder {
      */
     Reply.Found read(PathWalk.Found top, byte @Nullable [] position, Function<byte[], String> cursor) {
         FilePath path = query.path().with(null);
-        if (position == null) {
+        if (position == null && query.after() != null) {
+            resume(top, path, position(path, query.after()));
+        } else if (position == null) {
             if (glob == null || (!path.isRoot() && glob.matches(path.name().bytes()))) {
                 offer(top.tree(), path, top.inode());
             }
@@ -171,6 +173,18 @@ final class Finder {
         return position.toBytes();
     }
 
+    private static byte[] position(FilePath top, FilePath after) {
+        int depth = top.names().size();
+        if (after.names().size() < depth || !after.prefix(depth).equals(top)) {
+            throw Checks.invalid("the path to go on after must be at or below " + top);
+        }
+        ByteWriter position = new ByteWriter(64);
+        after.names().stream()
+                .skip(depth)
+                .forEach(name -> position.int8(name.length()).raw(name.bytes()));
+        return position.int8(0).toBytes();
+    }
+
     /** A cursor comes from the client, so each directory on its way is checked again. */
     private void resume(PathWalk.Found top, FilePath topPath, byte[] position) {
         TreeView tree = top.tree();
@@ -191,8 +205,8 @@ final class Finder {
                 tree = tree.below(last);
                 path = path.child(Name.of(last));
                 inode = tree.inode(next);
-            } else if (at < position.length) {
-                throw Checks.invalid("invalid cursor; search again without one");
+            } else {
+                break;
             }
         }
         visited = 0;

@@ -29,13 +29,15 @@ import java.util.Base64;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Tells a caller about usage and quotas at one revision. As thread-safe as its tree. */
 public record Standings(TreeView tree) {
     private static final int PAGE_MAX = 1_000;
+
+    /** The heap that the paths of a reply may take. */
+    private static final int BYTES_MAX = 2 << 20;
 
     /** Rows that a page reads at most, also those that it leaves out. */
     private static final int ROWS_MAX = 20_000;
@@ -67,12 +69,14 @@ public record Standings(TreeView tree) {
     public Reply ofDirectory(FilePath path, long directory) {
         Sum own = sum(new UsageKey.OfDirectory(directory));
         List<Quota.Standing> all = new ArrayList<>(List.of(standing(new Quota.Directory(path.with(null)), own)));
-        for (long at = directory; at != TreeView.ROOT; ) {
+        long bytes = 0;
+        for (long at = directory; at != TreeView.ROOT && bytes < BYTES_MAX; ) {
             at = tree.parent(at);
             Sum above = sum(new UsageKey.OfDirectory(at));
             FilePath place = above.isLimited() ? pathOf(at) : null;
             if (place != null) {
                 all.add(standing(new Quota.Directory(place), above));
+                bytes += place.heapBytes();
             }
         }
         return new Reply.Standings(all, isExact(), null);
@@ -130,9 +134,18 @@ public record Standings(TreeView tree) {
     private Reply page(Iterator<Row> rows, int prefixBytes, Function<Row, Quota.@Nullable Standing> standingOf) {
         List<Quota.Standing> found = new ArrayList<>();
         byte[] last = {};
-        for (int visited = 0; visited < ROWS_MAX && found.size() < PAGE_MAX && rows.hasNext(); visited++) {
+        long bytes = 0;
+        for (int visited = 0;
+                visited < ROWS_MAX && bytes < BYTES_MAX && found.size() < PAGE_MAX && rows.hasNext();
+                visited++) {
             Row row = rows.next();
-            Optional.ofNullable(standingOf.apply(row)).ifPresent(found::add);
+            Quota.Standing standing = standingOf.apply(row);
+            if (standing != null) {
+                found.add(standing);
+                bytes += standing.subject() instanceof Quota.Directory directory
+                        ? directory.path().heapBytes()
+                        : 0;
+            }
             last = row.key();
         }
         String cursor = rows.hasNext()

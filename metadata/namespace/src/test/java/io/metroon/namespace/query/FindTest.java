@@ -142,6 +142,17 @@ class FindTest {
     }
 
     @Test
+    void aSearch_goesOnAfterAPath_whetherOrNotItStillExists() {
+        tester.must(directory("/a"), file("/a/1"), file("/a/2"), file("/b"));
+
+        assertThat(Stream.of("/", "/a", "/a/1", "/a/1/x", "/a0/gone")
+                        .map(after -> paths((Reply.Found)
+                                        tester.ask(new Query.Find(path("/"), Search.ALL, 9, null, path(after))))
+                                .toString()))
+                .containsExactly("[/a, /a/1, /a/2, /b]", "[/a/1, /a/2, /b]", "[/a/2, /b]", "[/a/2, /b]", "[/b]");
+    }
+
+    @Test
     void aBadCursorOrLimit_isRefused() {
         tester.must(directory("/a"), file("/a/1"), file("/a/2"));
         String cursor = page("root", "/", Search.ALL, 3, null).cursor();

@@ -1,4 +1,4 @@
-package io.metroon.gateway.rest;
+package io.metroon.gateway.http;
 
 import com.google.protobuf.WireFormat;
 import java.lang.invoke.MethodHandles;
@@ -11,7 +11,7 @@ import java.util.Arrays;
  * Writes a protobuf message into one growing array. Unlike with the library's streams, an embedded message needs neither its length in
  * advance nor an array of its own. Not thread-safe.
  */
-final class ProtobufWriter {
+public final class ProtobufWriter {
     private static final VarHandle INT64 = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final int TYPE_BITS = 3;
     /** A tag and a number. */
@@ -23,7 +23,7 @@ final class ProtobufWriter {
     private int length;
 
     /** An unsigned number or an enum. Zero is the default, and is left out. */
-    void number(int field, long value) {
+    public void number(int field, long value) {
         if (value != 0) {
             tag(field, WireFormat.WIRETYPE_VARINT);
             length = varint(length, value);
@@ -31,18 +31,18 @@ final class ProtobufWriter {
     }
 
     /** False is left out. */
-    void bool(int field, boolean value) {
+    public void bool(int field, boolean value) {
         number(field, value ? 1 : 0);
     }
 
-    void fixed64(int field, long value) {
+    public void fixed64(int field, long value) {
         tag(field, WireFormat.WIRETYPE_FIXED64);
         INT64.set(bytes, length, value);
         length += Long.BYTES;
     }
 
     /** ASCII, which nearly all names of users are, is written without an array in between. */
-    void string(int field, String value) {
+    public void string(int field, String value) {
         int start = begin(field);
         room(value.length());
         int all = 0;
@@ -58,13 +58,13 @@ final class ProtobufWriter {
         end(start);
     }
 
-    void bytes(int field, byte[] value) {
+    public void bytes(int field, byte[] value) {
         announce(field, value.length);
         raw(value);
     }
 
     /** Begins a field of this many bytes, which must follow. */
-    void announce(int field, int count) {
+    public void announce(int field, int count) {
         tag(field, WireFormat.WIRETYPE_LENGTH_DELIMITED);
         length = varint(length, count);
     }
@@ -76,13 +76,13 @@ final class ProtobufWriter {
     }
 
     /** Begins an embedded message. Returns its start, for {@link #end}. */
-    int begin(int field) {
+    public int begin(int field) {
         tag(field, WireFormat.WIRETYPE_LENGTH_DELIMITED);
         return ++length;
     }
 
     /** Ends an embedded message. It is moved if its length takes more than the one byte that was left for it. */
-    void end(int start) {
+    public void end(int start) {
         int size = length - start;
         if (size > Byte.MAX_VALUE) {
             int more = (Integer.SIZE - 1 - Integer.numberOfLeadingZeros(size)) / 7;
@@ -93,11 +93,11 @@ final class ProtobufWriter {
         varint(start - 1, size);
     }
 
-    int length() {
+    public int length() {
         return length;
     }
 
-    byte[] toBytes() {
+    public byte[] toBytes() {
         return Arrays.copyOf(bytes, length);
     }
 
