@@ -1,4 +1,4 @@
-package src.main.java.io.metroon.client;
+package io.metroon.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Collections;

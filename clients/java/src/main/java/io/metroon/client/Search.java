@@ -1,4 +1,4 @@
-package src.main.java.io.metroon.client;
+package io.metroon.client;
 
 import java.time.Instant;
 import java.util.EnumSet;
