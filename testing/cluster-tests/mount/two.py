@@ -180,6 +180,42 @@ def moves(first: Path, second: Path) -> None:
         assert small.read() == "here"
 
 
+def race(directory: Path, role: int) -> None:
+    """Some roles replace a file and move a directory to and fro, and the others use what is in them."""
+    inside = os.open(directory / "here", os.O_RDONLY) if role == 3 else -1
+    (directory / f"ready-{role}").touch()
+    until(lambda: len(list(directory.glob("ready-*"))) == 4)
+    for number in range(60):
+        if role == 0:
+            (directory / "new").write_bytes(bytes([number]) * 200_000)
+            (directory / "new").rename(directory / "replaced")
+        elif role == 1:
+            (directory / "here").rename(directory / "there")
+            (directory / "there").rename(directory / "here")
+        elif role == 2:
+            try:
+                file = os.open(directory / "replaced", os.O_RDONLY)
+            except OSError as error:
+                # The kernel tries only twice, and the file can be replaced each time.
+                assert error.errno == errno.ESTALE
+                continue
+            data = os.read(file, 300_000)
+            os.close(file)
+            assert data == bytes([data[0]]) * 200_000
+        else:
+            os.mkdir("made", dir_fd=inside)
+            assert os.listdir(inside) == ["made"]
+            os.rmdir("made", dir_fd=inside)
+
+
+def races(first: Path, _: Path) -> None:
+    """What a program has open stays usable, whatever others of its machine do to the names."""
+    (first / "here").mkdir()
+    (first / "replaced").write_bytes(bytes(200_000))
+    with ProcessPoolExecutor(4) as pool:
+        list(pool.map(race, [first] * 4, range(4)))
+
+
 def delays(first: Path, second: Path) -> None:
     """Changes show without an open. Prints how soon."""
     seconds = []
@@ -203,5 +239,5 @@ def delays(first: Path, second: Path) -> None:
 
 
 if __name__ == "__main__":
-    checks = {check.__name__: check for check in (appends, sqlite, locks, opens, moves, delays)}
+    checks = {check.__name__: check for check in (appends, sqlite, locks, opens, moves, races, delays)}
     checks[sys.argv[1]](Path(sys.argv[2]).absolute(), Path(sys.argv[3]).absolute())

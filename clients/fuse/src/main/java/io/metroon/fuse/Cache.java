@@ -13,9 +13,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +41,9 @@ final class Cache {
 
     private final NodeTable table;
     private final RecentChanges recent = new RecentChanges();
-    private final Set<Echo> echoes = new LinkedHashSet<>();
+    /** How often each is still to come. */
+    private final Map<Echo, Integer> echoes = new LinkedHashMap<>();
+
     private final long bytesMax;
     private final Predicate<Stat> watchable;
     private final Outdated outdated;
@@ -230,7 +232,7 @@ final class Cache {
     private Link place(Node directory, Octets name, Stat stat, Ticket ticket) {
         Node node = table.nodeOf(directory, name, stat);
         boolean current = isCurrent(node, ticket);
-        Link link = table.link(directory, name, node);
+        Link link = link(directory, name, node);
         link.seen = Math.max(link.seen, ticket.time());
         link.trusted |= current && watchable.test(directory.stat);
         directory.complete &= link.trusted || !node.isLive();
@@ -245,6 +247,12 @@ final class Cache {
         if (table.bytes() > bytesMax) {
             outdated.crowded();
         }
+        return link;
+    }
+
+    private Link link(Node directory, Octets name, Node node) {
+        Link link = table.link(directory, name, node);
+        link.made = link.made == 0 ? recent.now() : link.made;
         return link;
     }
 
@@ -383,13 +391,14 @@ final class Cache {
             Node other = target.node;
             expect(false, other.inode, toName, ticket);
             expect(true, other.inode, fromName, ticket);
-            table.link(from, fromName, other).trusted = target.trusted && isCurrent(other, ticket);
+            link(from, fromName, other).trusted = target.trusted && !recent.wasTold(other.inode, ticket.time());
             other.fresh = false;
             recent.note(other.inode);
         } else if (target != null) {
             lose(target, stat.ctime(), ticket);
         }
-        table.link(to, toName, moved).trusted = source.trusted && isCurrent(moved, ticket) && watchable.test(to.stat);
+        link(to, toName, moved).trusted =
+                source.trusted && !recent.wasTold(moved.inode, ticket.time()) && watchable.test(to.stat);
         if (!exchange) {
             table.unlink(source, Fate.EXISTS);
         }
@@ -400,6 +409,7 @@ final class Cache {
         }
         learn(moved, stat, ticket);
         recent.note(moved.inode);
+        notifyAll();
         int back = exchange ? left : 0;
         if (from == to) {
             touch(from, stat.ctime(), back - left, ticket);
@@ -420,10 +430,10 @@ final class Cache {
 
     private void expect(boolean got, long inode, Octets name, Ticket ticket) {
         // Otherwise the echo may have been here already.
-        if (!recent.hasChanged(inode, ticket.time())) {
-            echoes.add(new Echo(got, inode, name));
+        if (!recent.wasTold(inode, ticket.time())) {
+            echoes.merge(new Echo(got, inode, name), 1, Integer::sum);
             if (echoes.size() > ECHOES_MAX) {
-                echoes.remove(echoes.iterator().next());
+                echoes.remove(echoes.keySet().iterator().next());
             }
         }
     }
@@ -453,8 +463,8 @@ final class Cache {
         if (stat.isDirectory() && from != null) {
             table.moveStrays(from, to);
         }
-        boolean lost = from != null && !echoes.remove(new Echo(false, stat.inode(), from.name()));
-        boolean got = to != null && !echoes.remove(new Echo(true, stat.inode(), to.name()));
+        boolean lost = from != null && !isExpected(new Echo(false, stat.inode(), from.name()));
+        boolean got = to != null && !isExpected(new Echo(true, stat.inode(), to.name()));
         if (from != null && lost) {
             lostName(node, from, to == null ? Fate.GONE : Fate.EXISTS);
         }
@@ -463,7 +473,7 @@ final class Cache {
             recent.note(change.parent());
         }
         if (lost || got) {
-            recent.note(stat.inode());
+            recent.noteTold(stat.inode());
             if (node != null) {
                 outdate(node);
             }
@@ -471,6 +481,12 @@ final class Cache {
                 dropAll();
             }
         }
+    }
+
+    private boolean isExpected(Echo echo) {
+        boolean expected = echoes.containsKey(echo);
+        echoes.computeIfPresent(echo, (same, count) -> count == 1 ? null : count - 1);
+        return expected;
     }
 
     private void updated(@Nullable Node node, Stat stat) {
@@ -520,7 +536,7 @@ final class Cache {
         }
         if (node != null && node.links.isEmpty() && node.fate != Fate.REMOVED_HERE) {
             if (directory != null && directory.child(path.name()) == null) {
-                table.link(directory, path.name(), node);
+                link(directory, path.name(), node);
             } else {
                 table.setStray(node, path, Fate.EXISTS);
             }
@@ -565,14 +581,18 @@ final class Cache {
      * Waits until the feed has told where nodes are, which the cluster has not found at these paths.
      *
      * @param revision at which it has not; negative if that is not known
-     * @return whether one has another path now
+     * @return whether one has another path now, or may have had another since the ticket
      */
-    synchronized boolean awaitMove(List<Node> nodes, List<MetroonPath> tried, long revision, Duration limit) {
+    synchronized boolean awaitMove(
+            List<Node> nodes, List<MetroonPath> tried, Ticket ticket, long revision, Duration limit) {
         long deadline = System.nanoTime() + limit.toNanos();
         try {
             while (nodes.stream().noneMatch(this::isGone)) {
                 long left = deadline - System.nanoTime();
-                if (!nodes.stream().map(table::path).toList().equals(tried)) {
+                boolean renamed = nodes.stream()
+                        .flatMap(node -> table.above(node).stream())
+                        .anyMatch(link -> link.made > ticket.time());
+                if (renamed || !nodes.stream().map(table::path).toList().equals(tried)) {
                     return true;
                 }
                 if (left <= 0 || (revision >= 0 && feedRevision >= revision)) {

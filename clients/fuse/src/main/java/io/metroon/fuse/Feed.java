@@ -24,7 +24,8 @@ final class Feed implements Runnable {
     /** How long an event waits for the answer to a change of this mount, whose echo it may be. */
     private static final Duration HOLD = Duration.ofMillis(20);
 
-    private static final int EVENTS_AHEAD = 64;
+    /** The stream pauses while so many changes wait. */
+    private static final int CHANGES_AHEAD = 4_096;
 
     private final MetroonClient client;
     private final MetroonPath path;
@@ -91,7 +92,7 @@ final class Feed implements Runnable {
                 } else if (signal instanceof Event next) {
                     take(next);
                     late &= !(next.event instanceof WatchEvent.Progress);
-                    inbox.subscription.request(1);
+                    inbox.done(next.event);
                 } else if (signal instanceof Failed failed) {
                     failures.accept("watching " + path + " (nothing is cached meanwhile)", failed.cause);
                     return true;
@@ -127,18 +128,45 @@ final class Feed implements Runnable {
     private static final class Inbox implements Flow.Subscriber<WatchEvent> {
         private final BlockingQueue<Signal> signals = new LinkedBlockingQueue<>();
 
+        private int waiting;
+        private boolean paused;
+
         @SuppressWarnings("NullAway.Init") // the publisher sets it before it returns
         private Flow.Subscription subscription;
 
         @Override
         public void onSubscribe(Flow.Subscription given) {
             subscription = given;
-            given.request(EVENTS_AHEAD);
+            given.request(1);
         }
 
         @Override
         public void onNext(WatchEvent event) {
             signals.add(new Event(event, System.nanoTime()));
+            count(size(event), true);
+        }
+
+        void done(WatchEvent event) {
+            count(-size(event), false);
+        }
+
+        private static int size(WatchEvent event) {
+            return event instanceof WatchEvent.Changes changes
+                    ? changes.changes().size()
+                    : 1;
+        }
+
+        private void count(int changes, boolean arrived) {
+            boolean asks;
+            synchronized (this) {
+                waiting += changes;
+                paused |= arrived;
+                asks = paused && waiting < CHANGES_AHEAD;
+                paused &= !asks;
+            }
+            if (asks) {
+                subscription.request(1);
+            }
         }
 
         @Override

@@ -86,19 +86,21 @@ final class FileHandles implements Operations.Files {
         if (truncates) {
             dropPrivileges(caller, node, clearsSetId);
         }
-        return remote.changing(() -> {
-            Stat before = node.stat;
-            Ticket ticket = cache.ticket();
-            // A file without a name is opened through /proc. One that has lost it elsewhere is looked up again.
-            Function<MetroonPath, OpenFile> opening = path -> remote.files.open(path, options);
-            OpenFile file = cache.isRemoved(node) ? remote.atFile(node, opening) : remote.at(node, opening);
-            Stat stat = file.stat();
-            cache.learn(node, stat, ticket);
-            if (stat.version() != before.version()) {
-                kernel.dropAttributes(node.id);
-            }
-            return add(node, file, flags, !hasOtherContent(node, stat));
-        });
+        return remote.gates.opening(
+                node,
+                () -> remote.changing(() -> {
+                    Stat before = node.stat;
+                    Ticket ticket = cache.ticket();
+                    // A file without a name is opened through /proc. One that has lost it elsewhere is looked up again.
+                    Function<MetroonPath, OpenFile> opening = path -> remote.files.open(path, options);
+                    OpenFile file = cache.isRemoved(node) ? remote.atFile(node, opening) : remote.at(node, opening);
+                    Stat stat = file.stat();
+                    cache.learn(node, stat, ticket);
+                    if (stat.version() != before.version()) {
+                        kernel.dropAttributes(node.id);
+                    }
+                    return add(node, file, flags, !hasOtherContent(node, stat));
+                }));
     }
 
     /** Whether the kernel must drop its pages, which it is taken to do. */
@@ -313,13 +315,15 @@ final class FileHandles implements Operations.Files {
         }
         handle.owners.add(new Owner(lock.owner(), lock.flock()));
         Ticket ticket = cache.ticket();
-        if (waits) {
-            ask(handle, file -> {
-                file.lock(range);
-                return true;
+        if (!tryLock(handle, range)) {
+            if (!waits) {
+                throw Errno.EAGAIN.exception();
+            }
+            // The first try has given the file a handle, so the wait needs no path.
+            remote.call(() -> {
+                handle.file.lock(range);
+                return range;
             });
-        } else if (!tryLock(handle, range)) {
-            throw Errno.EAGAIN.exception();
         }
         Stat stat = handle.file.stat();
         long version = node.stat.version();

@@ -18,6 +18,7 @@ import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.Operations;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The kernel's requests about names. Each change is one request to the cluster, and is durable when it is answered. */
@@ -155,8 +156,7 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
     public void remove(long directory, byte[] bytes, boolean isDirectory) {
         Node parent = inodes.writable(directory);
         Octets name = name(bytes);
-        keep(cache.child(parent, name));
-        remote.changingName(parent, name, () -> {
+        removing(cache.child(parent, name), parent, name, () -> {
             Ticket ticket = cache.ticket();
             Outcome after = remote.at(parent, path -> {
                 List<Outcome> both = remote.client.batch(List.of(
@@ -170,17 +170,23 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
         });
     }
 
-    /** Lets the programs that have a file open go on using it when it has lost its name. */
-    private void keep(@Nullable Node node) {
-        if (node != null && !node.isLive()) {
+    /** Changes a name that a node may lose by it. The programs that have the node open can go on using it. */
+    private <T> T removing(@Nullable Node node, Node directory, Octets name, Supplier<T> change) {
+        if (node == null) {
+            return remote.changingName(directory, name, change);
+        }
+        if (!node.isLive()) {
             throw Errno.EROFS.exception();
         }
-        if (node != null && node.opens > 0) {
-            remote.at(node, path -> {
-                remote.files.keep(node.inode);
-                return path;
-            });
-        }
+        return remote.gates.removing(node, () -> {
+            if (node.opens > 0) {
+                remote.at(node, path -> {
+                    remote.files.keep(node.inode);
+                    return path;
+                });
+            }
+            return remote.changingName(directory, name, change);
+        });
     }
 
     @Override
@@ -195,18 +201,19 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
         Node to = inodes.writable(toDirectory);
         Octets source = name(name);
         Octets target = name(toName);
-        if (mode == RenameMode.REPLACE) {
-            keep(cache.child(to, target));
-        }
-        remote.changingName(to, target, () -> {
-            Ticket ticket = cache.ticket();
-            Stat stat = remote.at(
-                    List.of(from, to),
-                    paths -> remote.client.rename(
-                            paths.get(0).resolve(source), paths.get(1).resolve(target), mode));
-            cache.renamed(from, source, to, target, mode == RenameMode.EXCHANGE, stat, ticket);
-            return stat;
-        });
+        removing(
+                mode == RenameMode.REPLACE ? cache.child(to, target) : null,
+                to,
+                target,
+                () -> remote.at(
+                        List.of(from, to),
+                        paths -> remote.gates.renaming(() -> {
+                            Ticket ticket = cache.ticket();
+                            Stat stat = remote.client.rename(
+                                    paths.get(0).resolve(source), paths.get(1).resolve(target), mode);
+                            cache.renamed(from, source, to, target, mode == RenameMode.EXCHANGE, stat, ticket);
+                            return stat;
+                        })));
     }
 
     @Override

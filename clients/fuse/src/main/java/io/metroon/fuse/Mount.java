@@ -1,11 +1,11 @@
 package io.metroon.fuse;
 
-import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
 import io.metroon.client.RefusedException;
+import io.metroon.client.UnavailableException;
 import io.metroon.files.OpenFiles;
 import io.metroon.fuse.kernel.KernelCache;
 import io.metroon.fuse.kernel.MountPoint;
@@ -15,6 +15,7 @@ import io.metroon.fuse.kernel.Session;
 import io.metroon.fuse.linux.LocalIds;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Objects;
 import java.util.Set;
@@ -33,6 +34,10 @@ public final class Mount {
 
     private static final double WRITES_SHARE = 0.2;
     private static final double READS_SHARE = 0.15;
+
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(15);
+    private static final String TOO_OLD =
+            "the mount needs a cluster at feature level 11: upgrade all nodes, or use --webdav";
 
     private final MetroonClient client;
     private final Settings settings;
@@ -79,26 +84,30 @@ public final class Mount {
      * @throws IOException if the path is no directory, the cluster is too old, or the kernel refuses
      */
     public static Mount start(MetroonClient client, Settings settings) throws IOException {
-        Outcome.Done root = root(client.blocking(), settings.path());
+        Outcome.Done root = root(client, settings.path());
         Mount mount = new Mount(client, settings);
         mount.serve(root);
         return mount;
     }
 
-    private static Outcome.Done root(BlockingMetroonClient client, MetroonPath path) throws IOException {
-        Outcome.Done root = client.execute(new Operation.GetStat(path, false));
+    private static Outcome.Done root(MetroonClient client, MetroonPath path) throws IOException {
+        Outcome.Done root = client.blocking().execute(new Operation.GetStat(path, false));
         if (!root.entry().isDirectory()) {
             throw new IOException(path + ": not a directory of the namespace");
         }
         try {
             // An older node ignores an anchor or refuses it. No inode has this number.
-            client.execute(new Operation.GetStat(path.ofInode(Inodes.SIZE_MAX), false));
+            client.within(PROBE_TIMEOUT)
+                    .blocking()
+                    .execute(new Operation.GetStat(path.ofInode(Inodes.SIZE_MAX), false));
         } catch (RefusedException refused) {
             if (refused.code().equals("ESTALE")) {
                 return root;
             }
+        } catch (UnavailableException upgrading) {
+            throw new IOException(TOO_OLD + " (" + upgrading.getMessage() + ")", upgrading);
         }
-        throw new IOException("the mount needs a cluster at feature level 11: upgrade all nodes, or use --webdav");
+        throw new IOException(TOO_OLD);
     }
 
     private void serve(Outcome.Done root) throws IOException {

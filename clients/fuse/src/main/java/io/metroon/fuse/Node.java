@@ -74,6 +74,8 @@ final class Node {
         boolean trusted;
         /** The time of the last request that has shown it, on the clock of {@link RecentChanges}. */
         long seen;
+        /** When it was made, on the same clock. */
+        long made;
 
         Link(Node directory, Octets name, Node node) {
             this.directory = directory;

@@ -8,6 +8,7 @@ final class RecentChanges {
     private static final int SLOT_BITS = 15;
 
     private final long[] changed = new long[1 << SLOT_BITS];
+    private final long[] told = new long[1 << SLOT_BITS];
     private long allChanged;
     private long clock;
 
@@ -18,6 +19,16 @@ final class RecentChanges {
 
     void note(long inode) {
         changed[slot(inode)] = now();
+    }
+
+    /** For a name that the feed has given or taken. */
+    void noteTold(long inode) {
+        note(inode);
+        told[slot(inode)] = clock;
+    }
+
+    boolean wasTold(long inode, long since) {
+        return Math.max(allChanged, told[slot(inode)]) > since;
     }
 
     void noteAll() {

@@ -14,6 +14,7 @@ import io.metroon.fuse.Cache.Ticket;
 import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -31,13 +32,14 @@ import java.util.stream.Collectors;
  * look up the program's path again.
  */
 final class Remote {
-    private static final Duration FEED_WAIT = Duration.ofSeconds(1);
-    private static final int MOVES_MAX = 16;
+    private static final Duration FEED_WAIT = Duration.ofSeconds(5);
+    private static final int MOVES_MAX = 64;
     private static final Map<String, Errno> SAME_NAME =
             Arrays.stream(Errno.values()).collect(Collectors.toUnmodifiableMap(Errno::name, errno -> errno));
 
     final BlockingMetroonClient client;
     final OpenFiles files;
+    final Gates gates = new Gates();
     private final Cache cache;
     private final BiConsumer<String, Throwable> failures;
     private final AtomicInteger changing = new AtomicInteger();
@@ -57,16 +59,21 @@ final class Remote {
     /** Calls with the anchored paths of nodes. */
     <T> T at(List<Node> nodes, Function<List<MetroonPath>, T> call) {
         for (int moves = 0; ; moves++) {
-            List<MetroonPath> paths = nodes.stream().map(cache::path).toList();
-            try {
+            Ticket ticket = cache.ticket();
+            List<MetroonPath> paths = new ArrayList<>();
+            Supplier<T> attempt = () -> {
+                nodes.forEach(node -> paths.add(cache.path(node)));
                 return call.apply(paths);
+            };
+            try {
+                return moves == 0 ? attempt.get() : gates.withoutRenames(attempt);
             } catch (MetroonException failure) {
                 ErrnoException error = errno(failure);
                 if (error.errno() != Errno.ESTALE || !(failure instanceof RefusedException refused)) {
                     throw error;
                 }
-                if (moves == MOVES_MAX || !cache.awaitMove(nodes, paths, refused.revision(), FEED_WAIT)) {
-                    nodes.forEach(cache::doubt);
+                if (moves == MOVES_MAX || !cache.awaitMove(nodes, paths, ticket, refused.revision(), FEED_WAIT)) {
+                    nodes.stream().filter(node -> !cache.isRemoved(node)).forEach(cache::doubt);
                     throw error;
                 }
             }

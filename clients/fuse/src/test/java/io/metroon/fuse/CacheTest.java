@@ -121,6 +121,23 @@ class CacheTest {
     }
 
     @Test
+    void equalRenamesOfABusyDirectory_areAllKnownAsEchoes() {
+        Node directory = made(A, 2);
+        tell(Kind.CREATED, null, "/m/a", 1, directory(2));
+        for (int i = 0; i < 3; i++) {
+            Ticket ticket = cache.ticket();
+            cache.created(directory, Octets.of("f" + i), file(3 + i, 1), cache.ticket());
+            cache.renamed(root, i == 1 ? B : A, root, i == 1 ? A : B, false, directory(2), ticket);
+        }
+
+        for (int i = 0; i < 3; i++) {
+            tell(Kind.MOVED, i == 1 ? "/m/b" : "/m/a", i == 1 ? "/m/a" : "/m/b", 1, directory(2));
+            assertThat(cache.path(directory)).hasToString("/m/b");
+        }
+        assertThat(dropped).isEmpty();
+    }
+
+    @Test
     void anAnswerThatAnEventHasOvertaken_isNotTrusted() {
         Ticket ticket = cache.ticket();
         tell(Kind.UPDATED, "/m/a", "/m/a", 1, file(2, 2));

@@ -96,12 +96,15 @@ class MountProcessTest {
     void theHelperOfMount_takesTheOptionsOfFstab() throws Exception {
         cluster.run("mkdir", "-p", "/fstab/inside");
         Path data = cluster.directory();
+        Files.writeString(
+                mounts.user.work().resolve("token"),
+                cluster.run("token", "create", "--path", "/fstab").out());
         String endpoints = String.join(",endpoint=", cluster.urls()).replace("http:", "https:");
 
         assertThat(mounts.sh("export LC_ALL=C; mkdir m; " + Launcher.home().resolve("bin/mount.metroon")
                         + " metroon:/fstab $PWD/m -o ro,_netdev,x-systemd.automount,endpoint=" + endpoints + ",ca="
-                        + data.resolve("certs/ca.crt") + ",token-file=" + data.resolve("root.token")
-                        + "; findmnt -no SOURCE,FSTYPE $PWD/m; ls m; ! mkdir m/new; umount m"))
+                        + data.resolve("certs/ca.crt") + ",token-file=$PWD/token"
+                        + "; findmnt -no SOURCE,FSTYPE $PWD/m; ls m; df m; ! mkdir m/new; umount m"))
                 .contains("metroon:/fstab fuse.metroon\ninside\n", "Read-only file system");
     }
 

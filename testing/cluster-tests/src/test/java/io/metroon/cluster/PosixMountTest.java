@@ -103,7 +103,7 @@ class PosixMountTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"appends", "sqlite", "locks", "opens", "moves", "delays"})
+    @ValueSource(strings = {"appends", "sqlite", "locks", "opens", "moves", "races", "delays"})
     void twoMounts_agree(String check) throws Exception {
         String name = shared(check);
         String said = mounts.user.run(
