@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
-import src.main.java.io.metroon.client.Quotas;
+import io.metroon.client.Quotas;
 
 /**
  * A {@link MetroonClient} with blocking methods, which return the result or throw a {@link MetroonException}.
