@@ -96,13 +96,17 @@ public final class Mount {
             throw new IOException(path + ": not a directory of the namespace");
         }
         try {
-            // An older node ignores an anchor or refuses it. No inode has this number.
+            // An older node ignores an anchor or refuses it. No inode has this number. Not the directory itself:
+            // a token that is limited to it is told nothing about the name that leads there.
             client.within(PROBE_TIMEOUT)
                     .blocking()
-                    .execute(new Operation.GetStat(path.ofInode(Inodes.SIZE_MAX), false));
+                    .execute(new Operation.GetStat(path.resolve("probe").ofInode(Inodes.SIZE_MAX), false));
         } catch (RefusedException refused) {
             if (refused.code().equals("ESTALE")) {
                 return root;
+            }
+            if (refused.isForbidden()) {
+                throw new IOException(path + ": permission denied", refused);
             }
         } catch (UnavailableException upgrading) {
             throw new IOException(TOO_OLD + " (" + upgrading.getMessage() + ")", upgrading);
