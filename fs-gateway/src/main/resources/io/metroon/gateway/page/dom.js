@@ -3,6 +3,7 @@ const { h, render } = window.preact;
 export const { useEffect, useRef, useState } = window.preactHooks;
 export { h, render };
 
+/** @type {Record<string, (props: object | null, ...children: unknown[]) => unknown>} */
 export const tags = new Proxy({}, { get: (_, tag) => (props, ...children) => h(tag, props, ...children) });
 
 /** Calls `task` now and then again `millis` after it has finished, while the component is shown and the page is visible. */

@@ -1,6 +1,8 @@
 import { Dialog, h, tags, useEffect, useState } from "./dom.js";
 import { base64, get, home, isSignedIn, request, send } from "./api.js";
 import { bytes, count, date } from "./format.js";
+import { isInSnapshot } from "./paths.js";
+import { Restore } from "./snapshots.js";
 
 const { button, dd, details, dl, dt, footer, form, img, input, li, p, pre, summary, ul } = tags;
 
@@ -114,6 +116,9 @@ function Editor({ stat, onPatch }) {
 export function Entry({ path, name, nodes, onClose, onChange }) {
   const [stat, setStat] = useState(null);
   const [failure, setFailure] = useState("");
+  const [restores, setRestores] = useState(false);
+  const [outcome, setOutcome] = useState("");
+  const isLive = !isInSnapshot(path);
   const attempt = async (action) => {
     setFailure("");
     try {
@@ -150,24 +155,29 @@ export function Entry({ path, name, nodes, onClose, onChange }) {
     ["modified", date(stat.mtime)],
     ["inode", `${stat.inode}, version ${stat.version} of ${date(stat.ctime)}`],
     ...Object.entries(stat.xattrs ?? {}).map(([key, value]) => [key, xattrText(value)]),
-    ["locks", h(Lines, { load: () => locks(path) })],
-    ["last changes", h(Lines, { load: () => lastChanges(path, nodes), version: `${stat.version} ${nodes.length}` })],
+    ...(isLive ? [["locks", h(Lines, { load: () => locks(path) })]] : []),
+    ...(isLive ? [["last changes", h(Lines, { load: () => lastChanges(path, nodes), version: `${stat.version} ${nodes.length}` })]] : []),
   ];
+  if (restores) {
+    return h(Restore, { from: path, onDone: setOutcome, onClose: () => setRestores(false) });
+  }
   return h(
     Dialog,
     { title: name, onClose },
     stat !== null && stat.type === "file" && !stat.special && h(Preview, { path, name, stat }),
     stat !== null && dl({ class: "attributes" }, rows().flatMap(([key, value]) => [dt({ key: `${key}:` }, key), dd({ key }, value)])),
-    stat !== null && h(Editor, { stat, onPatch: patch }),
-    form(
-      { onSubmit: move, role: "group" },
-      input({ name: "to", "aria-label": "New name or path", defaultValue: name, required: true }),
-      button({ type: "submit" }, "Move"),
-    ),
+    isLive && stat !== null && h(Editor, { stat, onPatch: patch }),
+    isLive &&
+      form(
+        { onSubmit: move, role: "group" },
+        input({ name: "to", "aria-label": "New name or path", defaultValue: name, required: true }),
+        button({ type: "submit" }, "Move"),
+      ),
+    outcome !== "" && p({ role: "status", class: "name" }, outcome),
     p({ role: "alert", class: "failure" }, failure),
     footer(
       null,
-      button({ class: "secondary", onClick: erase, disabled: stat === null }, "Delete"),
+      button({ class: "secondary", onClick: isLive ? erase : () => setRestores(true), disabled: stat === null }, isLive ? "Delete" : "Restore"),
       stat?.type === "file" && button({ class: "secondary", onClick: () => attempt(() => download(path, name)) }, "Download"),
       button({ onClick: onClose }, "Close"),
     ),

@@ -2,8 +2,9 @@ import { Dialog, h, tags, useEffect, useRef, useState } from "./dom.js";
 import { get, nameInUrl, nameOf, send, upload } from "./api.js";
 import { Entry } from "./entry.js";
 import { bytes, count, date } from "./format.js";
+import { Trail, inUrl, isInSnapshot } from "./paths.js";
 
-const { a, button, div, footer, input, nav, p, progress, section, span } = tags;
+const { a, button, div, footer, input, p, progress, section, span } = tags;
 
 const PAGE_ENTRIES = 1000;
 const ROW_PIXELS = 36;
@@ -65,8 +66,6 @@ async function filesOf(item, above = "") {
     }
   }
 }
-
-const inUrl = (path) => path.split("/").map(encodeURIComponent).join("/");
 
 /** Stores files with their directories, a few at a time. Existing files are kept unless `replaces`. */
 async function store(directory, items, replaces, report) {
@@ -131,20 +130,6 @@ function Upload({ directory, items, onClose }) {
   );
 }
 
-function Trail({ path }) {
-  const names = path.split("/").slice(1);
-  const up = names.map((name, i) => a({ href: hash(`/${names.slice(0, i + 1).join("/")}`) }, decodeName(name)));
-  return nav({ class: "trail", "aria-label": "Path" }, span(null, a({ href: hash("") }, "/"), up.flatMap((link, i) => (i === 0 ? [link] : [" / ", link]))));
-}
-
-function decodeName(name) {
-  try {
-    return decodeURIComponent(name);
-  } catch {
-    return name;
-  }
-}
-
 function Rows({ path, entries, onOpen, onEnd }) {
   const list = useRef(null);
   const [view, setView] = useState({ from: 0, rows: 40 });
@@ -181,8 +166,7 @@ function Rows({ path, entries, onOpen, onEnd }) {
 }
 
 /** The entries of one directory. The path is that of the URL: percent-encoded, without a slash at its end. */
-export function Files({ path: given, cluster }) {
-  const path = given.replace(/\/+$/, "");
+export function Files({ path, cluster }) {
   const [pattern, setPattern] = useState("");
   const [version, setVersion] = useState(0);
   const [open, setOpen] = useState(null);
@@ -227,10 +211,10 @@ export function Files({ path: given, cluster }) {
     },
     div(
       { class: "toolbar" },
-      h(Trail, { path }),
+      h(Trail, { tab: "files", path }),
       input({ type: "search", placeholder: "Find a name here", "aria-label": "Find a name here", value: pattern, onInput: (event) => setPattern(event.target.value) }),
-      button({ class: "secondary", onClick: make }, "New directory"),
-      button({ onClick: () => picker.current.click() }, "Upload"),
+      button({ class: "secondary", onClick: make, disabled: isInSnapshot(path) }, "New directory"),
+      button({ onClick: () => picker.current.click(), disabled: isInSnapshot(path) }, "Upload"),
       input({ ref: picker, type: "file", multiple: true, hidden: true, onChange: chosen }),
     ),
     p({ role: "alert", class: "failure" }, failure || state.failure),

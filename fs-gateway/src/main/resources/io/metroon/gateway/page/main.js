@@ -3,17 +3,38 @@ import { failOver, get, home, isSignedIn, signIn, signOut } from "./api.js";
 import { Cluster } from "./cluster.js";
 import { Consistency } from "./consistency.js";
 import { Files } from "./files.js";
+import { livePath } from "./paths.js";
+import { Quotas } from "./quotas.js";
+import { Search } from "./search.js";
+import { Snapshots } from "./snapshots.js";
+import { Space } from "./space.js";
+import { Trash } from "./trash.js";
 
 const { a, button, div, header, img, input, label, li, main, nav, p, strong, ul } = tags;
 
-const TABS = { cluster: "Cluster", files: "Files", consistency: "Consistency" };
+/** `at` is what a tab of a directory makes of the path of another. */
+const TABS = {
+  cluster: { title: "Cluster", page: Cluster },
+  files: { title: "Files", page: Files, at: (path) => path },
+  search: { title: "Search", page: Search, at: (path) => path },
+  space: { title: "Space", page: Space, at: livePath },
+  snapshots: { title: "Snapshots", page: Snapshots, at: livePath },
+  quotas: { title: "Quotas", page: Quotas },
+  trash: { title: "Trash", page: Trash },
+  consistency: { title: "Consistency", page: Consistency },
+};
 const REFRESH_MILLIS = 1000;
 const EVENTS_MAX = 200;
 
 const route = () => {
   const [, tab, path = ""] = /^#\/([a-z]*)(.*)$/.exec(location.hash) ?? [];
-  return { tab: tab in TABS ? tab : "cluster", path };
+  // Without "..", "?" and "#", a link can't turn the requests for its path to another route.
+  const plain = new URL(`${location.origin}/${path.replace(/^\/+/, "")}`).pathname.replace(/\/+$/, "");
+  return { tab: Object.hasOwn(TABS, tab) ? tab : "cluster", path: plain };
 };
+
+/** Another tab stays in the directory; the current one leads to the root. */
+const tabLink = (tab, at) => `#/${tab}${tab === at.tab ? "" : (TABS[tab].at?.(at.path) ?? "")}`;
 
 /** What changed between two answers of /v1/cluster, a sentence each. */
 function changes(before, now) {
@@ -99,7 +120,7 @@ function App() {
     }
   }, REFRESH_MILLIS);
 
-  const page = { cluster: Cluster, files: Files, consistency: Consistency }[at.tab];
+  const { title, page } = TABS[at.tab];
   return div(
     { class: "container" },
     header(
@@ -109,8 +130,8 @@ function App() {
         ul(null, li({ class: "brand" }, img({ src: "/ui/icon.svg", alt: "" }), strong(null, "Metroon"))),
         ul(
           null,
-          Object.entries(TABS).map(([tab, title]) =>
-            li(null, a({ href: `#/${tab}`, "aria-current": tab === at.tab ? "page" : undefined }, title)),
+          Object.entries(TABS).map(([tab, { title }]) =>
+            li(null, a({ href: tabLink(tab, at), "aria-current": tab === at.tab ? "page" : undefined }, title)),
           ),
           isSignedIn() && li(null, button({ class: "secondary small", onClick: signOut }, "Sign out")),
         ),
@@ -119,7 +140,7 @@ function App() {
       home !== location.origin && state.failure === "" && p(null, `${location.origin} stopped answering. This page uses ${home} now.`),
     ),
     asksForUser && h(SignIn, { onClose: () => setAsksForUser(false) }),
-    main(null, h("h1", { class: "unseen" }, TABS[at.tab]), !asksForUser && h(page, { ...state, path: at.path })),
+    main(null, h("h1", { class: "unseen" }, title), !asksForUser && h(page, { ...state, key: at.path, path: at.path })),
   );
 }
 

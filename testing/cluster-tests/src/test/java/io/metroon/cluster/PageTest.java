@@ -21,6 +21,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PageTest {
     private static final int OPEN_SECONDS = Integer.getInteger("page.seconds", 5);
+    private static final String ROOT_PASSWORD = "the password of root";
 
     private static TestCluster cluster;
     private static Program browser;
@@ -78,6 +79,12 @@ class PageTest {
     @Test
     @Order(3)
     void withUsers_thePageAsksToSignIn_alsoOnAPhoneInTheDark() throws Exception {
-        run("sign-in.mjs", 1, "the password of root");
+        run("sign-in.mjs", 1, ROOT_PASSWORD);
+    }
+
+    @Test
+    @Order(4)
+    void anAdministrator_findsTheSpace_setsQuotas_searches_andRestores() throws Exception {
+        run("space.mjs", 1, ROOT_PASSWORD);
     }
 }
