@@ -2440,13 +2440,13 @@ components:
         conditions · `patch`: path, follow, attributes, conditions · `delete`: path, recursive, conditions · `rename`:
         from, to, mode, fromVersion, toVersion · `stat`: path, follow · `list`: path, limit, cursor, glob · `read`:
         path, offset, length · `ranges`: path, offset · `writeAt`: path, offset or append, content, attributes, conditions ·
-        `punch`: path, offset, length · `link`: from, to · `acquire`: label · `renew`, `end`: lease · `open`: lease, handle,
+        `punch`: path, offset, length · `link`, `copy` (one entry, to a free name): from, to · `acquire`: label · `renew`, `end`: lease · `open`: lease, handle,
         path, access, create, exclusive, truncate · `close`: lease, handle · `lock`, `conflict`: lease, handle, type, owner,
         flock, start, end, pid. Each may have a `key`, and each path an anchor; members of other operations are refused.
       properties:
         op:
           type: string
-          enum: [create, write, writeAt, punch, patch, delete, rename, link, stat, list, read, ranges, acquire, renew, end, open, close, lock, conflict]
+          enum: [create, write, writeAt, punch, patch, delete, rename, link, copy, stat, list, read, ranges, acquire, renew, end, open, close, lock, conflict]
         key: {type: string, description: Idempotency key of this operation}
         path: {type: string}
         pathBytes: {$ref: "#/components/schemas/EncodedOctets"}

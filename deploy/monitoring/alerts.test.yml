@@ -108,3 +108,13 @@ tests:
           - {labels: '{alertname="MetroonArchiveLags", job="metroon"}', value: 1}
           - {labels: '{alertname="MetroonArchiveGap", job="metroon"}', value: 1}
           - {labels: '{alertname="MetroonDrillOverdue", job="metroon"}', value: 1}
+
+  - name: a quota fills up
+    interval: 1m
+    input_series:
+      - {series: 'metroon_quota_fullest_ratio{job="metroon", instance="a"}', values: '0.5x10 0.95x20'}
+    promql_expr_test:
+      - {eval_time: 10m, expr: 'ALERTS', exp_samples: []}
+      - eval_time: 30m
+        expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        exp_samples: [{labels: '{alertname="MetroonQuotaNearlyFull"}', value: 1}]

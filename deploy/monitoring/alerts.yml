@@ -145,3 +145,11 @@ groups:
         annotations:
           summary: 'One change in a hundred takes more than {{ $value | humanizeDuration }} at {{ $labels.instance }}'
           runbook: docs/operations/runbooks.md#requests-fail-or-are-slow
+
+      - alert: MetroonQuotaNearlyFull
+        expr: max by (job) (metroon_quota_fullest_ratio) > 0.9
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: 'A quota of {{ $labels.job }} is {{ $value | humanizePercentage }} full; metroon quota list shows which'
+          runbook: docs/operations/runbooks.md#a-quota-is-nearly-full

@@ -1,6 +1,7 @@
 package io.metroon.cli;
 
 import io.metroon.cli.account.GroupVerb;
+import io.metroon.cli.account.QuotaVerb;
 import io.metroon.cli.account.TokenVerb;
 import io.metroon.cli.account.UserVerb;
 import io.metroon.cli.bench.Bench;
@@ -116,6 +117,7 @@ final class Metroon implements Runnable {
         commands.put("snapshot", SnapshotVerb.class);
         commands.put("undelete", TrashVerb.Undelete.class);
         commands.put("trash", TrashVerb.class);
+        commands.put("quota", QuotaVerb.class);
         commands.put("user", UserVerb.class);
         commands.put("group", GroupVerb.class);
         commands.put("token", TokenVerb.class);

@@ -7,6 +7,7 @@ import io.metroon.client.Octets;
 import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
 import io.metroon.client.Precondition;
+import io.metroon.client.Quota;
 import io.metroon.client.RenameMode;
 import io.metroon.client.Stat;
 import io.metroon.client.Usage;
@@ -17,6 +18,7 @@ import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.Operations;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -216,15 +218,40 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
                         })));
     }
 
+    /** For bytes and for entries, the disk or the quota at or above the node that leaves the least. */
     @Override
-    public Space space() {
+    public Space space(long node) {
         Usage usage = remote.call(remote.client::usage);
-        long freeEntries = usage.freeBytes() / ENTRY_BYTES;
+        Room bytes = new Room(usage.bytes(), usage.freeBytes());
+        Room entries = new Room(usage.entries(), usage.freeBytes() / ENTRY_BYTES);
+        for (Quota.Standing above : quotas(cache.node(node))) {
+            bytes = bytes.within(above.bytes(), above.quota().bytes());
+            entries = entries.within(above.entries(), above.quota().entries());
+        }
         return new Space(
-                usage.bytes() + usage.freeBytes(),
-                usage.freeBytes(),
-                usage.entries() + freeEntries,
-                freeEntries,
-                NAME_BYTES_MAX);
+                bytes.used + bytes.free, bytes.free, entries.used + entries.free, entries.free, NAME_BYTES_MAX);
+    }
+
+    private List<Quota.Standing> quotas(Node node) {
+        try {
+            return remote.at(
+                    node,
+                    path -> remote.client
+                            .quotas()
+                            .limiting(node.stat.type() == EntryType.DIRECTORY ? path : path.parent()));
+        } catch (ErrnoException failed) {
+            if (failed.errno() == Errno.EIO || failed.errno() == Errno.EINTR) {
+                throw failed;
+            }
+            // A snapshot, a directory that is gone or closed to the user: statfs works for these too.
+            return List.of();
+        }
+    }
+
+    private record Room(long used, long free) {
+        Room within(long counted, OptionalLong limit) {
+            long left = Math.max(0, limit.orElse(Long.MAX_VALUE) - counted);
+            return left < free ? new Room(counted, left) : this;
+        }
     }
 }

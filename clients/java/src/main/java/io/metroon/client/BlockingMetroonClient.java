@@ -19,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
-import io.metroon.client.Quotas;
 
 /**
  * A {@link MetroonClient} with blocking methods, which return the result or throw a {@link MetroonException}.
@@ -273,6 +272,16 @@ public final class BlockingMetroonClient implements AutoCloseable {
     /** The same, but directories that the user may not list are told to {@code denied}, and left out. */
     public Stream<Stat> find(MetroonPath path, Search search, Consumer<MetroonPath> denied) {
         return stream(new Matches(operations, path, search, denied));
+    }
+
+    /** Same as {@link #find(MetroonPath, Search)}. */
+    public Stream<Stat> find(String path, Search search) {
+        return find(MetroonPath.of(path), search);
+    }
+
+    /** Same as {@link #find(MetroonPath, Search, Consumer)}. */
+    public Stream<Stat> find(String path, Search search, Consumer<MetroonPath> denied) {
+        return find(MetroonPath.of(path), search, denied);
     }
 
     /** Same as {@link #find(MetroonPath, String)}. */

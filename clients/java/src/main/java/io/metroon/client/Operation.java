@@ -11,6 +11,7 @@ public sealed interface Operation
                 Operation.Rename,
                 Operation.GetStat,
                 Operation.Link,
+                Operation.Copy,
                 Operation.Write,
                 Operation.PunchHole,
                 Operation.Read,
@@ -55,6 +56,11 @@ public sealed interface Operation
 
         /** Handles a {@link Link}. */
         default R link(Link operation) {
+            return other(operation);
+        }
+
+        /** Handles a {@link Copy}. */
+        default R copy(Copy operation) {
             return other(operation);
         }
 
@@ -325,6 +331,19 @@ public sealed interface Operation
         @Override
         public <R> R dispatch(Handler<R> handler) {
             return handler.link(this);
+        }
+    }
+
+    /**
+     * Copies one entry with its attributes to a free name, on the servers: a directory without its entries, a symlink as a symlink.
+     *
+     * @param path the entry
+     * @param to the copy
+     */
+    record Copy(MetroonPath path, MetroonPath to) implements Operation {
+        @Override
+        public <R> R dispatch(Handler<R> handler) {
+            return handler.copy(this);
         }
     }
 

@@ -53,6 +53,8 @@ final class OperationProtobuf implements Operation.Handler<OperationMessage.Buil
     private static @Nullable Anchor toAnchor(Operation operation) {
         if (operation instanceof Operation.Link link) {
             return link.to().anchor();
+        } else if (operation instanceof Operation.Copy copy) {
+            return copy.to().anchor();
         }
         return operation instanceof Operation.Rename rename ? rename.to().anchor() : null;
     }
@@ -149,6 +151,12 @@ final class OperationProtobuf implements Operation.Handler<OperationMessage.Buil
     public OperationMessage.Builder link(Operation.Link link) {
         return OperationMessage.newBuilder()
                 .setLink(LinkMessage.newBuilder().setFrom(bytes(link.path())).setTo(bytes(link.to())));
+    }
+
+    @Override
+    public OperationMessage.Builder copy(Operation.Copy copy) {
+        return OperationMessage.newBuilder()
+                .setCopy(LinkMessage.newBuilder().setFrom(bytes(copy.path())).setTo(bytes(copy.to())));
     }
 
     @Override

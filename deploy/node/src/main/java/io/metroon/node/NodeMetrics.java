@@ -29,6 +29,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -162,8 +163,18 @@ final class NodeMetrics implements Observer {
         }
     }
 
-    /** Adds gauges for what is kept of the past. */
+    /** Adds gauges for the quotas, and for what is kept of the past. */
     void watch(Namespace namespace) {
+        gauge(
+                "metroon.quota.fullest.ratio",
+                "how much of the fullest quota is used; 1 if it is used up",
+                namespace::quotas,
+                all -> Math.max(0, all.getMax()));
+        gauge(
+                "metroon.quotas",
+                "quotas of directories, users and groups",
+                namespace::quotas,
+                DoubleSummaryStatistics::getCount);
         Supplier<Retained> kept = namespace::retained;
         gauge("metroon.retained.snapshots", "snapshots of directories", kept, Retained::snapshots);
         gauge(

@@ -264,6 +264,8 @@ public final class HeapSize {
             return names(delete.path());
         } else if (operation instanceof Command.Rename rename) {
             return names(rename.from()) + names(rename.to());
+        } else if (operation instanceof Command.Copy copy) {
+            return names(copy.from()) + names(copy.to());
         } else if (operation instanceof Command.Link link) {
             return names(link.from()) + names(link.to());
         } else if (operation instanceof Command.Write write) {

@@ -65,6 +65,7 @@ final class FindRoute {
         });
     }
 
+    @SuppressWarnings("NullAway") // it doesn't see "byte @Nullable []" in the class files of another module
     private static Search search(QueryParameters parameters) {
         String types = parameters.text("type");
         String after = parameters.text("modifiedAfter");

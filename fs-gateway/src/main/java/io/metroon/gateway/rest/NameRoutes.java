@@ -53,6 +53,11 @@ final class NameRoutes {
         return new Command.Link(members.path("from", "fromAnchor"), members.path("to", "toAnchor"));
     }
 
+    /** For batches. */
+    static Command.Copy copy(StrictJsonObject members) {
+        return new Command.Copy(members.path("from", "fromAnchor"), false, members.path("to", "toAnchor"), false);
+    }
+
     static Command.Rename rename(StrictJsonObject members) {
         return new Command.Rename(
                 members.path("from", "fromAnchor"),

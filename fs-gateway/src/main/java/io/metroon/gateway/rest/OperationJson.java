@@ -59,6 +59,7 @@ final class OperationJson {
             onPath("ranges", OperationJson::ranges, "offset"),
             kind("rename", NameRoutes::rename, NameRoutes.RENAME_MEMBERS),
             kind("link", NameRoutes::link, NameRoutes.LINK_MEMBERS),
+            kind("copy", NameRoutes::copy, NameRoutes.LINK_MEMBERS),
             kind("acquire", LeaseRoutes::acquire, Set.of("label")),
             kind(
                     "renew",

@@ -125,6 +125,12 @@ final class OperationProtobuf {
                 new Command.Link(
                         paths.first(known(message.getLink(), index).getFrom()),
                         paths.second(message.getLink().getTo()));
+            case COPY ->
+                new Command.Copy(
+                        paths.first(known(message.getCopy(), index).getFrom()),
+                        false,
+                        paths.second(message.getCopy().getTo()),
+                        false);
             case STAT ->
                 new Query.GetStat(
                         paths.first(known(message.getStat(), index).getPath()),

@@ -114,6 +114,26 @@ class PosixMountTest {
     }
 
     @Test
+    void aQuota_showsInDf_andRefusesWhatExceedsIt() throws Exception {
+        cluster.run("quota", "set", "/shared/" + shared("limited"), "--files", "2", "--bytes", "1M");
+
+        String said = mounts.sh("""
+                cd first/limited
+                export LC_ALL=C
+                head -c 262144 /dev/zero >a
+                df --output=size,used,itotal,iused . a | tail -n 2
+                ! dd if=/dev/zero of=b bs=1M count=1 conv=fsync 2>&1
+                ! touch c 2>&1
+                rm a b
+                """);
+
+        assertThat(said)
+                .containsPattern("(?m)^( *1024 +256 +2 +1\n){2}")
+                .containsPattern("'b': Disk quota exceeded")
+                .contains("'c': Disk quota exceeded");
+    }
+
+    @Test
     void gitCompilersAndRsync_workWhileLeadersAreKilled() throws Exception {
         Program.require("git", "rsync", "make", "gcc", "javac", "setfacl", "setfattr");
         Path local = mounts.directory("local-programs");

@@ -24,7 +24,7 @@ import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
 /**
- * Copies entries and everything below them, many files at a time. A directory that exists is kept, and gets the entries
+ * Copies entries and everything below them, the files in batches. A directory that exists is kept, and gets the entries
  * in addition. The times of new directories are set last, because new entries change them. For use by one thread.
  */
 final class CopyRun implements AutoCloseable {
@@ -38,7 +38,8 @@ final class CopyRun implements AutoCloseable {
     private final Progress progress;
     private final Consumer<RefusedException> refused;
     private final ExecutorService threads = Executors.newFixedThreadPool(FILES_AT_ONCE);
-    private final List<Runnable> files = new ArrayList<>();
+    private final boolean batches;
+    private final List<Operation.Copy> files = new ArrayList<>();
     private final List<Operation> last = new ArrayList<>();
 
     /** A directory whose entries are being copied. */
@@ -55,6 +56,7 @@ final class CopyRun implements AutoCloseable {
         this.replacing = replacing;
         this.progress = progress;
         this.refused = refused;
+        batches = client.blocking().searches();
     }
 
     /** Copies an entry; a symlink as a symlink. */
@@ -81,10 +83,7 @@ final class CopyRun implements AutoCloseable {
             last.add(
                     Operation.Create.special(to, source.type(), source.device()).with(all));
         } else {
-            files.add(() -> {
-                boolean unused = orReport(() -> client.blocking().copy(source.path(), to, replacing));
-                progress.advance(1);
-            });
+            files.add(new Operation.Copy(source.path(), to));
         }
     }
 
@@ -156,8 +155,8 @@ final class CopyRun implements AutoCloseable {
 
     /** Copies the files that wait, then does what must come after them. */
     private void settle() {
-        CompletableFuture<?>[] copies = files.stream()
-                .map(file -> CompletableFuture.runAsync(file, threads))
+        CompletableFuture<?>[] copies = leftByBatch().stream()
+                .map(file -> CompletableFuture.runAsync(() -> copyAlone(file), threads))
                 .toArray(CompletableFuture<?>[]::new);
         files.clear();
         try {
@@ -174,6 +173,29 @@ final class CopyRun implements AutoCloseable {
             }
             last.clear();
         }
+    }
+
+    /** Copies the files in one batch. Returns those that are left: all if the node is of an earlier release, else the ones that it refused. */
+    private List<Operation.Copy> leftByBatch() {
+        if (!batches || files.isEmpty()) {
+            return files;
+        }
+        List<Outcome> outcomes = client.blocking().batch(List.<Operation>copyOf(files));
+        List<Operation.Copy> left = new ArrayList<>();
+        for (int i = 0; i < files.size(); i++) {
+            if (outcomes.get(i) instanceof Outcome.Failed failed && failed.cause() instanceof RefusedException) {
+                left.add(files.get(i));
+            } else {
+                Outcome.Done unused = outcomes.get(i).done();
+                progress.advance(1);
+            }
+        }
+        return left;
+    }
+
+    private void copyAlone(Operation.Copy file) {
+        boolean unused = orReport(() -> client.blocking().copy(file.path(), file.to(), replacing));
+        progress.advance(1);
     }
 
     /** Lets a symlink or a special file replace what was in its way, in one step. Throws any other refusal. */

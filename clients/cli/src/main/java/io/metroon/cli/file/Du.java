@@ -3,13 +3,20 @@ package io.metroon.cli.file;
 import io.metroon.cli.console.ByteSize;
 import io.metroon.cli.console.ClusterOptions;
 import io.metroon.cli.console.Output;
+import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.EntryType;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
+import io.metroon.client.Quota;
+import io.metroon.client.Quotas;
+import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
 import io.metroon.client.TreeWalk;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -51,7 +58,12 @@ public final class Du implements Runnable {
 
         Sum(Stat stat) {
             path = stat.path();
-            add(stat.isDirectory() ? 0 : stat.size(), 1);
+            add(bytesOf(stat), 1);
+        }
+
+        Sum(MetroonPath path, Quota.Standing counted) {
+            this.path = path;
+            add(counted.bytes(), counted.entries() + 1);
         }
 
         void add(long moreBytes, long moreEntries) {
@@ -64,9 +76,40 @@ public final class Du implements Runnable {
     public void run() {
         try (MetroonClient client = at.connect(cluster)) {
             for (MetroonPath path : paths) {
-                addUp(client, client.blocking().stat(path));
+                Stat top = client.blocking().stat(path);
+                Optional<Quota.Standing> sum = top.isDirectory() ? exactSum(client.blocking(), path) : Optional.empty();
+                if (sum.isPresent()) {
+                    show(client.blocking().quotas(), path, sum.get());
+                } else {
+                    addUp(client, top);
+                }
             }
         }
+    }
+
+    private static long bytesOf(Stat stat) {
+        return stat.type() == EntryType.FILE ? stat.size() : 0;
+    }
+
+    /** Snapshots and earlier releases have none. */
+    private static Optional<Quota.Standing> exactSum(BlockingMetroonClient cluster, MetroonPath directory) {
+        try {
+            return Optional.of(cluster.quotas().usage(new Quota.Directory(directory)))
+                    .filter(Quota.Standing::exact);
+        } catch (RefusedException refused) {
+            if (refused.status() == 404 || Set.of("ENODATA", "ESTALE").contains(refused.code())) {
+                return Optional.empty();
+            }
+            throw refused;
+        }
+    }
+
+    private void show(Quotas sums, MetroonPath directory, Quota.Standing sum) {
+        if (!summary && sum.directories() > 1) {
+            sums.subdirectories(directory)
+                    .forEach(below -> show(sums, ((Quota.Directory) below.subject()).path(), below));
+        }
+        show(new Sum(directory, sum));
     }
 
     private void addUp(MetroonClient client, Stat top) {
@@ -80,7 +123,7 @@ public final class Du implements Runnable {
                 if (stat.isDirectory()) {
                     open.push(new Sum(stat));
                 } else {
-                    open.element().add(stat.size(), 1);
+                    open.element().add(bytesOf(stat), 1);
                 }
             }
         }

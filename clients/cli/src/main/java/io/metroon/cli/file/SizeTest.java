@@ -1,6 +1,7 @@
 package io.metroon.cli.file;
 
 import io.metroon.cli.console.ByteSize;
+import io.metroon.client.Search;
 import picocli.CommandLine.ITypeConverter;
 
 /**
@@ -12,6 +13,13 @@ import picocli.CommandLine.ITypeConverter;
 record SizeTest(int sign, long bytes) {
     boolean matches(long size) {
         return Integer.signum(Long.compare(size, bytes)) == sign;
+    }
+
+    /** A search that leaves out most of what doesn't match. */
+    Search narrow(Search search) {
+        long bound = Math.min(bytes, (1L << 53) - 1);
+        Search atLeast = sign < 0 ? search : search.minSize(bound);
+        return sign > 0 ? atLeast : atLeast.maxSize(bound);
     }
 
     static SizeTest parse(String text) {

@@ -115,7 +115,7 @@ record Dispatcher(Operations operations, Handshake agreed) {
                                 new Replies.Dirents(room(in, in.getInt()), header.opcode() == Opcode.READDIRPLUS));
             case GETXATTR -> sized(in, operations.xattrs().get(node, name(in, 8)));
             case LISTXATTR -> sized(in, operations.xattrs().names(caller, node));
-            case STATFS -> Replies.space(Replies.begin(in), operations.space());
+            case STATFS -> Replies.space(Replies.begin(in), operations.space(node));
             default -> {
                 execute(header, in);
                 Replies.begin(in);

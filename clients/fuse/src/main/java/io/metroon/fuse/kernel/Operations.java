@@ -128,7 +128,7 @@ public interface Operations {
     /** The flags are those of renameat2(2). */
     void rename(long directory, byte[] name, long toDirectory, byte[] toName, int flags);
 
-    Space space();
+    Space space(long node);
 
     Files files();
 

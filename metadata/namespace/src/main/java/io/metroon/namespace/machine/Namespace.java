@@ -58,6 +58,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.DoubleSummaryStatistics;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -341,6 +342,11 @@ public final class Namespace implements AutoCloseable {
                 trash.usage().entries(),
                 trash.usage().bytes(),
                 reads.pins());
+    }
+
+    /** How full the quotas are, as {@link Standings#fullness} tells. Reads a few rows for each. */
+    public DoubleSummaryStatistics quotas() {
+        return Standings.fullness(state.view());
     }
 
     /** The usage of the current state, with the trash. */

@@ -24,7 +24,8 @@ import java.util.Map;
 
 /** Sets quotas, and holds large restores to them. Apply thread only. */
 public record QuotaHandler(Tree tree, SumKeeper sums) {
-    private static final int QUOTAS_MAX = 100_000;
+    /** The metrics read all of them. */
+    private static final int QUOTAS_MAX = 10_000;
 
     public Reply handle(Command.SetQuota set) {
         Quota quota = set.quota();

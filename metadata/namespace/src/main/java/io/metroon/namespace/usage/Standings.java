@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Deque;
+import java.util.DoubleSummaryStatistics;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
@@ -45,6 +46,16 @@ public record Standings(TreeView tree) {
     /** Whether housekeeping has entries of an earlier release left to count. */
     public static boolean isCounting(View view) {
         return view.contains(new UsageKey.Counting());
+    }
+
+    /** How full each quota is, by its tighter limit: 1 if it is used up. Without those of deleted directories. */
+    public static DoubleSummaryStatistics fullness(View view) {
+        return view.scan(Table.USAGE.tagged(UsageKey.QUOTA), 1).stream()
+                .map(row -> UsageKey.ofSum(row.key(), 1))
+                .filter(key -> !(key instanceof UsageKey.OfDirectory of)
+                        || new TreeView(view).isAttached(of.directory(), TreeView.ROOT))
+                .mapToDouble(key -> Sum.of(view, key).fullness())
+                .summaryStatistics();
     }
 
     /** Whether the sums agree with what readers see. */

@@ -47,6 +47,13 @@ record Sum(long parent, Usage usage, Quota quota, Usage reserved, long reservedA
         return !quota.equals(Quota.NONE);
     }
 
+    /** A limit of 0 is meant to be full, and doesn't count. */
+    double fullness() {
+        return Math.max(
+                quota.entriesMax() > 0 ? (double) usage.entries() / quota.entriesMax() : 0,
+                quota.bytesMax() > 0 ? (double) usage.capped().bytes() / quota.bytesMax() : 0);
+    }
+
     Sum plus(Usage more) {
         return new Sum(parent, usage.plus(more), quota, reserved, reservedAt);
     }

@@ -42,8 +42,10 @@ public final class SumKeeper implements TreeObserver {
 
     private final List<Line> changed = new ArrayList<>();
 
-    /** The payload of {@link UsageKey.Counting}, or empty if there is no such row; null if it wasn't read in this entry. */
-    private @Nullable Optional<byte[]> counted;
+    /** The payload of {@link UsageKey.Counting}, or empty if there is no such row. Read once in each entry. */
+    private Optional<byte[]> counted = Optional.empty();
+
+    private boolean countedIsRead;
 
     /** A sum during one log entry. */
     private static final class Line {
@@ -80,7 +82,7 @@ public final class SumKeeper implements TreeObserver {
             line.growth = Usage.NONE;
         }
         changed.clear();
-        counted = step == Step.SAVEPOINT ? counted : null;
+        countedIsRead &= step == Step.SAVEPOINT;
         if (step == Step.BEGIN || step == Step.RESET) {
             lines.clear();
         }
@@ -165,7 +167,8 @@ public final class SumKeeper implements TreeObserver {
     }
 
     private Optional<byte[]> lastCounted() {
-        if (counted == null) {
+        if (!countedIsRead) {
+            countedIsRead = true;
             counted = Optional.ofNullable(rows.get(new UsageKey.Counting()))
                     .map(value -> RowFormat.payload(value).rest());
         }
@@ -221,7 +224,7 @@ public final class SumKeeper implements TreeObserver {
     /** Begins to count the entries that exist, and counts so many of them. */
     public void beginCounting(int entriesMax) {
         rows.putPayload(new UsageKey.Counting(), new byte[0]);
-        counted = null;
+        countedIsRead = false;
         countSome(entriesMax);
     }
 
@@ -245,7 +248,7 @@ public final class SumKeeper implements TreeObserver {
         } else {
             rows.remove(new UsageKey.Counting());
         }
-        counted = null;
+        countedIsRead = false;
     }
 
     /** The usage below a directory; null unless that is exact. */
