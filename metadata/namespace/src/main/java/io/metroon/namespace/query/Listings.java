@@ -155,7 +155,7 @@ final class Listings {
         Cursor cursor = query.cursor() == null ? null : Cursor.decode(query.cursor());
         NamespaceState state = cursor == null ? newest : pinnedAt(query.path(), cursor);
         // Whoever closes a directory closes it for the later pages too.
-        Principal asker = state == newest || principal.newest() != null
+        Principal asker = state.revision() == newest.revision() || principal.newest() != null
                 ? principal
                 : new Principal(
                         principal.caller(), principal.token(), RevisionReads.tree(newest, limits, Principal.SYSTEM));
