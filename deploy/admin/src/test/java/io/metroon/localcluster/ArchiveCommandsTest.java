@@ -7,6 +7,7 @@ import io.metroon.cli.Main;
 import io.metroon.cli.console.Terminal;
 import io.metroon.client.Attributes;
 import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.EntryType;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
@@ -26,6 +27,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -133,6 +135,11 @@ class ArchiveCommandsTest {
                 "/p/large",
                 Attributes.NONE.owner("ann").group("staff").mode(06750).xattr("user.k", Octets.of("v")));
         fs.createSymlink("/p/link", "nowhere");
+        fs.link("/p/large", "/p/many/second-name");
+        fs.execute(Operation.Create.special(MetroonPath.of("/p/device"), EntryType.CHARACTER_DEVICE, 259));
+        fs.putContent("/p/patched", large);
+        fs.execute(new Operation.Write(MetroonPath.of("/p/patched"), 1_000, ByteBuffer.wrap(large, 0, 10)));
+        fs.execute(new Operation.Write(MetroonPath.of("/p/patched"), 6 << 20, ByteBuffer.wrap(large, 0, 100_000)));
         fs.createFile("/p/elsewhere", Attributes.NONE.size(1L << 40).layout(Octets.of("blocks")));
         for (String list : List.of("system.acl", "system.acl.default")) {
             fs.setXattr("/p/many", list, "user::rwx\nuser:ann:r-x\ngroup::r-x\nmask::r-x\nother::---");
@@ -145,6 +152,9 @@ class ArchiveCommandsTest {
                                 stat.path().encoded().substring(top.length()),
                                 stat.type(),
                                 stat.size(),
+                                stat.holeBytes(),
+                                stat.nlink(),
+                                stat.device(),
                                 stat.mode(),
                                 stat.owner(),
                                 stat.group(),

@@ -5,6 +5,7 @@ import io.metroon.namespace.codec.CommandCodec;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.model.Chunk;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A log entry as the namespace applied it.
@@ -32,11 +33,18 @@ record ArchivedEntry(long revision, long stampMillis, long digest, boolean execu
         return executed ? chunks(CommandCodec.decode(command).command()) : List.of();
     }
 
-    private static List<Chunk> chunks(Command command) {
+    static List<Chunk> chunks(Command command) {
         if (command instanceof Command.PutChunks put) {
             return put.chunks();
         } else if (command instanceof Command.StageChunks stage) {
             return stage.chunks();
+        } else if (command instanceof Command.Write write && write.data() instanceof Command.Data.Chunks data) {
+            return data.chunks();
+        } else if (command instanceof Command.Batch batch) {
+            return batch.items().stream()
+                    .flatMap(
+                            one -> one.operation() instanceof Command change ? chunks(change).stream() : Stream.empty())
+                    .toList();
         } else if (command instanceof Command.As as) {
             return chunks(as.command());
         } else if (command instanceof Command.Guarded guarded) {

@@ -3,7 +3,11 @@ package io.metroon.namespace.machine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.namespace.Command;
+import io.metroon.namespace.Quota;
+import io.metroon.namespace.Refusal;
+import io.metroon.namespace.Reply;
 import io.metroon.namespace.SnapshotChange;
+import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Usage;
 import io.metroon.namespace.store.MemoryRunFiles;
@@ -22,6 +26,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class FilesModelTest {
     private static final int STEPS = 500;
+    private static final int QUOTA_ENTRIES = 22;
+    private static final int QUOTA_BYTES = 600;
 
     static LongStream seeds() {
         Long one = Long.getLong("namespace.seed");
@@ -68,5 +74,50 @@ class FilesModelTest {
         assertThat(Stream.of(Table.values()).filter(table -> table.replicated() && tester.bytesIn(table) > 0))
                 .isSubsetOf(Table.INODE, Table.PREIMAGE_SUM, Table.COUNTER);
         replica.load(tester.snapshot());
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aQuota_isNeverExceeded_andRefusesOnlyWhatWouldExceedIt(long seed) throws IOException {
+        Random random = new Random(seed);
+        Tester tester = new Tester(ModelFiles.LIMITS);
+        Tester unlimited = new Tester(ModelFiles.LIMITS);
+        ModelFiles model = new ModelFiles(tester);
+        RandomFiles commands = new RandomFiles(random, model);
+        Command limit = Tester.quota("/", QUOTA_ENTRIES, QUOTA_BYTES);
+        model.follow(limit, tester.run(limit));
+        int refused = 0;
+        for (int step = 0; step < STEPS || refused == 0; step++) {
+            Command command = commands.next(tester.stampMillis);
+            Reply reply = tester.run(command);
+            if (reply instanceof Refusal refusal && refusal.code() == ErrorCode.EDQUOT) {
+                refused++;
+                unlimited.load(tester.snapshot());
+                unlimited.stampMillis = tester.stampMillis;
+                unlimited.must(Tester.quota("/", Quota.UNLIMITED, Quota.UNLIMITED), command);
+                // A large restore holds its room until it is written.
+                assertThat(tester.namespace.isRestoring() || !fitsInTheEnd(unlimited))
+                        .as("%s: %s", command, reply)
+                        .isTrue();
+            } else {
+                model.follow(command, reply);
+                assertThat(tester.namespace.isRestoring() || fits(tester))
+                        .as("%s", command)
+                        .isTrue();
+            }
+        }
+        assertThat(fitsInTheEnd(tester)).isTrue();
+    }
+
+    private static boolean fitsInTheEnd(Tester tester) {
+        while (tester.namespace.isRestoring()) {
+            tester.must(new Command.Reclaim(20));
+        }
+        return fits(tester);
+    }
+
+    private static boolean fits(Tester tester) {
+        Usage usage = tester.usage("/").standings().get(0).usage();
+        return usage.entries() <= QUOTA_ENTRIES && usage.bytes() <= QUOTA_BYTES;
     }
 }
