@@ -92,6 +92,12 @@ final class Peers implements Callable<Integer> {
             description = "Operations a second where the rate is fixed. Default: ${DEFAULT-VALUE}.")
     private int perSecond = 200;
 
+    @Option(
+            names = "--depth",
+            paramLabel = "N",
+            description = "Names in the path of a file. Default and least: ${DEFAULT-VALUE}.")
+    private int depth = Rounds.DEPTH_MIN;
+
     @Option(names = "--out", paramLabel = "FILE", description = "File for the report. Default: ${DEFAULT-VALUE}.")
     private Path report = Path.of("metroon-peers.html");
 
@@ -149,7 +155,8 @@ final class Peers implements Callable<Integer> {
                 Duration.ofSeconds(seconds),
                 inFlight,
                 perSecond,
-                Duration.ofSeconds(warmUpSeconds));
+                Duration.ofSeconds(warmUpSeconds),
+                depth);
     }
 
     private void requireKnown() {

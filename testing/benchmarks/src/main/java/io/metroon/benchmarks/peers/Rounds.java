@@ -24,6 +24,8 @@ import java.util.concurrent.TimeUnit;
  * in every other round. So a machine that is busy for a while affects all of them alike.
  */
 final class Rounds {
+    static final int DEPTH_MIN = 3;
+
     private static final int LISTED = 1_000;
     /** Files that can be deleted before a trial; before one that deletes, as many as the warm-up says, and some more. */
     private static final int STOCK = 1_000;
@@ -48,8 +50,16 @@ final class Rounds {
      * @param inFlight operations in flight where the measure doesn't say otherwise
      * @param perSecond operations a second at a fixed rate
      * @param warmUp how long each system gets a mixed load before the first round
+     * @param depth names in the path of a file, at least {@link #DEPTH_MIN}
      */
-    record Settings(Set<Measure> measures, int rounds, Duration each, int inFlight, int perSecond, Duration warmUp) {}
+    record Settings(
+            Set<Measure> measures,
+            int rounds,
+            Duration each,
+            int inFlight,
+            int perSecond,
+            Duration warmUp,
+            int depth) {}
 
     /** A tree with its load. */
     private record Subject(String name, Ensemble ensemble, FileTree tree, Workload workload, LoadGenerator generator) {}
@@ -99,7 +109,12 @@ final class Rounds {
 
     private Subject prepare(Ensemble ensemble, String name, FileTree tree) throws InterruptedException {
         progress.at("first files and warm-up: " + name);
-        Workload workload = new Workload(tree, "/load" + subjects.size(), LISTED);
+        String top = "/load" + subjects.size();
+        for (int depth = DEPTH_MIN; depth < settings.depth; depth++) {
+            tree.createDirectory(top).join();
+            top += "/" + depth;
+        }
+        Workload workload = new Workload(tree, top, LISTED);
         workload.prepare();
         LoadGenerator generator = new LoadGenerator(workload);
         generator.run(Kind.MIX, new Load.InFlight(settings.inFlight), settings.warmUp, Duration.ZERO);

@@ -16,11 +16,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * How long others wait while somebody imports files, deletes a snapshot or a large directory, or restores one. Alone and import take turns, since
+ * How long others wait while somebody searches or imports files, deletes a snapshot or a large directory, or restores one. Alone and import take turns, since
  * the machine may be busy.
  */
 final class Bystanders {
@@ -37,6 +39,7 @@ final class Bystanders {
     /** What somebody else does meanwhile. */
     private enum Neighbour {
         NOBODY,
+        FIND,
         IMPORT,
         SNAPSHOT_DELETE,
         DELETE,
@@ -61,6 +64,7 @@ final class Bystanders {
         generator.run(Kind.MIX, new Load.InFlight(4), warmUp, Duration.ZERO);
         for (int round = 0; round < rounds; round++) {
             measure(Neighbour.NOBODY, generator, each);
+            measureBesideSearches(generator, each);
             Process importer = beginImport(IMPORTS + "/files/" + round);
             try {
                 measure(Neighbour.IMPORT, generator, each);
@@ -83,6 +87,21 @@ final class Bystanders {
         for (Neighbour neighbour : Neighbour.values()) {
             rows.accept(List.of(neighbour.name(), text(neighbour, Kind.STAT), text(neighbour, Kind.CREATE)));
         }
+    }
+
+    private void measureBesideSearches(LoadGenerator generator, Duration each) throws InterruptedException {
+        AtomicBoolean over = new AtomicBoolean();
+        CompletableFuture<?> searches = CompletableFuture.runAsync(() -> {
+            while (!over.get()) {
+                tree.findNothing();
+            }
+        });
+        try {
+            measure(Neighbour.FIND, generator, each);
+        } finally {
+            over.set(true);
+        }
+        searches.join();
     }
 
     private void deleteForGood(String directory) {

@@ -6,6 +6,8 @@ import io.metroon.client.Listing;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Operation;
+import io.metroon.client.Quota;
+import io.metroon.client.Search;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -55,6 +57,21 @@ final class ManyFiles implements FileTree {
     /** Files that {@link #grow} has created. */
     long files() {
         return files;
+    }
+
+    /** Asks for the usage of the whole tree. */
+    void du() {
+        Quota.Standing usage = client.blocking().quotas().usage(new Quota.Directory(MetroonPath.of(top)));
+        if (!usage.exact() || usage.files() < files) {
+            throw new IllegalStateException(files + " files were created, but the usage is " + usage);
+        }
+    }
+
+    /** Searches the whole tree for a name that no file has. */
+    void findNothing() {
+        client.blocking().find(top, Search.ALL.named("*.none")).forEach(found -> {
+            throw new IllegalStateException("found " + found.path());
+        });
     }
 
     /** Files up to this number were created by somebody else. */

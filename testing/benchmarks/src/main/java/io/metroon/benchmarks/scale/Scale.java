@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.DoubleUnaryOperator;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,6 +40,8 @@ import picocli.CommandLine.Spec;
 final class Scale implements Callable<Integer> {
     private static final String WIDE = "/wide";
     private static final int STOCK = 20_000;
+    private static final int DU_SAMPLES = 501;
+    private static final int FIND_SAMPLES = 3;
     /** Files that are created meanwhile when a node is killed: more than are saved at a time. */
     private static final int UNSAVED = 150_000;
     /** Files that are created through HTTP; the others before them faster. */
@@ -144,12 +147,15 @@ final class Scale implements Callable<Integer> {
                 "list, not cached",
                 "rename",
                 "delete",
+                "du ms",
+                "find, entries a second",
                 "clean start s",
                 "after kill -9 s",
                 "heap MB",
                 "disk bytes a file"));
         progress.at("starts of an empty node");
-        row(List.of("0", "", "", "", "", "", "", "", "", cleanStarts(node), "", megabytes(node.heapBytes()), ""));
+        row(List.of(
+                "0", "", "", "", "", "", "", "", "", "", "", cleanStarts(node), "", megabytes(node.heapBytes()), ""));
         ManyFiles tree = new ManyFiles(client, "/files");
         for (long files : sizes) {
             measure(files, node, tree, progress);
@@ -208,6 +214,8 @@ final class Scale implements Callable<Integer> {
         tree.list(ManyFiles.Lists.ANY);
         cells.add(micros(Kind.RENAME, workload, node));
         cells.add(micros(Kind.DELETE, workload, node));
+        cells.add(times(DU_SAMPLES, tree::du, seconds -> seconds * 1e3));
+        cells.add(times(FIND_SAMPLES, tree::findNothing, seconds -> tree.files() / seconds));
         String heap = megabytes(node.heapBytes());
         progress.at("clean starts");
         cells.add(cleanStarts(node));
@@ -215,6 +223,17 @@ final class Scale implements Callable<Integer> {
         progress.at("kill -9 during an import");
         cells.addAll(List.of(startsAfterKill(node, tree), heap, disk));
         row(cells);
+    }
+
+    /** Runs a job several times, and tells a figure of the seconds that it takes. */
+    private static String times(int samples, Runnable job, DoubleUnaryOperator figure) {
+        List<Double> figures = new ArrayList<>();
+        for (int sample = 0; sample < samples; sample++) {
+            long began = System.nanoTime();
+            job.run();
+            figures.add(figure.applyAsDouble((System.nanoTime() - began) / 1e9));
+        }
+        return new Samples(figures).text();
     }
 
     /** The node's processor time for an operation. */
