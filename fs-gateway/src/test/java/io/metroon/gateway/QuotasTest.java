@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Quotas in the terms of each protocol, and the pages of a search. */
 @ExtendWith(VertxExtension.class)
@@ -19,8 +21,8 @@ final class QuotasTest {
     private RunningGateway metroon;
 
     @BeforeEach
-    void start(Vertx vertx) {
-        metroon = new RunningGateway(vertx);
+    void start(Vertx vertx, @TempDir Path chunks) {
+        metroon = new RunningGateway(vertx, new DirectoryContentStore(chunks), 60_000);
         metroon.service.raiseLevel();
         metroon.send("MKCOL", "/dav/p");
         metroon.sendBytes("PUT", "/v1/content/p/a", new byte[100]);
@@ -38,7 +40,7 @@ final class QuotasTest {
         try (RawConnection connection = metroon.connect()) {
             Answer answer = connection
                     .say(
-                            "PUT /v1/content/p/large HTTP/1.1\r\nHost: localhost\r\nContent-Length: 100000000\r\nExpect: 100-continue\r\n\r\n")
+                            "PUT /v1/content/p/large HTTP/1.1\nHost: localhost\nContent-Length: 100000000\nExpect: 100-continue\n\n")
                     .hear();
 
             assertThat(answer.problem()).isEqualTo("507 EDQUOT");

@@ -24,7 +24,6 @@ import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.model.ErrorCode;
-import io.metroon.namespace.model.FilePath;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
@@ -33,7 +32,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * {@code POST /v1/batch}: many operations in one request, each with its own result. If one of them is a change, all are
@@ -238,7 +236,7 @@ final class BatchRoutes {
 
     private static void write(JsonGenerator json, Reply.Result result) throws IOException {
         json.writeStartObject();
-        Refusal refusal = refusal(result.reply());
+        Refusal refusal = ReplyProtobuf.refusal(result.reply());
         if (refusal != null) {
             Problem problem = HttpErrors.of(refusal);
             json.writeNumberField("status", problem.status());
@@ -251,16 +249,6 @@ final class BatchRoutes {
             json.writeBooleanField("replayed", true);
         }
         json.writeEndObject();
-    }
-
-    /** The refusal in a reply, if any. Large content is refused too, as it can only be streamed. */
-    static @Nullable Refusal refusal(Reply reply) {
-        if (reply instanceof Reply.Chunked chunked) {
-            FilePath path = chunked.stat().path();
-            return new Refusal(
-                    ErrorCode.EFBIG, path + ": too large for a batch; GET /v1/content/PATH streams it", path);
-        }
-        return reply instanceof Refusal refusal ? refusal : null;
     }
 
     private static void writeSuccess(JsonGenerator json, Reply reply) throws IOException {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.metroon.gateway.auth.Access;
 import io.metroon.gateway.content.ContentRead;
 import io.metroon.gateway.content.ContentWrite;
+import io.metroon.gateway.content.DataRange;
 import io.metroon.gateway.facade.ContentResponse;
 import io.metroon.gateway.facade.Exchange;
 import io.metroon.gateway.facade.RangeWrite;
@@ -22,15 +23,12 @@ import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.FilePath;
-import io.metroon.namespace.model.Piece;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.streams.ReadStream;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -45,9 +43,6 @@ final class ContentRoutes {
     private static final Set<String> RANGES_PARAMETERS = Set.of("anchor", "offset", "ranges");
     private static final Set<String> PATCH_PARAMETERS = Set.of("anchor", "offset", "append", "hole", "attributes");
     private static final int MESSAGE_CONTENT_MAX = 16 << 20;
-
-    /** Bytes that a file has stored, between holes. */
-    record DataRange(long offset, long length) {}
 
     Resource resource() {
         return Resource.under(Access.USERS, Representation.CONTENT.prefix())
@@ -129,7 +124,7 @@ final class ContentRoutes {
         StatJson.write(json, range.stat());
         json.writeObjectFieldStart("ranges");
         json.writeArrayFieldStart("data");
-        for (DataRange data : dataRanges(range.extent())) {
+        for (DataRange data : DataRange.of(range.extent())) {
             json.writeStartObject();
             json.writeNumberField("offset", data.offset());
             json.writeNumberField("length", data.length());
@@ -138,18 +133,6 @@ final class ContentRoutes {
         json.writeEndArray();
         json.writeNumberField("end", range.extent().end());
         json.writeEndObject();
-    }
-
-    /** Joins the pieces that touch each other. */
-    static List<DataRange> dataRanges(Reply.Extent extent) {
-        List<DataRange> ranges = new ArrayList<>();
-        long end = -1;
-        for (Piece piece : extent.pieces()) {
-            long start = piece.start() == end ? ranges.remove(ranges.size() - 1).offset() : piece.start();
-            end = piece.end();
-            ranges.add(new DataRange(start, end - start));
-        }
-        return ranges;
     }
 
     private Future<Response> put(Exchange call) {

@@ -5,7 +5,6 @@ import static io.metroon.gateway.rest.OperationProtobuf.known;
 
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.wire.HandleMessage;
-import io.metroon.gateway.wire.LeaseMessage;
 import io.metroon.gateway.wire.LockMessage;
 import io.metroon.gateway.wire.OpenMessage;
 import io.metroon.gateway.wire.OperationMessage;
@@ -16,7 +15,6 @@ import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.FilePath;
-import io.metroon.namespace.model.Lease;
 import io.metroon.namespace.model.RangeLock;
 
 /** Parses the operations on leases, handles and advisory locks in protobuf, and writes their results. */
@@ -82,29 +80,5 @@ final class LeaseProtobuf {
                 message.getStart(),
                 message.hasEnd() ? message.getEnd() : Long.MAX_VALUE,
                 message.getPid()));
-    }
-
-    static byte[] bytes(Lease lease) {
-        return LeaseMessage.newBuilder()
-                .setId(lease.id())
-                .setUser(lease.user())
-                .setLabel(lease.label())
-                .setHandles((int) lease.handles())
-                .setRemainingMillis(lease.remainingMillis())
-                .build()
-                .toByteArray();
-    }
-
-    static byte[] bytes(RangeLock lock) {
-        RangeLockMessage.Builder message = RangeLockMessage.newBuilder()
-                .setOwner(lock.owner())
-                .setFlock(lock.flock())
-                .setType(RangeLockMessage.Type.valueOf(lock.type().name()))
-                .setStart(lock.start())
-                .setPid(lock.pid());
-        if (lock.end() != Long.MAX_VALUE) {
-            message.setEnd(lock.end());
-        }
-        return message.build().toByteArray();
     }
 }

@@ -1,12 +1,15 @@
 package io.metroon.gateway.rest;
 
+import io.metroon.gateway.content.DataRange;
 import io.metroon.gateway.facade.HiddenAttributes;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.Problem;
 import io.metroon.gateway.http.ProtobufWriter;
 import io.metroon.gateway.http.Response;
+import io.metroon.gateway.wire.LeaseMessage;
 import io.metroon.gateway.wire.PageMessage;
 import io.metroon.gateway.wire.ProblemMessage;
+import io.metroon.gateway.wire.RangeLockMessage;
 import io.metroon.gateway.wire.RangeMessage;
 import io.metroon.gateway.wire.RangesMessage;
 import io.metroon.gateway.wire.ResultMessage;
@@ -18,8 +21,11 @@ import io.metroon.namespace.EntryFormat;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Lease;
 import io.metroon.namespace.model.Name;
+import io.metroon.namespace.model.RangeLock;
 import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.model.Stat.ContentState;
 import io.vertx.core.buffer.Buffer;
@@ -173,7 +179,7 @@ final class ReplyProtobuf {
     }
 
     private static void result(ProtobufWriter out, Reply.Result result) {
-        Refusal refusal = BatchRoutes.refusal(result.reply());
+        Refusal refusal = refusal(result.reply());
         if (refusal != null) {
             Problem problem = HttpErrors.of(refusal);
             outcome(out, problem.status(), result);
@@ -194,10 +200,10 @@ final class ReplyProtobuf {
             ranges(out, range.extent());
         } else if (result.reply() instanceof Reply.Leases lease) {
             outcome(out, Response.OK, result);
-            out.bytes(ResultMessage.LEASE_FIELD_NUMBER, LeaseProtobuf.bytes(LeaseRoutes.only(lease)));
+            out.bytes(ResultMessage.LEASE_FIELD_NUMBER, message(lease.leases().get(0)));
         } else if (result.reply() instanceof Reply.Conflict conflict && conflict.lock() != null) {
             outcome(out, Response.OK, result);
-            out.bytes(ResultMessage.CONFLICT_FIELD_NUMBER, LeaseProtobuf.bytes(conflict.lock()));
+            out.bytes(ResultMessage.CONFLICT_FIELD_NUMBER, message(conflict.lock()));
         } else {
             outcome(out, Response.NO_CONTENT, result);
         }
@@ -214,7 +220,7 @@ final class ReplyProtobuf {
 
     private static void ranges(ProtobufWriter out, Reply.Extent extent) {
         int start = out.begin(ResultMessage.RANGES_FIELD_NUMBER);
-        for (ContentRoutes.DataRange data : ContentRoutes.dataRanges(extent)) {
+        for (DataRange data : DataRange.of(extent)) {
             int one = out.begin(RangesMessage.DATA_FIELD_NUMBER);
             out.number(RangeMessage.OFFSET_FIELD_NUMBER, data.offset());
             out.number(RangeMessage.LENGTH_FIELD_NUMBER, data.length());
@@ -252,5 +258,39 @@ final class ReplyProtobuf {
         }
         out.string(ProblemMessage.RETRY_FIELD_NUMBER, problem.retry().text());
         out.end(start);
+    }
+
+    /** The refusal in a reply, if any. Large content is refused too, as it can only be streamed. */
+    static @Nullable Refusal refusal(Reply reply) {
+        if (reply instanceof Reply.Chunked chunked) {
+            FilePath path = chunked.stat().path();
+            return new Refusal(
+                    ErrorCode.EFBIG, path + ": too large for a batch; GET /v1/content/PATH streams it", path);
+        }
+        return reply instanceof Refusal refusal ? refusal : null;
+    }
+
+    private static byte[] message(Lease lease) {
+        return LeaseMessage.newBuilder()
+                .setId(lease.id())
+                .setUser(lease.user())
+                .setLabel(lease.label())
+                .setHandles((int) lease.handles())
+                .setRemainingMillis(lease.remainingMillis())
+                .build()
+                .toByteArray();
+    }
+
+    private static byte[] message(RangeLock lock) {
+        RangeLockMessage.Builder message = RangeLockMessage.newBuilder()
+                .setOwner(lock.owner())
+                .setFlock(lock.flock())
+                .setType(RangeLockMessage.Type.valueOf(lock.type().name()))
+                .setStart(lock.start())
+                .setPid(lock.pid());
+        if (lock.end() != Long.MAX_VALUE) {
+            message.setEnd(lock.end());
+        }
+        return message.build().toByteArray();
     }
 }

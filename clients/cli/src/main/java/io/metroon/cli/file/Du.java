@@ -94,10 +94,12 @@ public final class Du implements Runnable {
     /** Snapshots and earlier releases have none. */
     private static Optional<Quota.Standing> exactSum(BlockingMetroonClient cluster, MetroonPath directory) {
         try {
-            return Optional.of(cluster.quotas().usage(new Quota.Directory(directory)))
-                    .filter(Quota.Standing::exact);
+            return cluster.searches()
+                    ? Optional.of(cluster.quotas().usage(new Quota.Directory(directory)))
+                            .filter(Quota.Standing::exact)
+                    : Optional.empty();
         } catch (RefusedException refused) {
-            if (refused.status() == 404 || Set.of("ENODATA", "ESTALE").contains(refused.code())) {
+            if (Set.of("ENODATA", "ESTALE").contains(refused.code())) {
                 return Optional.empty();
             }
             throw refused;

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 class FindTest {
     private final Tester tester = new Tester();
 
+    @SuppressWarnings("NullAway") // it doesn't see "byte @Nullable []" in class files
     private static Search search(
             @Nullable String glob,
             Set<EntryType> types,
