@@ -114,6 +114,14 @@ public record Restores(View view, List<PendingRestore> all, List<PendingRestore>
         return unwritten.isEmpty() ? stored : layered(stored, revision, new HashMap<>());
     }
 
+    @Override
+    public List<View> entriesBefore(View stored) {
+        List<View> states = new ArrayList<>(List.of(stored));
+        Map<Long, View> snapshots = new HashMap<>();
+        unwritten.stream().skip(1).forEach(restore -> states.add(0, layered(stored, restore.began() - 1, snapshots)));
+        return states;
+    }
+
     /** The layers share the view of each snapshot. Otherwise their number would double with each layer. */
     private View layered(View stored, long revision, Map<Long, View> snapshots) {
         View entries = stored;

@@ -2,6 +2,7 @@ package io.metroon.namespace.tree;
 
 import io.metroon.namespace.store.Rows;
 import io.metroon.namespace.store.View;
+import java.util.List;
 
 /**
  * The restores that have taken effect but are not written yet, as the rest of the namespace sees them. They lie over the rows of the tree:
@@ -22,6 +23,11 @@ public interface Overlay {
     /** The rows of entries as readers see them, from the stored ones of a snapshot or of {@link #NOW}. For one query. */
     default View entries(View stored, long revision) {
         return stored;
+    }
+
+    /** The rows of entries as readers saw them before each restore, the newest first. The last are the stored ones. For one query. */
+    default List<View> entriesBefore(View stored) {
+        return List.of(stored);
     }
 
     /** Whether a restore may still write into a directory that commands have reached. */

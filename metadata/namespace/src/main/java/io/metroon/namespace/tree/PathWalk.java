@@ -7,6 +7,7 @@ import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.RefusedException;
+import io.metroon.namespace.store.View;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -108,7 +109,18 @@ public final class PathWalk {
         if (shown != null && shown.inode() == number) {
             return new Found(tree, place.with(shown));
         }
-        // It has no name, or a pending restore takes that away.
+        // It has no name, or a pending restore takes that away. An earlier one may have changed it before.
+        for (View entries :
+                place.name() == null ? List.<View>of() : tree.overlay().entriesBefore(tree.view())) {
+            TreeView earlier = new TreeView(tree.view(), entries);
+            earlier.serve(tree.principal());
+            Dentry last = earlier.find(place.directory()) == null
+                    ? null
+                    : earlier.lookup(place.directory(), Checks.requireName(place));
+            if (last != null && last.inode() == number) {
+                return new Found(earlier, place.with(last));
+            }
+        }
         TreeView stored = new TreeView(tree.view());
         stored.serve(tree.principal());
         return new Found(stored, place);

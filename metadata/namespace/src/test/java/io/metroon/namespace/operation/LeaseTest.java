@@ -16,6 +16,7 @@ import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
+import io.metroon.namespace.machine.ModelFiles;
 import io.metroon.namespace.machine.Tester;
 import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.Attributes;
@@ -24,6 +25,7 @@ import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Lease;
 import io.metroon.namespace.model.RangeLock;
+import io.metroon.namespace.restore.RollbackTest;
 import io.metroon.namespace.store.Table;
 import java.io.IOException;
 import java.time.Duration;
@@ -182,6 +184,35 @@ class LeaseTest {
         tester.must(lock(one, 1, 1));
         assertThat(ask("root", new Query.GetConflict(other, new RangeLock(1, false, RangeLock.Type.SHARED, 1, 9, 0))))
                 .isEqualTo(new Reply.Conflict(new RangeLock(1, false, RangeLock.Type.EXCLUSIVE, 0, 2, 77)));
+    }
+
+    @Test
+    void anOpenFile_keepsTheResultOfOneLargeRollback_whenASecondTakesItsName() {
+        Tester small = new Tester(ModelFiles.LIMITS);
+        small.must(
+                Tester.directory("/d"),
+                Tester.take("/d", "without"),
+                Tester.content("/d/f", "old"),
+                Tester.take("/d", "with"));
+        Anchor.Handle handle = new Anchor.Handle(
+                ((Reply.Leases) small.run(new Command.Lease(new LeaseChange.Acquire("host"))))
+                        .leases()
+                        .get(0)
+                        .id(),
+                1);
+        small.must(open(handle, "/d/f", LeaseChange.Access.READ_WRITE), append(handle));
+        for (int file = 0; file < 100; file++) {
+            small.must(Tester.file("/d/" + file));
+        }
+
+        small.must(RollbackTest.back("/d", "with", "k1"), RollbackTest.back("/d", "without", "k2"));
+
+        assertThat(small.namespace.isRestoring()).isTrue();
+        do {
+            assertThat(small.range(FilePath.ROOT.with(handle))).isEqualTo(Tester.bytes("old"));
+            small.must(new Command.Reclaim(20));
+        } while (small.namespace.isRestoring());
+        assertThat(small.range(FilePath.ROOT.with(handle))).isEqualTo(Tester.bytes("old"));
     }
 
     @Test
