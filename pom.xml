@@ -33,6 +33,7 @@
     <module>clients/java</module>
     <module>clients/files</module>
     <module>clients/fuse</module>
+    <module>clients/nio</module>
     <module>clients/cli</module>
     <module>deploy/certificates</module>
     <module>deploy/node</module>
@@ -354,6 +355,11 @@
       <dependency>
         <groupId>io.metroon</groupId>
         <artifactId>metroon-fuse</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.metroon</groupId>
+        <artifactId>metroon-nio</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -762,7 +768,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- The libraries as users get them. Only with -pl deploy/embedded -am: the command line needs the plain client. -->
+      <!-- The libraries as users get them. Only with -pl of the libraries and -am: the command line needs the plain client. -->
       <id>publish</id>
       <build>
         <plugins>

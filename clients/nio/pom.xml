@@ -1,0 +1,34 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.metroon</groupId>
+    <artifactId>metroon-parent</artifactId>
+    <version>${revision}</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>metroon-nio</artifactId>
+  <name>metroon-nio</name>
+  <dependencies>
+    <dependency>
+      <groupId>io.metroon</groupId>
+      <artifactId>metroon-files</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.metroon</groupId>
+      <artifactId>metroon-embedded</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.lucene</groupId>
+      <artifactId>lucene-core</artifactId>
+      <version>9.12.1</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.metroon</groupId>
+      <artifactId>metroon-testing</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,43 @@
+package io.metroon.nio;
+
+import java.nio.file.attribute.GroupPrincipal;
+import java.nio.file.attribute.UserPrincipal;
+import java.nio.file.attribute.UserPrincipalLookupService;
+import java.util.Objects;
+
+/** Owners and groups are any text in the namespace, so every name is found. */
+final class Principals extends UserPrincipalLookupService {
+    record User(String name) implements UserPrincipal {
+        @Override
+        public String getName() {
+            return name;
+        }
+
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
+    record Group(String name) implements GroupPrincipal {
+        @Override
+        public String getName() {
+            return name;
+        }
+
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
+    @Override
+    public UserPrincipal lookupPrincipalByName(String name) {
+        return new User(Objects.requireNonNull(name));
+    }
+
+    @Override
+    public GroupPrincipal lookupPrincipalByGroupName(String name) {
+        return new Group(Objects.requireNonNull(name));
+    }
+}

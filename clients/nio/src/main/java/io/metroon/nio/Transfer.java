@@ -1,0 +1,172 @@
+package io.metroon.nio;
+
+import io.metroon.client.Attributes;
+import io.metroon.client.EntryType;
+import io.metroon.client.Listing;
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
+import io.metroon.client.Operation;
+import io.metroon.client.Precondition;
+import io.metroon.client.RenameMode;
+import io.metroon.client.Stat;
+import io.metroon.client.Transaction;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.AtomicMoveNotSupportedException;
+import java.nio.file.CopyOption;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** A copy or a move. Within one file system a copy shares the content, and a move is atomic. */
+record Transfer(NioPath from, NioPath to, Set<CopyOption> options) {
+    static Transfer of(Path from, Path to, CopyOption... given) {
+        Set<CopyOption> options = Set.copyOf(List.of(given));
+        for (CopyOption option : options) {
+            if (!(option instanceof StandardCopyOption || option instanceof LinkOption)) {
+                throw new UnsupportedOperationException(option + " is not supported");
+            }
+        }
+        return new Transfer(NioPath.of(from), NioPath.of(to), options);
+    }
+
+    private boolean replaces() {
+        return options.contains(StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    private boolean staysInside() {
+        return from.fileSystem().equals(to.fileSystem());
+    }
+
+    /** Whether the target is the source, also by another name. Then there is nothing to do. */
+    private boolean isOneFile(Stat source) throws IOException {
+        Optional<Stat> target = to.fileSystem().call(to, path -> to.fileSystem().find(path, false));
+        // Two file systems may be one cluster, and replacing the source by itself would lose it. No read or write
+        // changes the atime.
+        return target.isPresent()
+                && target.get().inode() == source.inode()
+                && (staysInside() || target.get().atime().equals(source.atime()))
+                && !NioFileSystem.isInSnapshot(source.path())
+                && !NioFileSystem.isInSnapshot(target.get().path());
+    }
+
+    void copy() throws IOException {
+        if (options.contains(StandardCopyOption.ATOMIC_MOVE)) {
+            throw new UnsupportedOperationException("ATOMIC_MOVE is no option of a copy");
+        }
+        Stat source = from.fileSystem().stat(from, !options.contains(LinkOption.NOFOLLOW_LINKS) && !from.equals(to));
+        if (!isOneFile(source)) {
+            copy(source, options.contains(StandardCopyOption.COPY_ATTRIBUTES));
+        }
+    }
+
+    private void copy(Stat source, boolean withAttributes) throws IOException {
+        NioFileSystem target = to.fileSystem();
+        if (staysInside() || source.type() != EntryType.FILE) {
+            target.call(to, path -> {
+                target.files().flush(source.inode());
+                Transaction together = target.cluster().transaction();
+                if (replaces() && target.find(path, false).isPresent()) {
+                    target.keepReaders(path, false);
+                    together.add(new Operation.Delete(path, false, Precondition.NONE));
+                }
+                return together.add(creation(source, path)).commit();
+            });
+        } else {
+            try (InputStream content = Files.newInputStream(from)) {
+                Files.copy(
+                        content,
+                        to,
+                        options.stream()
+                                .filter(StandardCopyOption.REPLACE_EXISTING::equals)
+                                .toArray(CopyOption[]::new));
+            }
+        }
+        Attributes attributes = source.isSymlink()
+                ? Attributes.NONE
+                : Attributes.NONE.mode(source.mode() & NioAttributes.PERMISSION_BITS);
+        if (withAttributes) {
+            for (Map.Entry<String, Octets> xattr : source.xattrs().entrySet()) {
+                attributes = xattr.getKey().startsWith("user.")
+                        ? attributes.xattr(xattr.getKey(), xattr.getValue())
+                        : attributes;
+            }
+            target.change(to, false, attributes.mtime(source.mtime()).atime(source.atime()));
+        } else if (!source.isSymlink()) {
+            target.change(to, false, attributes.mtime(Attributes.NOW).atime(Attributes.NOW));
+        }
+    }
+
+    private static Operation creation(Stat like, MetroonPath path) {
+        if (like.type() == EntryType.FILE) {
+            return new Operation.Copy(like.path(), path);
+        } else if (like.target() != null) {
+            return Operation.Create.symlink(path, like.target());
+        }
+        return like.isDirectory()
+                ? Operation.Create.directory(path)
+                : Operation.Create.special(path, like.type(), like.device());
+    }
+
+    void move() throws IOException {
+        boolean atomic = options.contains(StandardCopyOption.ATOMIC_MOVE);
+        if (options.contains(StandardCopyOption.COPY_ATTRIBUTES)) {
+            throw new UnsupportedOperationException("COPY_ATTRIBUTES is no option of a move");
+        }
+        if (atomic && !staysInside()) {
+            throw new AtomicMoveNotSupportedException(from.toString(), to.toString(), "they are in two file systems");
+        }
+        Stat source = from.fileSystem().stat(from, false);
+        if (staysInside()) {
+            rename(source, atomic);
+        } else if (!isOneFile(source)) {
+            if (source.isDirectory()
+                    && from.fileSystem()
+                            .call(
+                                    from,
+                                    path -> from.fileSystem()
+                                            .cluster()
+                                            .entries(path, Listing.FIRST.withLimit(1))
+                                            .findAny())
+                            .isPresent()) {
+                throw new DirectoryNotEmptyException(from.toString());
+            }
+            copy(source, true);
+            Files.delete(from);
+        }
+    }
+
+    private void rename(Stat source, boolean atomic) throws IOException {
+        NioFileSystem fileSystem = to.fileSystem();
+        RenameMode mode = atomic || replaces() ? RenameMode.REPLACE : RenameMode.NOREPLACE;
+        try {
+            fileSystem.call(to, path -> {
+                fileSystem.keepReaders(source.path(), true);
+                fileSystem.keepReaders(path, false);
+                return fileSystem.cluster().rename(source.path(), path, mode);
+            });
+        } catch (FileSystemException failure) {
+            String code = Failures.code(failure.getCause());
+            if (!atomic && replaces() && (code.equals("EISDIR") || code.equals("ENOTDIR"))) {
+                // Unlike rename(2), Java lets a file and an empty directory replace each other.
+                fileSystem.call(
+                        to,
+                        path -> fileSystem
+                                .cluster()
+                                .transaction()
+                                .add(new Operation.Delete(path, false, Precondition.NONE))
+                                .add(new Operation.Rename(source.path(), path, RenameMode.NOREPLACE))
+                                .commit());
+            } else if (!code.equals("EEXIST") || !isOneFile(source)) {
+                throw failure;
+            }
+        }
+    }
+}

@@ -1,0 +1,112 @@
+package io.metroon.nio;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.metroon.embedded.InMemoryNode;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.apache.lucene.document.Field;
+import org.apache.lucene.document.TextField;
+import org.apache.lucene.index.DirectoryReader;
+import org.apache.lucene.index.IndexWriter;
+import org.apache.lucene.index.IndexWriterConfig;
+import org.apache.lucene.index.Term;
+import org.apache.lucene.search.IndexSearcher;
+import org.apache.lucene.search.TermQuery;
+import org.apache.lucene.store.Directory;
+import org.apache.lucene.store.LockObtainFailedException;
+import org.apache.lucene.store.NIOFSDirectory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Programs that know nothing of Metroon work on the provider. */
+class ProgramsTest {
+    private final InMemoryNode node = InMemoryNode.start();
+
+    @AfterEach
+    void stop() {
+        node.close();
+    }
+
+    @Test
+    void theZipFileSystem_writesAndReadsAnArchive() throws IOException {
+        try (FileSystem metroon = ProviderTest.open(node, "127.0.0.1")) {
+            Path archive = metroon.getPath("/a.zip");
+            for (String name : List.of("one", "two")) {
+                try (FileSystem zip = FileSystems.newFileSystem(archive, Map.of("create", "true"))) {
+                    Files.writeString(zip.getPath(name), name.repeat(100_000));
+                }
+            }
+            try (FileSystem zip = FileSystems.newFileSystem(archive)) {
+                assertThat(Files.readString(zip.getPath("one"))).isEqualTo("one".repeat(100_000));
+                assertThat(Files.size(zip.getPath("two"))).isEqualTo(300_000);
+            }
+        }
+    }
+
+    @Test
+    void lucene_commitsMergesAndSearches_withOneWriter() throws IOException {
+        try (FileSystem here = ProviderTest.open(node, "127.0.0.1");
+                FileSystem there = ProviderTest.open(node, "localhost");
+                Directory index = new NIOFSDirectory(here.getPath("/index"));
+                Directory same = new NIOFSDirectory(there.getPath("/index"));
+                IndexWriter writer = new IndexWriter(index, new IndexWriterConfig())) {
+            for (int number = 1; number <= 300; number++) {
+                writer.addDocument(List.of(new TextField("text", "word" + number % 3, Field.Store.YES)));
+                if (number % 100 == 0) {
+                    writer.commit();
+                }
+            }
+            writer.forceMerge(1);
+            writer.commit();
+
+            assertThatThrownBy(() -> new IndexWriter(same, new IndexWriterConfig()))
+                    .isInstanceOf(LockObtainFailedException.class);
+            try (DirectoryReader reader = DirectoryReader.open(same)) {
+                assertThat(new IndexSearcher(reader).count(new TermQuery(new Term("text", "word1"))))
+                        .isEqualTo(100);
+            }
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void theFirstExampleOfTheManual_runs_andItsProgramEnds(@TempDir Path work) throws Exception {
+        String page = Files.readString(Path.of("../../docs/nio.md"));
+        int start = page.indexOf("```java") + "```java".length();
+        String lines = page.substring(start, page.indexOf("```", start))
+                .replace("127.0.0.1:8420", URI.create(node.url()).getAuthority());
+        Path source = Files.writeString(
+                work.resolve("Example.java"),
+                "import java.net.URI; import java.nio.file.*; class Example { public static void main(String[] none) throws Exception {"
+                        + lines + "}}");
+        Path output = work.resolve("output");
+
+        Process example = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        source.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            assertThat(example.waitFor(1, TimeUnit.MINUTES)).isTrue();
+        } finally {
+            example.destroyForcibly();
+        }
+
+        assertThat(Files.readString(output)).endsWith("hello\n");
+        assertThat(node.client().blocking().readString("/reports/today.txt")).isEqualTo("hello");
+    }
+}

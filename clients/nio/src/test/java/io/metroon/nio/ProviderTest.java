@@ -1,0 +1,213 @@
+package io.metroon.nio;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.MetroonClient;
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
+import io.metroon.client.Quota;
+import io.metroon.client.RefusedException;
+import io.metroon.embedded.InMemoryNode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.StandardWatchEventKinds;
+import java.nio.file.WatchEvent;
+import java.nio.file.WatchKey;
+import java.nio.file.WatchService;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Two file systems of one node stand for two machines. */
+class ProviderTest {
+    private static final int SECONDS = 30;
+
+    private final InMemoryNode node = InMemoryNode.start();
+    private FileSystem here;
+    private FileSystem there;
+
+    static FileSystem open(InMemoryNode node, String host) throws IOException {
+        return FileSystems.newFileSystem(
+                URI.create("metroon://" + host + ":" + URI.create(node.url()).getPort()), Map.of());
+    }
+
+    @BeforeEach
+    void start() throws IOException {
+        here = open(node, "127.0.0.1");
+        there = open(node, "localhost");
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        here.close();
+        there.close();
+        node.close();
+    }
+
+    @Test
+    void aLock_excludesOtherMachines_untilItIsReleasedOrItsChannelIsClosed() throws IOException {
+        try (FileChannel other =
+                FileChannel.open(there.getPath("/f"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            try (FileChannel own = FileChannel.open(here.getPath("/f"), StandardOpenOption.WRITE)) {
+                FileLock first = own.lock(0, 10, false);
+                FileLock second = own.lock(10, 10, false);
+                assertThatThrownBy(own::tryLock).isInstanceOf(OverlappingFileLockException.class);
+                assertThat(other.tryLock(5, 1, false)).isNull();
+                first.release();
+                assertThat(other.tryLock(5, 1, false)).isNotNull();
+                assertThat(other.tryLock(15, 1, false)).isNull();
+                assertThat(second.isValid()).isTrue();
+            }
+            assertThat(other.tryLock(15, 1, false)).isNotNull();
+        }
+    }
+
+    @Test
+    void aWatch_tellsTheChangesOfAnotherMachine_andEndsWithItsDirectory() throws Exception {
+        Path directory = there.getPath("/d");
+        Files.createDirectories(directory.resolve("sub"));
+        WatchService watches = here.newWatchService();
+        WatchKey key = here.getPath("/d")
+                .register(watches, StandardWatchEventKinds.ENTRY_CREATE, StandardWatchEventKinds.ENTRY_DELETE);
+
+        Files.createFile(directory.resolve("sub/deeper"));
+        Files.move(Files.createFile(directory.resolve("a")), directory.resolve("b"));
+        Files.move(directory, there.getPath("/elsewhere"));
+
+        List<WatchEvent<?>> events = new ArrayList<>();
+        do {
+            assertThat(watches.poll(SECONDS, TimeUnit.SECONDS)).isSameAs(key);
+            events.addAll(key.pollEvents());
+        } while (key.reset());
+        events.addAll(key.pollEvents());
+        assertThat(events)
+                .map(event -> event.kind() + " " + event.context())
+                .containsExactly("ENTRY_CREATE a", "ENTRY_DELETE a", "ENTRY_CREATE b");
+    }
+
+    @Test
+    void anOpenFile_canBeRead_afterItsDirectoryWasMovedAndItWasDeleted() throws IOException {
+        byte[] content = new byte[1 << 20];
+        new Random(1).nextBytes(content);
+        Path file = Files.write(Files.createDirectory(here.getPath("/d")).resolve("f"), content);
+        try (InputStream moved = Files.newInputStream(file)) {
+            Files.move(here.getPath("/d"), here.getPath("/e"));
+            try (InputStream deleted = Files.newInputStream(here.getPath("/e/f"))) {
+                Files.delete(here.getPath("/e/f"));
+                assertThat(deleted.readAllBytes()).isEqualTo(content);
+            }
+            assertThat(moved.readAllBytes()).isEqualTo(content);
+        }
+    }
+
+    @Test
+    void anInterrupt_closesTheChannel_andWhatWasWrittenIsStored() throws IOException {
+        try (FileChannel file =
+                FileChannel.open(here.getPath("/f"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            file.write(ByteBuffer.allocate(3));
+            Thread.currentThread().interrupt();
+            assertThatThrownBy(() -> file.write(ByteBuffer.allocate(1))).isInstanceOf(ClosedByInterruptException.class);
+            assertThat(Thread.interrupted()).isTrue();
+        }
+        assertThat(Files.size(there.getPath("/f"))).isEqualTo(3);
+    }
+
+    @Test
+    void attributes_areSetReadAndCopied() throws IOException {
+        Path file = Files.createFile(
+                here.getPath("/f"), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-----")));
+        FileTime time = FileTime.from(Instant.parse("2001-02-03T04:05:06.000000007Z"));
+        Files.setAttribute(file, "user:k", new byte[] {7});
+        Files.setLastModifiedTime(file, time);
+        Files.setOwner(file, here.getUserPrincipalLookupService().lookupPrincipalByName("ada"));
+
+        Path copy = Files.copy(file, there.getPath("/g"), StandardCopyOption.COPY_ATTRIBUTES);
+
+        assertThat(Files.getOwner(file).getName()).isEqualTo("ada");
+        assertThat(Files.readAttributes(copy, "posix:permissions,lastModifiedTime"))
+                .isEqualTo(
+                        Map.of("permissions", PosixFilePermissions.fromString("rwxr-----"), "lastModifiedTime", time));
+        assertThat((byte[]) Files.getAttribute(copy, "user:k")).containsExactly(7);
+        assertThat(Files.isExecutable(copy)).isTrue();
+    }
+
+    @Test
+    void aMoveToItself_throughAnotherFileSystem_losesNothing() throws IOException {
+        Files.move(
+                Files.writeString(here.getPath("/f"), "kept"),
+                there.getPath("/f"),
+                StandardCopyOption.REPLACE_EXISTING);
+
+        assertThat(Files.readString(here.getPath("/f"))).isEqualTo("kept");
+    }
+
+    @Test
+    void aFileOfASnapshot_replacesTheLiveOne_andAQuotaRefusesWithItsName() throws IOException {
+        Path file = Files.writeString(Files.createDirectory(here.getPath("/d")).resolve("f"), "old");
+        BlockingMetroonClient cluster = node.client().blocking();
+        Octets snapshot = cluster.snapshots().create(MetroonPath.of("/d")).name();
+        Files.writeString(file, "newer");
+
+        Files.copy(here.getPath("/d/.snapshot/" + snapshot + "/f"), file, StandardCopyOption.REPLACE_EXISTING);
+
+        assertThat(Files.readString(file)).isEqualTo("old");
+        cluster.quotas().set(new Quota.Directory(MetroonPath.of("/d")), Quota.NONE.withBytes(10));
+        assertThatThrownBy(() -> Files.write(file, new byte[11])).hasMessageContaining("/d: the quota");
+    }
+
+    @Test
+    void aNameThatIsNotUtf8_leadsToItsFile() throws IOException {
+        node.client().blocking().putContent(MetroonPath.ofEncoded("/caf%E9"), "text");
+
+        try (Stream<Path> all = Files.list(here.getPath("/"))) {
+            assertThat(Files.readString(Path.of(all.toList().get(0).toUri()))).isEqualTo("text");
+        }
+    }
+
+    @Test
+    void theTokenOfTheEnvironment_goesOnlyToTheEndpointsOfTheEnvironment() {
+        Map<String, String> variables = Map.of("METROON_ENDPOINTS", node.url(), "METROON_TOKEN", "wrong");
+        node.client().blocking().accounts().addUser("root", List.of(), "a long password");
+
+        try (MetroonClient named = Connection.open(URI.create(node.url()).getAuthority(), Map.of(), variables);
+                MetroonClient unnamed = Connection.open("", Map.of(), variables);
+                MetroonClient user = Connection.open(
+                        "",
+                        Map.of("user", "root", "password", "a long password"),
+                        Map.of("METROON_ENDPOINTS", node.url()))) {
+            String withoutToken =
+                    catchThrowable(() -> named.blocking().stat("/")).getMessage();
+            assertThatThrownBy(() -> unnamed.blocking().stat("/"))
+                    .isInstanceOf(RefusedException.class)
+                    .message()
+                    .isNotEqualTo(withoutToken);
+            assertThat(user.blocking().stat("/").isDirectory()).isTrue();
+        }
+        assertThatThrownBy(() -> Connection.open("", Map.of("tokn", "x"), variables))
+                .hasMessageContaining("unknown setting tokn");
+    }
+}
