@@ -95,8 +95,8 @@ class FilesModelTest {
                 unlimited.load(tester.snapshot());
                 unlimited.stampMillis = tester.stampMillis;
                 unlimited.must(Tester.quota("/", Quota.UNLIMITED, Quota.UNLIMITED), command);
-                // A large restore holds its room until it is written.
-                assertThat(tester.namespace.isRestoring() || !fitsInTheEnd(unlimited))
+                // What a large restore has written counts beside what it has reserved.
+                assertThat(unlimited.namespace.isRestoring() || !fits(unlimited))
                         .as("%s: %s", command, reply)
                         .isTrue();
             } else {
