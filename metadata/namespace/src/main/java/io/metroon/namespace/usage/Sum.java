@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The usage below a directory or of an owner, and its quota. {@link #EMPTY} has no row.
  *
  * @param parent the directory whose sum includes this one; 0 for an owner, the root, and a directory whose name is gone or not counted yet
- * @param reserved what large restores will add. It counts against the quota until they are written
+ * @param reserved what large restores will still add, less what they will remove. It counts against the quota until they are written
  * @param reservedAt the revision of the last of these
  */
 record Sum(long parent, Usage usage, Quota quota, Usage reserved, long reservedAt) {
@@ -56,6 +56,17 @@ record Sum(long parent, Usage usage, Quota quota, Usage reserved, long reservedA
 
     Sum plus(Usage more) {
         return new Sum(parent, usage.plus(more), quota, reserved, reservedAt);
+    }
+
+    /** After a restore has written so much of what was reserved. */
+    Sum written(Usage part) {
+        Usage left = reserved.minus(part);
+        return new Sum(
+                parent,
+                usage,
+                quota,
+                new Usage(Math.max(0, left.entries()), 0, 0, Math.max(0, left.bytes())),
+                reservedAt);
     }
 
     Sum in(long directory) {

@@ -123,6 +123,10 @@ public final class SumKeeper implements TreeObserver {
         set(line, line.now.plus(more));
         if (line.now.isLimited() && tree.cause() != Tree.Cause.BACKGROUND) {
             line.growth = line.growth.plus(more);
+        } else if (line.now.reservedAt() != 0 && tree.overlay().isWriting(line.now.reservedAt())) {
+            // What a restore adds was reserved. What it removes is no free room, since the reservation was less by
+            // that.
+            set(line, line.now.written(more));
         }
     }
 

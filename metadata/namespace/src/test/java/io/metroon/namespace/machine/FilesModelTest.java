@@ -14,6 +14,7 @@ import io.metroon.namespace.store.MemoryRunFiles;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.store.Table;
 import java.io.IOException;
+import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -26,12 +27,18 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class FilesModelTest {
     private static final int STEPS = 500;
+    private static final List<String> KINDS = List.of("Link", "Write", "Open", "Lock", "Delete");
     private static final int QUOTA_ENTRIES = 22;
     private static final int QUOTA_BYTES = 600;
 
     static LongStream seeds() {
         Long one = Long.getLong("namespace.seed");
         return one != null ? LongStream.of(one) : LongStream.rangeClosed(1, Integer.getInteger("namespace.seeds", 6));
+    }
+
+    /** In the last two, a large restore removes entries before it adds others. */
+    static LongStream quotaSeeds() {
+        return LongStream.concat(seeds(), LongStream.of(289, 741));
     }
 
     @ParameterizedTest
@@ -42,7 +49,8 @@ class FilesModelTest {
         Tester replica = new Tester(ModelFiles.LIMITS);
         ModelFiles model = new ModelFiles(tester);
         RandomFiles commands = new RandomFiles(random, model);
-        for (int step = 0; step < STEPS; step++) {
+        for (int step = 0; step < STEPS || !model.successes().keySet().containsAll(KINDS); step++) {
+            assertThat(step).as("steps for %s", model.successes()).isLessThan(20 * STEPS);
             tester.stampMillis += random.nextInt(1_500);
             Command command = commands.next(tester.stampMillis);
             boolean reloaded = random.nextInt(5) == 0;
@@ -59,7 +67,6 @@ class FilesModelTest {
                 model.follow(new Command.Reclaim(20), tester.run(new Command.Reclaim(20)));
             }
         }
-        assertThat(model.successes()).containsKeys("Link", "Write", "Open", "Lock", "Delete");
 
         for (String snapshot : model.snapshots.keySet()) {
             FilePath path = Tester.path(snapshot);
@@ -77,7 +84,7 @@ class FilesModelTest {
     }
 
     @ParameterizedTest
-    @MethodSource("seeds")
+    @MethodSource("quotaSeeds")
     void aQuota_isNeverExceeded_andRefusesOnlyWhatWouldExceedIt(long seed) throws IOException {
         Random random = new Random(seed);
         Tester tester = new Tester(ModelFiles.LIMITS);
@@ -95,7 +102,7 @@ class FilesModelTest {
                 unlimited.load(tester.snapshot());
                 unlimited.stampMillis = tester.stampMillis;
                 unlimited.must(Tester.quota("/", Quota.UNLIMITED, Quota.UNLIMITED), command);
-                // What a large restore has written counts beside what it has reserved.
+                // What a large restore will free is not free until it is written.
                 assertThat(unlimited.namespace.isRestoring() || !fits(unlimited))
                         .as("%s: %s", command, reply)
                         .isTrue();
