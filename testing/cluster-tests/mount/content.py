@@ -22,6 +22,7 @@ ROUND = 100
 KEEP_SIZE, PUNCH_HOLE = 1, 2
 LIBC = ctypes.CDLL(None, use_errno=True)
 LIBC.fallocate.argtypes = [ctypes.c_int, ctypes.c_int, ctypes.c_int64, ctypes.c_int64]
+LIBC.copy_file_range.restype = ctypes.c_ssize_t  # not every build of Python has it in os
 
 Call = Callable[[int], object]
 
@@ -55,7 +56,11 @@ def copy(file: int, source: int, target: int, length: int) -> int:
     length = min(length, abs(source - target), max(0, os.fstat(file).st_size - source))
     done = 0
     while done < length:
-        done += os.copy_file_range(file, file, length - done, source + done, target + done)
+        offsets = ctypes.c_int64(source + done), ctypes.c_int64(target + done)
+        copied = LIBC.copy_file_range(file, ctypes.byref(offsets[0]), file, ctypes.byref(offsets[1]), ctypes.c_size_t(length - done), 0)
+        if copied < 0:
+            raise OSError(ctypes.get_errno(), "copy_file_range")
+        done += copied
     return done
 
 

@@ -1,6 +1,6 @@
 // Preact without a build step: `const { div, p } = tags` makes elements as div({ class: "x" }, child, ...).
 const { h, render } = window.preact;
-export const { useEffect, useRef, useState } = window.preactHooks;
+export const { useEffect, useLayoutEffect, useRef, useState } = window.preactHooks;
 export { h, render };
 
 /** @type {Record<string, (props: object | null, ...children: unknown[]) => unknown>} */
@@ -30,7 +30,8 @@ export function useRepeated(task, millis, inputs = []) {
 /** A modal dialog. Escape, a click on `Cancel` and `onClose` close it. */
 export function Dialog({ title, onClose, children }) {
   const dialog = useRef(null);
-  useEffect(() => dialog.current.showModal(), []);
+  // At once: until then its buttons exist, but lose the keys that are pressed.
+  useLayoutEffect(() => dialog.current.showModal(), []);
   return h(
     "dialog",
     { ref: dialog, onClose, "aria-label": title },
