@@ -24,11 +24,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The same random calls on the provider and in a local directory give the same results and the same kinds of exceptions. */
+@Tag("full")
 class RandomCallsTest {
     private static final int STEPS = 400;
     private static final List<CopyOption> COPY_OPTIONS =

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -84,6 +85,7 @@ class FilesModelTest {
     }
 
     @ParameterizedTest
+    @Tag("full")
     @MethodSource("quotaSeeds")
     void aQuota_isNeverExceeded_andRefusesOnlyWhatWouldExceedIt(long seed) throws IOException {
         Random random = new Random(seed);
