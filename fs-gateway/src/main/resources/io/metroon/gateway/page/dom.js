@@ -32,9 +32,11 @@ export function Dialog({ title, onClose, children }) {
   const dialog = useRef(null);
   // At once: until then its buttons exist, but lose the keys that are pressed.
   useLayoutEffect(() => dialog.current.showModal(), []);
+  // The late event of a dialog that is gone must not close the next one.
+  const closed = () => dialog.current?.isConnected && onClose();
   return h(
     "dialog",
-    { ref: dialog, onClose, "aria-label": title },
+    { ref: dialog, onClose: closed, "aria-label": title },
     h("article", null, h("header", null, h("strong", null, title)), children),
   );
 }

@@ -108,8 +108,11 @@ export function Change({ title, action, change, onClose, children }) {
   const [failure, setFailure] = useState("");
   const [busy, setBusy] = useState(false);
   const inside = useRef(null);
-  // Closing the dialog itself gives the focus back to the button that opened it.
-  const close = () => inside.current?.closest("dialog").close();
+  // Closing the dialog itself gives the focus back to the button that opened it. Its event comes only with the next frame.
+  const close = () => {
+    inside.current?.closest("dialog").close();
+    onClose();
+  };
   const submit = async (/** @type {Submitted} */ event) => {
     const fields = fieldsOf(event);
     if (busy) {
