@@ -2442,11 +2442,11 @@ components:
         path, offset, length · `ranges`: path, offset · `writeAt`: path, offset or append, content, attributes, conditions ·
         `punch`: path, offset, length · `link`, `copy` (one entry, to a free name): from, to · `acquire`: label · `renew`, `end`: lease · `open`: lease, handle,
         path, access, create, exclusive, truncate · `close`: lease, handle · `lock`, `conflict`: lease, handle, type, owner,
-        flock, start, end, pid. Each may have a `key`, and each path an anchor; members of other operations are refused.
+        flock, start, end, pid · `recover`, `writer`: path. Each may have a `key`, and each path an anchor; members of other operations are refused.
       properties:
         op:
           type: string
-          enum: [create, write, writeAt, punch, patch, delete, rename, link, copy, stat, list, read, ranges, acquire, renew, end, open, close, lock, conflict]
+          enum: [create, write, writeAt, punch, patch, delete, rename, link, copy, stat, list, read, ranges, acquire, renew, end, open, close, lock, conflict, recover, writer]
         key: {type: string, description: Idempotency key of this operation}
         path: {type: string}
         pathBytes: {$ref: "#/components/schemas/EncodedOctets"}
@@ -2469,7 +2469,7 @@ components:
         label: {type: string}
         lease: {type: integer}
         handle: {type: integer, description: Chosen by the client}
-        access: {type: string, enum: [read, write, read-write], default: read}
+        access: {type: string, enum: [read, write, read-write, sole-write], default: read}
         create: {$ref: "#/components/schemas/Attributes"}
         exclusive: {type: boolean}
         truncate: {type: boolean}

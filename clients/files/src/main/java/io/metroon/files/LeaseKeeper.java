@@ -7,6 +7,7 @@ import io.metroon.client.MetroonPath;
 import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
 import io.metroon.client.OutcomeUnknownException;
+import io.metroon.client.Precondition;
 import io.metroon.client.RefusedException;
 import io.metroon.client.UnavailableException;
 import java.util.ArrayList;
@@ -123,7 +124,7 @@ final class LeaseKeeper {
         OpenHandle handle = new OpenHandle(lease, number, path.through(number));
         Operation open = new LeaseOperation.Open(
                 number, path, options.access(), options.initial(), options.mustBeNew(), options.truncates());
-        sendCloses(lease, List.of(open), outcome -> {
+        Consumer<Outcome> handler = outcome -> {
             MetroonException failure = Calls.failure(outcome);
             lease.saw(failure);
             if (failure == null) {
@@ -136,7 +137,16 @@ final class LeaseKeeper {
                 released(lease);
             }
             opened.completeExceptionally(failure);
-        });
+        };
+        if (options.replaced() == 0) {
+            sendCloses(lease, List.of(open), handler);
+        } else {
+            Operation delete = new Operation.Delete(path.ofInode(options.replaced()), false, Precondition.NONE);
+            calls.start(
+                    () -> calls.client.transaction(List.of(delete, open)),
+                    (both, failure) ->
+                            handler.accept(both != null ? both.get(1) : new Outcome.Failed(Waits.cause(failure))));
+        }
     }
 
     /** Sends the closes that wait, and behind them at most one more operation, whose outcome the handler gets. */

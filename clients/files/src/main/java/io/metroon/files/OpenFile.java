@@ -416,8 +416,8 @@ public final class OpenFile implements AutoCloseable {
     }
 
     /**
-     * Flushes, releases the locks that were last taken through this open, and closes. Waits only if there are writes or locks. The
-     * file is closed also if this fails. Idempotent.
+     * Flushes, releases the locks that were last taken through this open, and closes. Waits only if there are writes or locks, or
+     * as a sole writer. The file is closed also if this fails. Idempotent.
      */
     @Override
     public void close() {
@@ -443,14 +443,19 @@ public final class OpenFile implements AutoCloseable {
                 file.locks.forget(owner);
                 last.add(Objects.requireNonNull(held).lock(everything(owner)));
             }
-            if (held == null || (last.isEmpty() && (file.queue.isIdle() || !options.writes()))) {
+            boolean urgent = !last.isEmpty() || options.sole() || (options.writes() && !file.queue.isIdle());
+            if (held == null || !urgent) {
                 Optional.ofNullable(held).ifPresent(files.leases::closeSoon);
                 files.closed(file, this);
                 return CompletableFuture.completedFuture(null);
             }
             last.add(held.close());
             return sendLock(last).thenAccept(outcomes -> {
-                files.leases.closed(held, outcomes.get(outcomes.size() - 1));
+                Outcome outcome = outcomes.get(outcomes.size() - 1);
+                if (options.sole() && lostWrite == null) {
+                    lostWrite = Calls.failure(outcome); // another writer has taken over, or can't yet
+                }
+                files.leases.closed(held, outcome);
                 files.closed(file, this);
             });
         }

@@ -16,15 +16,18 @@ import io.metroon.client.UnavailableException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +66,8 @@ public final class OpenFiles implements AutoCloseable {
     private final LongSupplier nanoClock;
     private final @Nullable ScheduledExecutorService timer;
     private final Map<Long, SharedFile> byInode = new HashMap<>();
+    /** The files of sole writers. They share nothing: a fenced writer's bytes must not travel with its successor's handle. */
+    private final Set<SharedFile> sole = new HashSet<>();
     /** The files that may have buffered bytes, and since when. */
     private final Map<SharedFile, Long> buffering = new LinkedHashMap<>();
 
@@ -134,7 +139,15 @@ public final class OpenFiles implements AutoCloseable {
     /** Unstored writes must not land behind the truncation, and only the open tells whether this file has any. */
     private OpenFile openThenTruncate(MetroonPath path, OpenOptions options) {
         OpenFile open = openWithHandle(
-                path, new OpenOptions(options.reads(), true, options.initial(), options.mustBeNew(), false));
+                path,
+                new OpenOptions(
+                        options.reads(),
+                        true,
+                        options.initial(),
+                        options.mustBeNew(),
+                        false,
+                        options.sole(),
+                        options.replaced()));
         try {
             if (!open.created()) {
                 Stat unused = open.truncate(0);
@@ -171,8 +184,10 @@ public final class OpenFiles implements AutoCloseable {
         synchronized (calls.monitor) {
             requireOpen();
             long before = invalidations;
-            opened = leases.open(path, options)
-                    .thenApply(answer -> add(shared(path, answer.answer().entry()), path, options, answer, before));
+            opened = leases.open(path, options).thenApply(answer -> {
+                Stat stat = answer.answer().entry();
+                return add(options.sole() ? unshared(stat) : shared(path, stat), path, options, answer, before);
+            });
         }
         try {
             return Waits.change(opened);
@@ -180,6 +195,17 @@ public final class OpenFiles implements AutoCloseable {
             CompletableFuture<?> unused = opened.thenCompose(OpenFile::startClose);
             throw abandoned;
         }
+    }
+
+    private SharedFile unshared(Stat stat) {
+        SharedFile file = new SharedFile(stat, calls, budget, cache);
+        file.queue.keepOrder();
+        sole.add(file);
+        return file;
+    }
+
+    private List<SharedFile> all() {
+        return Stream.concat(byInode.values().stream(), sole.stream()).toList();
     }
 
     private SharedFile shared(MetroonPath path, Stat stat) {
@@ -210,6 +236,7 @@ public final class OpenFiles implements AutoCloseable {
         file.opens.remove(open);
         if (file.opens.isEmpty()) {
             byInode.remove(file.known().inode(), file);
+            sole.remove(file);
             buffering.remove(file);
             file.cache.clear();
         }
@@ -327,7 +354,7 @@ public final class OpenFiles implements AutoCloseable {
     /** Waits until the buffers have room for one run of bytes. */
     void awaitRoom(boolean begun) {
         while (!budget.hasRoom()) {
-            List.copyOf(byInode.values()).forEach(file -> file.queue.seal());
+            all().forEach(file -> file.queue.seal());
             try {
                 if (!budget.hasRoom()) {
                     calls.monitor.wait();
@@ -381,7 +408,7 @@ public final class OpenFiles implements AutoCloseable {
         List<OpenFile> opens = new ArrayList<>();
         List<CompletableFuture<?>> closes = new ArrayList<>();
         synchronized (calls.monitor) {
-            byInode.values().forEach(file -> opens.addAll(file.opens));
+            all().forEach(file -> opens.addAll(file.opens));
             opens.forEach(open -> closes.add(open.startClose()));
         }
         try {

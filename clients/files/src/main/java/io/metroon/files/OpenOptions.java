@@ -12,9 +12,17 @@ import org.jspecify.annotations.Nullable;
  * @param initial attributes of the file if it has to be created; null if it must exist
  * @param mustBeNew whether to refuse an existing file with {@code EEXIST}
  * @param truncates whether to empty an existing file
+ * @param sole whether nobody else can change the content until the file is closed
+ * @param replaced the number of the file at the path that is deleted in the same step; 0 for none
  */
 public record OpenOptions(
-        boolean reads, boolean writes, @Nullable Attributes initial, boolean mustBeNew, boolean truncates) {
+        boolean reads,
+        boolean writes,
+        @Nullable Attributes initial,
+        boolean mustBeNew,
+        boolean truncates,
+        boolean sole,
+        long replaced) {
     /** For reading. */
     public static final OpenOptions READ = new OpenOptions(true, false, null, false, false);
     /** For writing. */
@@ -22,26 +30,46 @@ public record OpenOptions(
     /** For both. */
     public static final OpenOptions READ_WRITE = new OpenOptions(true, true, null, false, false);
 
+    /**
+     * For writing, as the only writer: refused with {@code ELOCKED} while there is another such, and refuses all others. Bytes that are
+     * written in sequence are stored in sequence, and other opens see only what is stored.
+     */
+    public static final OpenOptions SOLE_WRITE = new OpenOptions(false, true, null, false, false, true, 0);
+
+    /** Options of an open that admits other writers, and replaces nothing. */
+    public OpenOptions(
+            boolean reads, boolean writes, @Nullable Attributes initial, boolean mustBeNew, boolean truncates) {
+        this(reads, writes, initial, mustBeNew, truncates, false, 0);
+    }
+
     /** Checks that the file can be read or written. */
     public OpenOptions {
         if (!reads && !writes) {
             throw new IllegalArgumentException("a file is opened for reading, for writing or for both");
         }
+        if (sole && reads) {
+            throw new IllegalArgumentException("a sole writer doesn't read");
+        }
     }
 
     /** Creates the file with these attributes if it doesn't exist. */
     public OpenOptions create(Attributes attributes) {
-        return new OpenOptions(reads, writes, attributes, mustBeNew, truncates);
+        return new OpenOptions(reads, writes, attributes, mustBeNew, truncates, sole, replaced);
     }
 
     /** With {@link #create}, refuses an existing file. */
     public OpenOptions exclusive() {
-        return new OpenOptions(reads, writes, initial, true, truncates);
+        return new OpenOptions(reads, writes, initial, true, truncates, sole, replaced);
     }
 
     /** Empties an existing file. */
     public OpenOptions truncate() {
-        return new OpenOptions(reads, writes, initial, mustBeNew, true);
+        return new OpenOptions(reads, writes, initial, mustBeNew, true, sole, replaced);
+    }
+
+    /** With {@link #create}, deletes this file at the path in the same step. Refused with {@code ESTALE} if another or none is there. */
+    public OpenOptions replacing(long inode) {
+        return new OpenOptions(reads, writes, initial, true, truncates, sole, inode);
     }
 
     /** Whether the open itself changes nothing, and no change follows through it. */
@@ -52,6 +80,8 @@ public record OpenOptions(
     LeaseOperation.Access access() {
         if (!writes) {
             return LeaseOperation.Access.READ;
+        } else if (sole) {
+            return LeaseOperation.Access.SOLE_WRITE;
         }
         return reads ? LeaseOperation.Access.READ_WRITE : LeaseOperation.Access.WRITE;
     }

@@ -45,6 +45,8 @@ final class WriteQueue {
     /** To be set behind what is in the buffer. */
     private Attributes deferred = Attributes.NONE;
 
+    private int inFlightMax = IN_FLIGHT_MAX;
+
     /** Hears the answers. */
     interface Listener {
         void changed(Stat stat);
@@ -109,6 +111,11 @@ final class WriteQueue {
         this.budget = budget;
         this.buffer = new WriteBuffer(budget);
         this.listener = listener;
+    }
+
+    /** Sends one request at a time, so that a file that is written in sequence never has a gap, whenever its writer dies. */
+    void keepOrder() {
+        inFlightMax = 1;
     }
 
     /** Buffers at most one run of bytes. */
@@ -196,7 +203,7 @@ final class WriteQueue {
 
     /** The first unsent request, if it may go now. */
     private @Nullable Request next() {
-        for (int i = 0; i < Math.min(IN_FLIGHT_MAX, requests.size()); i++) {
+        for (int i = 0; i < Math.min(inFlightMax, requests.size()); i++) {
             Request request = requests.get(i);
             if (!request.sent) {
                 boolean waits = requests.subList(0, i).stream()

@@ -37,7 +37,9 @@ public sealed interface LeaseOperation extends Operation {
         /** Only write. */
         WRITE,
         /** Both. */
-        READ_WRITE
+        READ_WRITE,
+        /** Only write, and nobody else may: their changes of the content are refused with {@code ELOCKED}. */
+        SOLE_WRITE
     }
 
     /**
@@ -64,6 +66,17 @@ public sealed interface LeaseOperation extends Operation {
 
     /** Closes a handle. With the last one that its lease has of the file, the lease's locks of that file end. */
     record Close(Handle handle) implements LeaseOperation {}
+
+    /** Closes the handle of a file's sole writer, if it has one, and returns the file's attributes. For all who may write it. */
+    record Recover(MetroonPath path) implements LeaseOperation {}
+
+    /** Asks for the sole writer of a file. Returns {@link Outcome.Done#writer()}. */
+    record GetWriter(MetroonPath path) implements LeaseOperation {
+        @Override
+        public boolean changes() {
+            return false;
+        }
+    }
 
     /** Locks or unlocks bytes. Refused at once with {@code ELOCKED} if another lock conflicts. */
     record Lock(Handle handle, RangeLock lock) implements LeaseOperation {}

@@ -9,6 +9,7 @@ import io.metroon.client.wire.LockMessage;
 import io.metroon.client.wire.OpenMessage;
 import io.metroon.client.wire.OperationMessage;
 import io.metroon.client.wire.RangeLockMessage;
+import io.metroon.client.wire.WriterMessage;
 import java.time.Duration;
 import java.util.Objects;
 
@@ -28,6 +29,10 @@ final class LeaseProtobuf {
             return message.setOpen(open(open));
         } else if (operation instanceof LeaseOperation.Close close) {
             return message.setClose(handle(close.handle()));
+        } else if (operation instanceof LeaseOperation.Recover recover) {
+            return message.setRecover(WriterMessage.newBuilder().setPath(OperationProtobuf.bytes(recover.path())));
+        } else if (operation instanceof LeaseOperation.GetWriter writer) {
+            return message.setWriter(WriterMessage.newBuilder().setPath(OperationProtobuf.bytes(writer.path())));
         } else if (operation instanceof LeaseOperation.Lock lock) {
             return message.setLock(lock(lock.handle(), lock.lock()));
         }

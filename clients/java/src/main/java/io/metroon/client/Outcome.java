@@ -41,6 +41,11 @@ public sealed interface Outcome {
             return result(Lease.class);
         }
 
+        /** The result of {@link LeaseOperation.GetWriter}: the lease of the file's sole writer. */
+        public Optional<Lease> writer() {
+            return result.map(unused -> lease());
+        }
+
         /** The result of {@link LeaseOperation.GetConflict}: a lock that is in the way. */
         public Optional<RangeLock> conflict() {
             return result.map(unused -> result(RangeLock.class));

@@ -272,6 +272,10 @@ public final class HeapSize {
             return names(write.path()) + of(write.attributes());
         } else if (operation instanceof Command.Lease lease && lease.change() instanceof LeaseChange.Open open) {
             return names(open.path()) + (open.create() == null ? 0 : of(open.create()));
+        } else if (operation instanceof Command.Lease lease && lease.change() instanceof LeaseChange.Recover recover) {
+            return names(recover.path());
+        } else if (operation instanceof Query.GetWriter writer) {
+            return names(writer.path());
         } else if (operation instanceof Query.GetRange range) {
             return names(range.path());
         } else if (operation instanceof Query.GetStat stat) {

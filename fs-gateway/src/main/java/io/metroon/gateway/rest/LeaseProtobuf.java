@@ -21,7 +21,7 @@ import io.metroon.namespace.model.RangeLock;
 final class LeaseProtobuf {
     private LeaseProtobuf() {}
 
-    /** Any of these operations but an open. */
+    /** Any of these operations that names no path. */
     static Operation withoutPath(OperationMessage message, int index) {
         if (message.hasConflict()) {
             LockMessage asked = known(message.getConflict(), index);
@@ -55,7 +55,8 @@ final class LeaseProtobuf {
             case READ -> LeaseChange.Access.READ;
             case WRITE -> LeaseChange.Access.WRITE;
             case READ_WRITE -> LeaseChange.Access.READ_WRITE;
-            case UNRECOGNIZED -> throw HttpErrors.invalid("\"access\" must be READ, WRITE or READ_WRITE");
+            case SOLE_WRITE -> LeaseChange.Access.SOLE_WRITE;
+            case UNRECOGNIZED -> throw HttpErrors.invalid("\"access\" must be READ, WRITE, READ_WRITE or SOLE_WRITE");
         };
         return new Command.Lease(new LeaseChange.Open(
                 handle(message.getHandle(), index),

@@ -153,7 +153,8 @@ final class LeaseRoutes {
             case "read" -> LeaseChange.Access.READ;
             case "write" -> LeaseChange.Access.WRITE;
             case "read-write" -> LeaseChange.Access.READ_WRITE;
-            default -> throw HttpErrors.invalid("\"access\" must be read, write or read-write");
+            case "sole-write" -> LeaseChange.Access.SOLE_WRITE;
+            default -> throw HttpErrors.invalid("\"access\" must be read, write, read-write or sole-write");
         };
         return new Command.Lease(new LeaseChange.Open(
                 handle(members),

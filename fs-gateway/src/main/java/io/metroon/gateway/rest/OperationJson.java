@@ -57,6 +57,8 @@ final class OperationJson {
             onPath("list", OperationJson::list, "limit", "cursor", "glob"),
             onPath("read", OperationJson::read, "offset", "length"),
             onPath("ranges", OperationJson::ranges, "offset"),
+            onPath("recover", members -> new Command.Lease(new LeaseChange.Recover(path(members)))),
+            onPath("writer", members -> new Query.GetWriter(path(members))),
             kind("rename", NameRoutes::rename, NameRoutes.RENAME_MEMBERS),
             kind("link", NameRoutes::link, NameRoutes.LINK_MEMBERS),
             kind("copy", NameRoutes::copy, NameRoutes.LINK_MEMBERS),

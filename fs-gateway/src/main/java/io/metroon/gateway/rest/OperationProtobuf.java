@@ -29,6 +29,7 @@ import io.metroon.gateway.wire.XattrMessage;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Command.IfExists;
 import io.metroon.namespace.Condition;
+import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.model.Anchor;
@@ -146,6 +147,12 @@ final class OperationProtobuf {
             case OPEN ->
                 LeaseProtobuf.open(
                         message.getOpen(), paths.first(message.getOpen().getPath()), index);
+            case RECOVER ->
+                new Command.Lease(new LeaseChange.Recover(
+                        paths.first(known(message.getRecover(), index).getPath())));
+            case WRITER ->
+                new Query.GetWriter(
+                        paths.first(known(message.getWriter(), index).getPath()));
             case ACQUIRE, RENEW, END, CLOSE, LOCK, CONFLICT -> LeaseProtobuf.withoutPath(message, index);
             case OPERATION_NOT_SET ->
                 throw HttpErrors.invalid("operation " + index

@@ -124,6 +124,8 @@ public record ChangeSummary(
                 return only("lock-range")
                         .with("lease", lock.handle().lease())
                         .with("handle", lock.handle().id());
+            } else if (change instanceof LeaseChange.Recover recover) {
+                return on("recover", recover.path());
             } else if (change instanceof LeaseChange.End end) {
                 return only("end-lease").with("lease", end.id());
             }

@@ -56,6 +56,7 @@ public sealed interface Command {
                 || part instanceof Lease
                 || part instanceof Query.GetRange
                 || part instanceof Query.GetConflict
+                || part instanceof Query.GetWriter
                 || (part instanceof Operation.OnPath one && one.path().anchor() != null);
     }
 

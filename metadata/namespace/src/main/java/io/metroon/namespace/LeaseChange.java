@@ -12,7 +12,9 @@ public sealed interface LeaseChange {
     enum Access {
         READ,
         WRITE,
-        READ_WRITE
+        READ_WRITE,
+        /** Write, and keep all others from changing the content until the handle is closed: they get ELOCKED. */
+        SOLE_WRITE
     }
 
     /** Takes a new lease. The reply is {@link Reply.Leases} with it. */
@@ -44,6 +46,9 @@ public sealed interface LeaseChange {
 
     /** Closes a handle. The last one that its lease has of a file takes the lease's locks on that file along. */
     record Close(Anchor.Handle handle) implements LeaseChange {}
+
+    /** Closes the handle of a file's sole writer, if it has one. For all who may write the file. The reply is {@link Reply.Stated}. */
+    record Recover(FilePath path) implements LeaseChange {}
 
     /** Takes, changes or releases a lock on the file of a handle. ELOCKED if another one conflicts. */
     record Lock(Anchor.Handle handle, RangeLock lock) implements LeaseChange {}

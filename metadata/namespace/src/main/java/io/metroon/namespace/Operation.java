@@ -18,6 +18,7 @@ public sealed interface Operation
                 Command.Lease,
                 Query.GetRange,
                 Query.GetConflict,
+                Query.GetWriter,
                 Query.GetStat,
                 Query.GetPage,
                 Query.GetContent {

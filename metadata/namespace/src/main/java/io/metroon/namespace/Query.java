@@ -68,6 +68,9 @@ public sealed interface Query {
     /** The first lock that keeps a {@link LeaseChange.Lock} from being granted, as {@link Reply.Conflict}. */
     record GetConflict(Anchor.Handle handle, RangeLock lock) implements Query, Operation {}
 
+    /** The lease of the sole writer of a file that the caller may read, as {@link Reply.Leases}; {@link Reply.Done} if there is none. */
+    record GetWriter(FilePath path) implements Query, Operation, Operation.OnPath {}
+
     /**
      * A page of the caller's leases by id; for operators those of all users.
      *

@@ -22,6 +22,8 @@ final class LeaseMessages {
             message.setEnd(end.id());
         } else if (change instanceof LeaseChange.Open open) {
             message.setOpen(open(open));
+        } else if (change instanceof LeaseChange.Recover recover) {
+            message.setRecover(OperationMessages.path(recover.path()));
         } else if (change instanceof LeaseChange.Lock lock) {
             message.setLock(lock(lock.handle(), lock.lock()));
         } else {
@@ -36,6 +38,7 @@ final class LeaseMessages {
             case RENEW -> new LeaseChange.Renew(message.getRenew());
             case END -> new LeaseChange.End(message.getEnd());
             case OPEN -> open(message.getOpen());
+            case RECOVER -> new LeaseChange.Recover(OperationMessages.path(message.getRecover()));
             case CLOSE -> new LeaseChange.Close(OperationMessages.handle(message.getClose()));
             case LOCK ->
                 new LeaseChange.Lock(OperationMessages.handle(message.getLock().getHandle()), lock(message.getLock()));

@@ -149,7 +149,7 @@ public final class ReplyCodec {
             range.extent().pieces().forEach(piece -> piece.write(bytes));
             bytes.int64(range.extent().end());
         } else if (reply instanceof Reply.Leases leases) {
-            // Only commands have stored replies, and theirs have one lease.
+            // Only commands and the operations of batches have stored replies, and theirs have one lease.
             Lease lease = leases.leases().get(0);
             bytes.int8(LEASE)
                     .int64(lease.id())

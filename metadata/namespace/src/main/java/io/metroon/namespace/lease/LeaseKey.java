@@ -12,6 +12,7 @@ public interface LeaseKey {
     char OPENED = 'O';
     char OPENED_BY = 'P';
     char LOCKS = 'R';
+    char WRITER = 'W';
     char EXPIRY = 'X';
 
     /** The kind and the first number. */
@@ -70,6 +71,14 @@ public interface LeaseKey {
         @Override
         public Encoded encode() {
             return Table.LEASE.tagged(OPENED_BY, inode, lease);
+        }
+    }
+
+    /** The sole writer of a file → its lease, and the id of its handle. */
+    record Writer(long inode) implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.LEASE.tagged(WRITER, inode);
         }
     }
 

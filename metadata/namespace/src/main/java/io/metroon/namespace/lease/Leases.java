@@ -5,6 +5,7 @@ import io.metroon.namespace.Reply;
 import io.metroon.namespace.bytes.ByteReader;
 import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Lease;
 import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.store.Row;
@@ -68,6 +69,47 @@ public record Leases(View view) {
     /** Whether a file has a handle. */
     public boolean isOpen(long inode) {
         return view.contains(new LeaseKey.Opened(inode));
+    }
+
+    /** The handle of a file's sole writer; null if there is none. Its lease may have ended. */
+    public Anchor.@Nullable Handle writerHandle(long inode) {
+        byte[] value = view.get(new LeaseKey.Writer(inode));
+        return value == null ? null : decodeWriter(value);
+    }
+
+    public static Anchor.Handle decodeWriter(byte[] value) {
+        ByteReader in = RowFormat.payload(value);
+        return new Anchor.Handle(in.int64(), in.int64());
+    }
+
+    public static byte[] encodeWriter(Anchor.Handle handle, long revision) {
+        return RowFormat.begin(revision, 16)
+                .int64(handle.lease())
+                .int64(handle.id())
+                .toBytes();
+    }
+
+    /** The lease of a file's sole writer; null if there is none, or if it has ended. */
+    public @Nullable LeaseRow writer(long inode) {
+        Anchor.Handle handle = writerHandle(inode);
+        byte[] value = handle == null ? null : view.get(new LeaseKey.Held(handle.lease()));
+        return handle == null || value == null ? null : LeaseRow.decode(handle.lease(), value);
+    }
+
+    /**
+     * Requires that a file has no sole writer: ELOCKED.
+     *
+     * @param except the anchor through which the caller has come; the writer's own handle passes
+     */
+    public void requireNoWriter(FilePath path, long inode, @Nullable Anchor except) {
+        Anchor.Handle handle = writerHandle(inode);
+        if (handle != null && !handle.equals(except) && view.contains(new LeaseKey.Held(handle.lease()))) {
+            throw new RefusedException(
+                    ErrorCode.ELOCKED,
+                    path + " is being written by the client with lease " + handle.lease(),
+                    path,
+                    false);
+        }
     }
 
     /** A page of the leases after an id that somebody may see. */

@@ -6,7 +6,8 @@
  * so fencing needs no clock on the client. Housekeeping first marks a lease as overdue and ends it only after a grace, because the log
  * clock also runs while the cluster has no majority and nobody can renew.
  *
- * <p>Invariants: the counts match the handles; each lock belongs to a lease with a handle of its file; a file without a name has a handle.
+ * <p>Invariants: the counts match the handles; each lock belongs to a lease with a handle of its file; a file without a name has a handle;
+ * a file has a writer row exactly while it has a handle for sole writing, of which there is at most one.
  */
 @NullMarked
 package io.metroon.namespace.lease;

@@ -1,9 +1,12 @@
 package io.metroon.namespace.machine;
 
+import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.dump.SnapshotReader;
 import io.metroon.namespace.lease.FileLocks;
 import io.metroon.namespace.lease.LeaseKey;
 import io.metroon.namespace.lease.LeaseRow;
+import io.metroon.namespace.lease.Leases;
+import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.store.Counters;
 import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RowFormat;
@@ -46,6 +49,9 @@ final class LeaseCheck implements SnapshotReader.RowCheck {
                 unmatched +=
                         tree.hash(LeaseKey.HANDLE, number(row)) + tree.hash(new LeaseKey.OpenedBy(number(row), lease));
                 unmatched += ended.contains(lease) ? 0 : tree.hash(LeaseKey.LEASE, lease);
+                if (Leases.Opened.decode(row.value()).access() == LeaseChange.Access.SOLE_WRITE) {
+                    unmatched += writing(number(row), lease, row.lastKeyNumber());
+                }
             }
             case LeaseKey.LEASE -> {
                 LeaseRow lease = LeaseRow.decode(row.keyNumber(1), row.value());
@@ -67,9 +73,17 @@ final class LeaseCheck implements SnapshotReader.RowCheck {
                         .forEach(held -> TreeCheck.require(
                                 holders.contains(tree.hash(new LeaseKey.OpenedBy(row.keyNumber(1), held.lease()))),
                                 "inode " + row.keyNumber(1) + " is locked without a handle"));
+            case LeaseKey.WRITER -> {
+                Anchor.Handle writer = Leases.decodeWriter(row.value());
+                unmatched -= writing(row.keyNumber(1), writer.lease(), writer.id());
+            }
             case LeaseKey.EXPIRY -> unmatched -= tree.hash(Table.LEASE, row);
             default -> throw new IllegalArgumentException("unknown kind of lease row");
         }
+    }
+
+    private long writing(long inode, long lease, long id) {
+        return tree.hash(LeaseKey.WRITER, inode + tree.hash(new LeaseKey.Handle(lease, id)));
     }
 
     private static long number(Row row) {

@@ -56,6 +56,8 @@ public final class LeaseHandler {
             return reply(extend(own(renew.id()), Lease.LIFE_MILLIS, false));
         } else if (change instanceof LeaseChange.Open open) {
             return open(open);
+        } else if (change instanceof LeaseChange.Recover recover) {
+            return recover(recover.path());
         } else if (change instanceof LeaseChange.End end) {
             end(tree.permissions().isOperator() ? leases.require(end.id()) : own(end.id()));
             closeEnded(end.id(), CLOSED_AT_ONCE);
@@ -66,12 +68,7 @@ public final class LeaseHandler {
                     .save(rows, inode);
         } else {
             Anchor.Handle handle = ((LeaseChange.Close) change).handle();
-            close(
-                    handle.lease(),
-                    handle.id(),
-                    tree.permissions().requireHandle(handle).inode());
-            LeaseRow lease = leases.require(handle.lease());
-            save(lease.withHandles(lease.handles() - 1));
+            close(handle, tree.permissions().requireHandle(handle));
         }
         return new Reply.Done();
     }
@@ -135,6 +132,10 @@ public final class LeaseHandler {
         }
         rows.add(new LeaseKey.Opened(file.number()), 1);
         rows.add(new LeaseKey.OpenedBy(file.number(), lease.id()), 1);
+        if (open.access() == LeaseChange.Access.SOLE_WRITE) {
+            closeWriter(file.number()); // of a lease that has ended
+            rows.put(new LeaseKey.Writer(file.number()), Leases.encodeWriter(open.handle(), rows.revision()));
+        }
         save(lease.withHandles(lease.handles() + 1));
         return new Reply.Stated(tree.stat(open.path(), file), creates);
     }
@@ -156,6 +157,9 @@ public final class LeaseHandler {
         Checks.requireFile(place);
         Inode file = tree.inode(Checks.requireDentry(place));
         tree.permissions().require(path, file, Permissions.rights(open.access()));
+        if (open.access() != LeaseChange.Access.READ) {
+            leases.requireNoWriter(path, file.number(), null);
+        }
         if (!open.truncate()) {
             return file;
         }
@@ -168,8 +172,33 @@ public final class LeaseHandler {
         });
     }
 
-    private void close(long lease, long id, long inode) {
-        rows.remove(new LeaseKey.Handle(lease, id));
+    private Reply recover(FilePath path) {
+        LookupResult place = tree.open(path, true);
+        Checks.requireFile(place);
+        Inode file = tree.inode(Checks.requireDentry(place));
+        tree.permissions().require(path, file, Permissions.WRITE);
+        closeWriter(file.number());
+        return new Reply.Stated(tree.stat(path, file), false);
+    }
+
+    private void closeWriter(long inode) {
+        Anchor.Handle writer = leases.writerHandle(inode);
+        if (writer != null) {
+            close(writer, new Leases.Opened(inode, LeaseChange.Access.SOLE_WRITE));
+        }
+    }
+
+    private void close(Anchor.Handle handle, Leases.Opened opened) {
+        long lease = handle.lease();
+        long inode = opened.inode();
+        rows.remove(new LeaseKey.Handle(lease, handle.id()));
+        if (rows.contains(new LeaseKey.Held(lease))) {
+            LeaseRow holder = leases.require(lease);
+            save(holder.withHandles(holder.handles() - 1));
+        }
+        if (opened.access() == LeaseChange.Access.SOLE_WRITE) {
+            rows.remove(new LeaseKey.Writer(inode));
+        }
         rows.add(new LeaseKey.OpenedBy(inode, lease), -1);
         rows.add(new LeaseKey.Opened(inode), -1);
         if (!rows.contains(new LeaseKey.OpenedBy(inode, lease))) {
@@ -193,10 +222,7 @@ public final class LeaseHandler {
         int closed = 0;
         for (; closed < handlesMax && !rows.isSpent() && handles.hasNext(); closed++) {
             Row handle = handles.next();
-            close(
-                    lease,
-                    handle.lastKeyNumber(),
-                    Leases.Opened.decode(handle.value()).inode());
+            close(new Anchor.Handle(lease, handle.lastKeyNumber()), Leases.Opened.decode(handle.value()));
         }
         if (!handles.hasNext()) {
             rows.remove(new LeaseKey.Ended(lease));

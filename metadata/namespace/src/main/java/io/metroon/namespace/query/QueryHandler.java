@@ -6,6 +6,8 @@ import io.metroon.namespace.Reply;
 import io.metroon.namespace.batch.SplitBatch;
 import io.metroon.namespace.extent.ExtentReader;
 import io.metroon.namespace.lease.FileLocks;
+import io.metroon.namespace.lease.LeaseRow;
+import io.metroon.namespace.lease.Leases;
 import io.metroon.namespace.lock.LockPage;
 import io.metroon.namespace.lock.LockView;
 import io.metroon.namespace.model.ErrorCode;
@@ -54,6 +56,8 @@ public record QueryHandler(VisibleTree tree, long revision, long clockMillis) {
             long inode = tree.permissions().requireHandle(wanted.handle()).inode();
             return new Reply.Conflict(FileLocks.of(tree.view(), inode)
                     .conflict(new FileLocks.Held(wanted.handle().lease(), wanted.lock())));
+        } else if (query instanceof Query.GetWriter writer) {
+            return handle(writer);
         } else if (query instanceof Query.GetPage page) {
             return handle(page);
         } else if (query instanceof Query.CheckAccess check) {
@@ -104,6 +108,15 @@ public record QueryHandler(VisibleTree tree, long revision, long clockMillis) {
             extent = new Reply.Extent(List.of(new Piece.Bytes(0, found.tree().content(file)).within(from, to)), to);
         }
         return new Reply.Range(found.tree().stat(range.path(), file), extent);
+    }
+
+    private Reply handle(Query.GetWriter asked) {
+        PathWalk.Found found = tree.findFile(asked.path(), true);
+        Checks.requireFile(found.place());
+        found.tree().permissions().requireContent(asked.path(), found.inode(), Permissions.READ);
+        // A file in a snapshot shows the number of the live one.
+        LeaseRow writer = found.isInSnapshot() ? null : new Leases(tree.view()).writer(found.number());
+        return writer == null ? new Reply.Done() : new Reply.Leases(List.of(writer.at(clockMillis)), false);
     }
 
     private PathWalk.Found findReadable(FilePath path) {

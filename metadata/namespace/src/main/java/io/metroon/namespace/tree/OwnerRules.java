@@ -5,6 +5,7 @@ import static io.metroon.namespace.tree.Permissions.SET_GROUP;
 import static io.metroon.namespace.tree.Permissions.SET_USER;
 
 import io.metroon.namespace.Feature;
+import io.metroon.namespace.lease.Leases;
 import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.Attributes.Setting;
@@ -161,6 +162,9 @@ public record OwnerRules(Tree tree) {
         }
         if (permissions.caller() != null) {
             requireSettable(permissions, permissions.caller(), path, inode, wanted);
+        }
+        if (written && tree.has(Feature.POSIX)) {
+            new Leases(tree.view()).requireNoWriter(path, inode.number(), path.anchor());
         }
         Attributes set = inStep(path, inode.type(), inode.mode(), Acl.of(tree, inode, Acl.ACCESS), wanted);
         return permissions.caller() == null

@@ -231,7 +231,7 @@ public record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
     public static int rights(LeaseChange.Access access) {
         return switch (access) {
             case READ -> READ;
-            case WRITE -> WRITE;
+            case WRITE, SOLE_WRITE -> WRITE;
             case READ_WRITE -> READ | WRITE;
         };
     }

@@ -171,6 +171,10 @@ class CommandCodecTest {
                 new Command.Lease(new LeaseChange.Close(handle)),
                 new Query.GetStat(anchored, true, true),
                 new Query.GetRange(open, 1, 2),
+                new Command.Lease(
+                        new LeaseChange.Open(handle, open, LeaseChange.Access.SOLE_WRITE, null, false, false)),
+                new Command.Lease(new LeaseChange.Recover(anchored)),
+                new Query.GetWriter(anchored),
                 new Query.GetConflict(handle, lock));
         Stream<Command> quotas = Stream.of(
                         new Quota.Directory(path("/a")), new Quota.Owner(false, "ada"), new Quota.Owner(true, "dev"))

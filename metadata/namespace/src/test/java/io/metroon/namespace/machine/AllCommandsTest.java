@@ -240,10 +240,17 @@ class AllCommandsTest {
             case 3, 4 -> Tester.write(file, random.nextInt(200_000), new Command.Data.Bytes(new byte[9]));
             case 5 -> Tester.create(free(), pick(List.of(EntryType.FIFO, EntryType.BLOCK_DEVICE)), Attributes.NONE);
             case 6 -> new Command.Lease(new LeaseChange.Close(handle));
-            case 7 -> new Command.Lease(new LeaseChange.Renew(handle.lease()));
+            case 7 ->
+                new Command.Lease(
+                        handle.id() % 2 == 0 ? new LeaseChange.Renew(handle.lease()) : new LeaseChange.Recover(file));
             default ->
                 new Command.Lease(new LeaseChange.Open(
-                        handle, file, LeaseChange.Access.WRITE, Attributes.NONE, false, random.nextBoolean()));
+                        handle,
+                        file,
+                        handle.id() % 2 == 0 ? LeaseChange.Access.WRITE : LeaseChange.Access.SOLE_WRITE,
+                        Attributes.NONE,
+                        false,
+                        random.nextBoolean()));
         };
     }
 

@@ -29,10 +29,13 @@ import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +58,7 @@ public final class ModelFiles {
 
     final List<Trashed> trash = new ArrayList<>();
     final Map<Anchor.Handle, Node> handles = new LinkedHashMap<>();
+    private final Set<Anchor.Handle> sole = new HashSet<>();
 
     /** When each was renewed. */
     final Map<Long, Long> leases = new TreeMap<>();
@@ -149,7 +153,7 @@ public final class ModelFiles {
         } else if (command instanceof Command.Copy copy) {
             return copy(copy, reply);
         } else if (command instanceof Command.Write write) {
-            Node file = file(write.path());
+            Node file = writable(write.path());
             return file == null ? null : () -> write(file, write);
         } else if (command instanceof Command.SetAttributes set) {
             return change(set.path(), set.attributes());
@@ -185,6 +189,19 @@ public final class ModelFiles {
     private @Nullable Node file(FilePath path) {
         Node node = find(path);
         return node != null && node.type == EntryType.FILE ? node : null;
+    }
+
+    private @Nullable Node writable(FilePath path) {
+        Node file = file(path);
+        Anchor.Handle writer = soleWriter(file);
+        return writer == null || writer.equals(path.anchor()) ? file : null;
+    }
+
+    private Anchor.@Nullable Handle soleWriter(@Nullable Node file) {
+        return sole.stream()
+                .filter(handle -> handles.get(handle) == file)
+                .findAny()
+                .orElse(null);
     }
 
     private Map<String, Node> siblings(FilePath path) {
@@ -231,7 +248,7 @@ public final class ModelFiles {
 
     private @Nullable Runnable change(FilePath path, Attributes attributes) {
         Long size = attributes.size();
-        Node node = size == null ? find(path) : file(path);
+        Node node = size == null ? find(path) : writable(path);
         if (node == null) {
             return null;
         }
@@ -308,15 +325,26 @@ public final class ModelFiles {
             return handles.containsKey(close.handle()) ? () -> close(close.handle()) : null;
         } else if (change instanceof LeaseChange.Lock lock) {
             return lock(lock, reply);
+        } else if (change instanceof LeaseChange.Recover recover) {
+            Node written = file(recover.path());
+            return written == null
+                    ? null
+                    : () -> Optional.ofNullable(soleWriter(written)).ifPresent(this::close);
         }
         LeaseChange.Open open = (LeaseChange.Open) change;
         boolean creates = open.create() != null && isFree(open.path());
         Node file = creates ? new Node(EntryType.FILE) : file(open.path());
-        if (file == null || !leases.containsKey(open.handle().lease()) || handles.containsKey(open.handle())) {
+        if (file == null
+                || soleWriter(file) != null
+                || !leases.containsKey(open.handle().lease())
+                || handles.containsKey(open.handle())) {
             return null;
         }
         return () -> {
             handles.put(open.handle(), file);
+            if (open.access() == LeaseChange.Access.SOLE_WRITE) {
+                sole.add(open.handle());
+            }
             file.content = open.truncate() ? new byte[0] : file.content;
             if (creates) {
                 put(open.path(), file, reply);
@@ -326,6 +354,7 @@ public final class ModelFiles {
 
     private void close(Anchor.Handle handle) {
         Node file = Objects.requireNonNull(handles.remove(handle));
+        sole.remove(handle);
         if (handles.entrySet().stream()
                 .noneMatch(other -> other.getKey().lease() == handle.lease() && other.getValue() == file)) {
             file.locks.keySet().removeIf(holder -> holder.lease == handle.lease());
@@ -456,7 +485,11 @@ public final class ModelFiles {
                 now.put(path, stat.version());
             }
         });
-        handles.forEach((handle, file) -> compareLinks(compare(FilePath.ROOT.with(handle), file), file, names));
+        handles.forEach((handle, file) -> {
+            if (!sole.contains(handle)) { // which can't read
+                compareLinks(compare(FilePath.ROOT.with(handle), file), file, names);
+            }
+        });
         snapshots.forEach((top, snapshot) -> snapshot.all(top).forEach((path, node) -> compare(path(path), node)));
         compareFeed(now);
         compareUsage(live);

@@ -180,12 +180,14 @@ public record RandomFiles(RandomGenerator random, ModelFiles model) {
         if (kind < 3) {
             return oneIn(8) ? new LeaseChange.End(lease()) : new LeaseChange.Renew(lease());
         } else if (kind < 5 || (kind < 9 && model.handles.size() >= HANDLES_MAX)) {
-            return new LeaseChange.Close(handle());
+            return oneIn(5)
+                    ? new LeaseChange.Recover(existing(EntryType.FILE::equals))
+                    : new LeaseChange.Close(handle());
         } else if (kind < 9) {
             return new LeaseChange.Open(
                     new Anchor.Handle(lease(), random.nextInt(9)),
                     oneIn(4) ? free() : file(),
-                    LeaseChange.Access.READ_WRITE,
+                    oneIn(4) ? LeaseChange.Access.SOLE_WRITE : LeaseChange.Access.READ_WRITE,
                     oneIn(2) ? Attributes.NONE : null,
                     false,
                     oneIn(8));

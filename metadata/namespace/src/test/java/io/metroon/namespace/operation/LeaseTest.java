@@ -234,4 +234,49 @@ class LeaseTest {
                 .isEqualTo(first);
         assertThat(tester.stat("/f").size()).isEqualTo((1 << 20) + 1);
     }
+
+    @Test
+    void aSoleWriter_keepsOthersFromTheContent_untilItIsRecovered() {
+        tester.must(content("/f", "a"), content("/other", "b"));
+        Anchor.Handle earlier = opened("/f");
+        Anchor.Handle sole = new Anchor.Handle(acquire("root"), 1);
+        Anchor.Handle next = new Anchor.Handle(acquire("root"), 1);
+        Query writer = new Query.GetWriter(path("/f"));
+        Command recover = new Command.Lease(new LeaseChange.Recover(path("/f")));
+        tester.must(root(open(sole, "/f", LeaseChange.Access.SOLE_WRITE)), root(append(sole)));
+
+        assertThat(List.of(
+                        content("/f", "replaced"),
+                        root(append(earlier)),
+                        new Command.Copy(path("/other"), true, path("/f"), true),
+                        root(open(next, "/f", LeaseChange.Access.WRITE)),
+                        root(open(next, "/f", LeaseChange.Access.SOLE_WRITE))))
+                .allSatisfy(other -> assertThat(refused(other)).isEqualTo(ErrorCode.ELOCKED));
+        assertThat(((Reply.Leases) ask("root", writer)).leases().get(0).id()).isEqualTo(sole.lease());
+        assertThat(refused(by("ada", recover))).isEqualTo(ErrorCode.EACCES);
+
+        assertThat(tester.must(root(recover)).size()).isEqualTo(2);
+
+        assertThat(refused(root(append(sole)))).isEqualTo(ErrorCode.EBADF);
+        assertThat(ask("root", writer)).isEqualTo(new Reply.Done());
+        tester.must(root(open(next, "/f", LeaseChange.Access.SOLE_WRITE)), root(append(next)));
+    }
+
+    @Test
+    void aSoleWriterWhoseLeaseHasEnded_isInNobodysWay_beforeHousekeepingClosesItsHandle() {
+        tester.must(content("/f", "a"));
+        long dead = acquire("root");
+        for (int id = 1; id <= 150; id++) {
+            tester.must(root(open(new Anchor.Handle(dead, id), "/f", LeaseChange.Access.READ)));
+        }
+        tester.must(root(open(new Anchor.Handle(dead, 151), "/f", LeaseChange.Access.SOLE_WRITE)));
+        tester.must(root(new Command.Lease(new LeaseChange.End(dead))));
+        Anchor.Handle next = new Anchor.Handle(acquire("root"), 1);
+
+        tester.must(root(open(next, "/f", LeaseChange.Access.SOLE_WRITE)));
+        tester.pass(1);
+
+        assertThat(refused(content("/f", "replaced"))).isEqualTo(ErrorCode.ELOCKED);
+        tester.must(root(append(next)));
+    }
 }
