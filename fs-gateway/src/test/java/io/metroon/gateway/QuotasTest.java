@@ -60,7 +60,7 @@ final class QuotasTest {
 
     @Test
     void webhdfs_setsAndShowsTheQuota_andThrowsAsHdfsDoes() {
-        assertThat(metroon.send("PUT", "/webhdfs/v1/p?op=SETQUOTA&namespacequota=2")
+        assertThat(metroon.send("PUT", "/webhdfs/v1/p?op=SETQUOTA&namespacequota=2&storagespacequota=" + Long.MAX_VALUE)
                         .status())
                 .isEqualTo(200);
 

@@ -123,7 +123,8 @@ final class HdfsRequest {
     /** An integer. */
     long number(String name, long byDefault) {
         String value = text(name, "");
-        if (value.isEmpty() || value.equals("null")) {
+        // Hadoop's clients also spell out a default, such as the largest number for a quota that stays.
+        if (value.isEmpty() || value.equals("null") || value.equals(Long.toString(byDefault))) {
             return byDefault;
         }
         if (!value.matches("-?\\d{1,18}")) {
