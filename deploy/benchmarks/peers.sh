@@ -9,4 +9,4 @@ home=$("$(dirname -- "$0")/../../testing/benchmarks/build.sh" peers)
 # The launcher of this build: that of the checkout would build again if a source changed meanwhile.
 exec "${JAVA_HOME:+$JAVA_HOME/bin/}java" -Dmetroon.launcher="$home/bin/metroon" \
     -Dlogback.configurationFile=io/metroon/benchmarks/peers/logback.xml \
-    -cp "$home/peers/*:$home/lib/*:$home/lib/tools/*" io.metroon.benchmarks.peers.Main "$@"
+    -cp "$home/peers/*:$home/lib/*:$home/lib/tools/*:$home/lib/hadoop/*" io.metroon.benchmarks.peers.Main "$@"

@@ -15,6 +15,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
@@ -24,11 +26,16 @@ public final class LoadGenerator {
     private static final long MICROS_MAX = TimeUnit.MINUTES.toMicros(1);
     private static final int DIGITS = 3;
 
-    private final Workload workload;
+    private final Function<Kind, @Nullable CompletableFuture<?>> workload;
 
     /** Generates the operations of a workload. */
     public LoadGenerator(Workload workload) {
-        this.workload = workload;
+        this.workload = workload::start;
+    }
+
+    /** Generates one operation, whichever kind is asked for. */
+    public LoadGenerator(Supplier<CompletableFuture<?>> operation) {
+        this.workload = kind -> operation.get();
     }
 
     /**
@@ -153,7 +160,7 @@ public final class LoadGenerator {
             // A loop for operations that are complete at once: a callback within each callback would fill the stack.
             while (true) {
                 long start = System.nanoTime();
-                CompletableFuture<?> operation = start - endNanos >= 0 ? null : workload.start(kind);
+                CompletableFuture<?> operation = start - endNanos >= 0 ? null : workload.apply(kind);
                 if (operation == null) {
                     slots.countDown();
                     return;
@@ -212,7 +219,7 @@ public final class LoadGenerator {
         /** Starts an operation, or only counts how late it is if the measurement has ended. */
         private boolean start(long due) {
             CompletableFuture<?> operation =
-                    System.nanoTime() - endNanos >= 0 ? CompletableFuture.completedFuture(null) : workload.start(kind);
+                    System.nanoTime() - endNanos >= 0 ? CompletableFuture.completedFuture(null) : workload.apply(kind);
             if (operation == null) {
                 free.release();
                 return false;

@@ -2,6 +2,8 @@ package io.metroon.benchmarks.peers;
 
 import io.metroon.cli.bench.Workload.Kind;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** What is measured. */
@@ -13,8 +15,16 @@ enum Measure {
     RENAME("rename", Kind.RENAME, Value.PER_SECOND),
     DELETE("delete", Kind.DELETE, Value.PER_SECOND),
     MIX("mixed", Kind.MIX, Value.PER_SECOND),
+    READ("open and read of 4 KiB", Kind.STAT, Value.PER_SECOND),
+    HSYNC("write of 100 bytes and hsync", Kind.CREATE, Value.PER_SECOND),
     CREATE_ALONE("create, one in flight, median", Kind.CREATE, Value.MEDIAN_ALONE),
     STAT_ALONE("stat, one in flight, median", Kind.STAT, Value.MEDIAN_ALONE),
+    STALE_ALONE("stat that may lag, one in flight, median", Kind.STALE, Value.MEDIAN_ALONE),
+    LIST_ALONE("list of 1,000, one in flight, median", Kind.LIST, Value.MEDIAN_ALONE),
+    RENAME_ALONE("rename, one in flight, median", Kind.RENAME, Value.MEDIAN_ALONE),
+    DELETE_ALONE("delete, one in flight, median", Kind.DELETE, Value.MEDIAN_ALONE),
+    READ_ALONE("open and read, one in flight, median", Kind.STAT, Value.MEDIAN_ALONE),
+    HSYNC_ALONE("hsync, one in flight, median", Kind.CREATE, Value.MEDIAN_ALONE),
     CREATE_PACED("create at a fixed rate, 99 %", Kind.CREATE, Value.P99_PACED),
     STAT_PACED("stat at a fixed rate, 99 %", Kind.STAT, Value.P99_PACED),
     IDLE("idle for a second, processor time", null, Value.MILLIS),
@@ -45,6 +55,15 @@ enum Measure {
         this.title = title;
         this.kind = kind;
         this.value = value;
+    }
+
+    /** What a measure of content does instead of the operations of its kind; null for the others. */
+    @Nullable Function<ContentTree, CompletableFuture<?>> onContent() {
+        return switch (this) {
+            case READ, READ_ALONE -> ContentTree::read;
+            case HSYNC, HSYNC_ALONE -> ContentTree::sync;
+            default -> null;
+        };
     }
 
     /** The name in options. */

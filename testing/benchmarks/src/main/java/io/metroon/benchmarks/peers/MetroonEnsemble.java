@@ -23,8 +23,8 @@ final class MetroonEnsemble implements Ensemble {
 
     private final Path launcher;
     private final String name;
-    /** The ways to the leader besides the Java client. */
-    private final Map<String, Function<String, HttpTree>> ways;
+    /** The ways to the leader besides the Java client. One that has the name of the cluster takes that client's place. */
+    private final Map<String, ? extends Function<String, ? extends FileTree>> ways;
 
     private final Path data;
     private final int port;
@@ -33,7 +33,11 @@ final class MetroonEnsemble implements Ensemble {
     private JsonNode nodes = MissingNode.getInstance();
 
     private MetroonEnsemble(
-            Path launcher, String name, Map<String, Function<String, HttpTree>> ways, Path data, int port) {
+            Path launcher,
+            String name,
+            Map<String, ? extends Function<String, ? extends FileTree>> ways,
+            Path data,
+            int port) {
         this.launcher = launcher;
         this.name = name;
         this.ways = ways;
@@ -59,6 +63,11 @@ final class MetroonEnsemble implements Ensemble {
             ways.put("WebHDFS", WebHdfsTree::new);
         }
         return (data, port) -> new MetroonEnsemble(launcher, "Metroon", ways, data, port);
+    }
+
+    /** A cluster that is reached only through a plugin, which gets the URL of the leader. */
+    static Factory factory(Path launcher, Function<String, ContentTree> plugin) {
+        return (data, port) -> new MetroonEnsemble(launcher, "Metroon", Map.of("Metroon", plugin), data, port);
     }
 
     /** A cluster of another build, which is reached through the Java client of this one. */
@@ -130,6 +139,8 @@ final class MetroonEnsemble implements Ensemble {
         for (FileTree tree : trees.values()) {
             if (tree instanceof HttpTree http) {
                 http.close();
+            } else if (tree instanceof ContentTree plugin) {
+                plugin.close();
             }
         }
         client.close();

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -37,6 +38,7 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class Peers implements Callable<Integer> {
     private final Map<String, Ensemble.Factory> known;
+    private final Hadoop hadoop;
     private final List<Ensemble> ensembles = new ArrayList<>();
     private Path directory;
     private volatile boolean failure;
@@ -66,6 +68,11 @@ final class Peers implements Callable<Integer> {
 
     @Option(names = "--webhdfs", description = "Measure Metroon through WebHDFS too.")
     private boolean webHdfs;
+
+    @Option(
+            names = "--hadoop",
+            description = "Measure only the Hadoop plugin and HDFS with DataNodes, both through Hadoop's API.")
+    private boolean throughHadoop;
 
     @Option(names = "--http2", description = "Measure plain requests over one HTTP/2 connection too.")
     private boolean http2;
@@ -107,8 +114,12 @@ final class Peers implements Callable<Integer> {
     @Mixin
     private RunOptions options;
 
-    private Peers(Map<String, Ensemble.Factory> known) {
+    /** HDFS with content, and the plugin's tree for the URL of a node. */
+    record Hadoop(Ensemble.Factory hdfs, Function<String, ContentTree> plugin) {}
+
+    private Peers(Map<String, Ensemble.Factory> known, Hadoop hadoop) {
         this.known = known;
+        this.hadoop = hadoop;
     }
 
     /**
@@ -117,8 +128,8 @@ final class Peers implements Callable<Integer> {
      * @param known peers by their names in {@code --with}
      * @return the exit code: 0 done, 1 failed, 2 wrong arguments
      */
-    static int run(Map<String, Ensemble.Factory> known, String... arguments) {
-        return new CommandLine(new Peers(known))
+    static int run(Map<String, Ensemble.Factory> known, Hadoop hadoop, String... arguments) {
+        return new CommandLine(new Peers(known, hadoop))
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .execute(arguments);
     }
@@ -181,6 +192,11 @@ final class Peers implements Callable<Integer> {
                 all.put(name, starter);
             }
         });
+        if (throughHadoop) {
+            all.clear();
+            all.put("metroon", MetroonEnsemble.factory(launcher, hadoop.plugin()));
+            all.put("hadoop", hadoop.hdfs());
+        }
         int next = options.firstPort(all.size() * Ensemble.PORTS);
         for (Map.Entry<String, Ensemble.Factory> system : all.entrySet()) {
             progress.at("start " + system.getKey());

@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Measures all systems in rounds: first each system's creates, then each system's stats, and so on, in the opposite order
@@ -128,14 +131,17 @@ final class Rounds {
             case PER_SECOND, MILLIS -> new Load.InFlight(settings.inFlight);
         };
         for (Subject subject : subjects) {
+            LoadGenerator generator = generator(subject, measure);
+            if (generator == null) {
+                continue;
+            }
             subject.workload.stock(STOCK);
-            double perSecond =
-                    subject.generator.run(kind, load, Duration.ZERO, SHORT).perSecond();
+            double perSecond = generator.run(kind, load, Duration.ZERO, SHORT).perSecond();
             if (kind == Kind.DELETE) {
                 subject.workload.stock((int) (perSecond * settings.each.toSeconds() * RESERVE));
             }
             ProcessorTimes before = ProcessorTimes.now(subject.ensemble);
-            Result result = subject.generator.run(kind, load, Duration.ZERO, settings.each);
+            Result result = generator.run(kind, load, Duration.ZERO, settings.each);
             Map<String, Double> processor = ProcessorTimes.now(subject.ensemble)
                     .since(before, (double) result.micros().getTotalCount());
             results.add(
@@ -143,6 +149,15 @@ final class Rounds {
                     subject.name,
                     new Trial(value(measure.value, result), result.micros(), processor, result.failures()));
         }
+    }
+
+    /** Null if the measure needs content, and the tree has none. */
+    private static @Nullable LoadGenerator generator(Subject subject, Measure measure) {
+        Function<ContentTree, CompletableFuture<?>> operation = measure.onContent();
+        if (operation == null) {
+            return subject.generator;
+        }
+        return subject.tree instanceof ContentTree tree ? new LoadGenerator(() -> operation.apply(tree)) : null;
     }
 
     private static double value(Value value, Result result) {

@@ -9,22 +9,24 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.hadoop.hdfs.DistributedFileSystem;
 
 /**
  * The namespace of HDFS: a NameNode whose edits are synced by a majority of three JournalNodes before it acknowledges
- * them. Without DataNodes, because the files are empty, and without a standby NameNode.
+ * them. It has no standby NameNode, and three DataNodes only if files get content.
  */
 final class HdfsEnsemble implements Ensemble {
     private static final int JOURNALS = 3;
     private static final String NAME_NODE = "org.apache.hadoop.hdfs.server.namenode.NameNode";
 
     private final Map<String, Server> journals = new LinkedHashMap<>();
+    private final Map<String, Server> dataNodes = new LinkedHashMap<>();
     private final Path home;
     private final Server format;
     private final Server nameNode;
-    private final HdfsTree tree;
+    private final HadoopTree tree;
 
-    HdfsEnsemble(Path directory, int firstPort) throws IOException {
+    HdfsEnsemble(Path directory, int firstPort, boolean content) {
         List<String> addresses = new ArrayList<>();
         for (int journal = 0; journal < JOURNALS; journal++) {
             int port = firstPort + 2 + 2 * journal;
@@ -47,7 +49,21 @@ final class HdfsEnsemble implements Ensemble {
         this.nameNode = new Server(directory.resolve("name-log"), Server.java(NAME_NODE, settings));
         settings.addAll(List.of("-format", "-nonInteractive"));
         this.format = new Server(directory.resolve("format-log"), Server.java(NAME_NODE, settings));
-        this.tree = new HdfsTree(uri);
+        this.tree = content ? new HadoopContentTree(uri) : new HadoopTree(uri);
+        for (int node = 0; content && node < JOURNALS; node++) {
+            dataNodes.put("data node " + node, dataNode(directory.resolve("data-" + node), uri));
+        }
+    }
+
+    private static Server dataNode(Path home, String uri) {
+        List<String> settings = settings(Map.of(
+                "fs.defaultFS", uri,
+                "dfs.datanode.address", "127.0.0.1:0",
+                "dfs.datanode.ipc.address", "127.0.0.1:0",
+                "dfs.datanode.http.address", "127.0.0.1:0",
+                "dfs.datanode.data.dir", home.resolve("blocks").toUri().toString(),
+                "hadoop.tmp.dir", home.resolve("tmp").toString()));
+        return new Server(home, Server.java("org.apache.hadoop.hdfs.server.datanode.DataNode", settings));
     }
 
     private static Server journal(Path home, int port) {
@@ -73,6 +89,10 @@ final class HdfsEnsemble implements Ensemble {
         }
         nameNode.start();
         Server.await("HDFS", tree::isWritable);
+        for (Server dataNode : dataNodes.values()) {
+            dataNode.start();
+        }
+        Server.await("the DataNodes", () -> ((DistributedFileSystem) tree.files).getDataNodeStats().length == dataNodes.size());
     }
 
     private static List<String> settings(Map<String, String> values) {
@@ -90,6 +110,7 @@ final class HdfsEnsemble implements Ensemble {
     public Map<String, ProcessHandle> processes() {
         Map<String, Server> servers = new LinkedHashMap<>(Map.of("name node", nameNode));
         servers.putAll(journals);
+        servers.putAll(dataNodes);
         return Server.processes(servers);
     }
 
@@ -100,8 +121,12 @@ final class HdfsEnsemble implements Ensemble {
 
     @Override
     public void close() throws IOException {
-        tree.close();
-        nameNode.kill();
-        journals.values().forEach(Server::kill);
+        try {
+            tree.close();
+        } finally {
+            nameNode.kill();
+            journals.values().forEach(Server::kill);
+            dataNodes.values().forEach(Server::kill);
+        }
     }
 }

@@ -11,7 +11,8 @@ final class Main {
         Map<String, Ensemble.Factory> known = new LinkedHashMap<>();
         known.put("zookeeper", ZooKeeperEnsemble::new);
         known.put("etcd", EtcdEnsemble::new);
-        known.put("hdfs", HdfsEnsemble::new);
-        System.exit(Peers.run(known, arguments));
+        known.put("hdfs", (directory, port) -> new HdfsEnsemble(directory, port, false));
+        Peers.Hadoop hadoop = new Peers.Hadoop((directory, port) -> new HdfsEnsemble(directory, port, true), url -> new HadoopContentTree(url.replace("http://", "metroon://")));
+        System.exit(Peers.run(known, hadoop, arguments));
     }
 }

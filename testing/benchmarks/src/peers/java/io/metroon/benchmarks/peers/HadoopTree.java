@@ -2,6 +2,7 @@ package io.metroon.benchmarks.peers;
 
 import io.metroon.cli.bench.FileTree;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -11,17 +12,26 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 
-/** The namespace of HDFS through its Java client. That blocks, so that each operation in flight needs a thread. */
-final class HdfsTree implements FileTree, AutoCloseable {
+/** A namespace through Hadoop's API. That blocks, so that each operation in flight needs a thread. */
+class HadoopTree implements FileTree {
     private static final int THREADS = 64;
 
     private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
-    private final FileSystem files;
+    final FileSystem files;
+    /** With a cache, where the file system has one. */
+    private final FileSystem caching;
 
-    HdfsTree(String uri) throws IOException {
+    HadoopTree(String uri) {
         Configuration configuration = new Configuration();
         configuration.set("fs.defaultFS", uri);
-        this.files = FileSystem.get(configuration);
+        Configuration withCache = new Configuration(configuration);
+        withCache.set("fs.metroon.status.cache.age", "1m");
+        try {
+            this.files = FileSystem.newInstance(configuration);
+            this.caching = FileSystem.newInstance(withCache);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
     }
 
     /** Whether the NameNode has left the safe mode of its start. */
@@ -30,7 +40,7 @@ final class HdfsTree implements FileTree, AutoCloseable {
         return files.mkdirs(probe) && files.delete(probe, false);
     }
 
-    private CompletableFuture<?> run(Callable<?> operation) {
+    final CompletableFuture<?> run(Callable<?> operation) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
@@ -51,7 +61,7 @@ final class HdfsTree implements FileTree, AutoCloseable {
         return run(() -> files.mkdirs(new Path(path)));
     }
 
-    /** Two requests: HDFS completes a file only when it is closed. */
+    /** Two requests: a file has a writer until it is closed. */
     @Override
     public CompletableFuture<?> createFile(String path) {
         return run(() -> {
@@ -65,10 +75,9 @@ final class HdfsTree implements FileTree, AutoCloseable {
         return run(() -> files.getFileStatus(new Path(path)));
     }
 
-    /** A single NameNode has no cheaper read. */
     @Override
     public CompletableFuture<?> staleStat(String path) {
-        return stat(path);
+        return run(() -> caching.getFileStatus(new Path(path)));
     }
 
     @Override
@@ -86,9 +95,12 @@ final class HdfsTree implements FileTree, AutoCloseable {
         return run(() -> files.delete(new Path(path), false));
     }
 
-    @Override
-    public void close() throws IOException {
+    public void close() {
         threads.shutdown();
-        files.close();
+        try (caching) {
+            files.close();
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
     }
 }
