@@ -34,6 +34,7 @@
     <module>clients/files</module>
     <module>clients/fuse</module>
     <module>clients/nio</module>
+    <module>clients/hadoop</module>
     <module>clients/cli</module>
     <module>deploy/certificates</module>
     <module>deploy/node</module>
@@ -355,6 +356,11 @@
       <dependency>
         <groupId>io.metroon</groupId>
         <artifactId>metroon-fuse</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.metroon</groupId>
+        <artifactId>metroon-hadoop</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -705,6 +711,13 @@
         <groups>full</groups>
         <excludedGroups/>
       </properties>
+    </profile>
+    <profile>
+      <!-- With "full": Spark and Iceberg on the Hadoop plugin. -->
+      <id>programs</id>
+      <modules>
+        <module>testing/hadoop-programs</module>
+      </modules>
     </profile>
     <profile>
       <!-- What deploy/metroon builds with: no tests and no checks, which CI runs in full. -->

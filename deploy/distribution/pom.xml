@@ -32,6 +32,10 @@
     </dependency>
     <dependency>
       <groupId>io.metroon</groupId>
+      <artifactId>metroon-hadoop</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.metroon</groupId>
       <artifactId>metroon-s3-content-store</artifactId>
     </dependency>
     <dependency>

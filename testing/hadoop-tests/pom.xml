@@ -8,13 +8,15 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>metroon-hadoop-tests</artifactId>
-  <!-- Hadoop's tree of dependencies: nothing depends on this module, and it on nothing that Metroon ships. -->
+  <!-- Hadoop's tree of dependencies: nothing depends on this module, and it only on the shaded plugin. -->
   <properties>
     <hadoop.version>3.5.0</hadoop.version>
     <!-- The shaded client of 3.5.0 can't speak webhdfs: it lacks classes that its JSON reader asks for. -->
     <hadoop.shaded.version>3.4.3</hadoop.shaded.version>
+    <hadoop.oldest.version>3.3.6</hadoop.oldest.version>
     <hadoop.slf4j.version>1.7.36</hadoop.slf4j.version>
     <shaded.directory>${project.build.directory}/shaded-client</shaded.directory>
+    <oldest.directory>${project.build.directory}/oldest-client</oldest.directory>
     <distribution.directory>${project.basedir}/../../deploy/distribution/target/metroon</distribution.directory>
     <maven.jar.skip>true</maven.jar.skip>
   </properties>
@@ -74,6 +76,11 @@
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.metroon</groupId>
+      <artifactId>metroon-hadoop</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.apache.hadoop</groupId>
@@ -214,6 +221,43 @@
               </artifactItems>
             </configuration>
           </execution>
+          <execution>
+            <id>oldest-client</id>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <phase>process-test-resources</phase>
+            <configuration>
+              <outputDirectory>${oldest.directory}</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.apache.hadoop</groupId>
+                  <artifactId>hadoop-client-api</artifactId>
+                  <version>${hadoop.oldest.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.hadoop</groupId>
+                  <artifactId>hadoop-client-runtime</artifactId>
+                  <version>${hadoop.oldest.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.slf4j</groupId>
+                  <artifactId>slf4j-api</artifactId>
+                  <version>${hadoop.slf4j.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.slf4j</groupId>
+                  <artifactId>slf4j-nop</artifactId>
+                  <version>${hadoop.slf4j.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>commons-logging</groupId>
+                  <artifactId>commons-logging</artifactId>
+                  <version>1.2</version>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -235,6 +279,7 @@
             <metroon.distribution>${distribution.directory}</metroon.distribution>
             <metroon.reports>${project.build.directory}</metroon.reports>
             <hadoop.shaded>${shaded.directory}</hadoop.shaded>
+            <hadoop.oldest>${oldest.directory}</hadoop.oldest>
             <!-- Where contract tests and HDFS put what they need for a while. -->
             <hadoop.tmp.dir>${project.build.directory}/hadoop</hadoop.tmp.dir>
             <test.build.data>${project.build.directory}/hadoop</test.build.data>
@@ -258,7 +303,7 @@
       <id>full</id>
       <properties>
         <groups/>
-        <excludedGroups>oracle</excludedGroups>
+        <excludedGroups>oracle,programs</excludedGroups>
       </properties>
     </profile>
     <profile>
@@ -268,6 +313,29 @@
         <groups>oracle</groups>
         <excludedGroups/>
       </properties>
+    </profile>
+    <profile>
+      <!-- Spark and Iceberg: -Pfull,programs. -->
+      <id>programs</id>
+      <properties>
+        <groups>programs</groups>
+        <excludedGroups/>
+      </properties>
+      <dependencies>
+        <!-- Only so that they are built before. -->
+        <dependency>
+          <groupId>io.metroon</groupId>
+          <artifactId>metroon-hadoop-programs</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
     </profile>
   </profiles>
 </project>

@@ -49,6 +49,7 @@
         <exclude>org.apache.httpcomponents.client5:*</exclude>
         <exclude>org.apache.httpcomponents.core5:*</exclude>
         <exclude>org.reactivestreams:*</exclude>
+        <exclude>io.metroon:metroon-hadoop</exclude>
         <exclude>io.metroon:metroon-benchmarks</exclude>
         <exclude>io.metroon:metroon-simulator</exclude>
         <exclude>org.apache.commons:commons-statistics-*</exclude>
@@ -92,6 +93,18 @@
         <include>org.apache.commons:commons-numbers-*</include>
         <include>org.apache.commons:commons-rng-*</include>
         <include>org.webjars.npm:uplot</include>
+      </includes>
+    </dependencySet>
+    <dependencySet>
+      <!-- For the class path of Hadoop and Spark. -->
+      <outputDirectory>lib/hadoop</outputDirectory>
+      <outputFileNameMapping>metroon-hadoop.jar</outputFileNameMapping>
+      <useProjectArtifact>false</useProjectArtifact>
+      <scope>runtime</scope>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+      <includes>
+        <include>io.metroon:metroon-hadoop</include>
       </includes>
     </dependencySet>
   </dependencySets>

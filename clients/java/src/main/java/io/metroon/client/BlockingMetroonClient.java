@@ -836,6 +836,11 @@ public final class BlockingMetroonClient implements AutoCloseable {
         return operations.change(change).await();
     }
 
+    /** The operations of WebHDFS, for what must follow the rules of HDFS. */
+    public WebHdfs webHdfs() {
+        return new WebHdfs(operations);
+    }
+
     /** The leases of the clients that have files open. */
     public Leases leases() {
         return new Leases(operations);

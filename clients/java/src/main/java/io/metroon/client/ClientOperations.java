@@ -375,6 +375,23 @@ final class ClientOperations {
                 .await();
     }
 
+    /**
+     * Sends a request without a body. Blocks.
+     *
+     * @param keyed whether the route takes an idempotency key, so that a change can be repeated
+     */
+    HttpReply exchange(String method, String target, boolean keyed) {
+        if (method.equals("GET")) {
+            return read(target).await();
+        }
+        AtomicReference<String> key = new AtomicReference<>(calls.newKey());
+        CompletableFuture<HttpReply> reply = inFlight.track(() -> keyed
+                ? calls.change(method, target, key::set, deadline())
+                : calls.once(method, target, HttpCall.NO_BODY, String.valueOf(key.get()), deadline()));
+        return Pending.<HttpReply, HttpReply>ofChange(reply, () -> String.valueOf(key.get()), whole -> whole)
+                .await();
+    }
+
     /** All pages of a listing, whose target has no query. Blocks. */
     List<JsonNode> pages(String target) {
         List<JsonNode> pages = new ArrayList<>();

@@ -28,9 +28,9 @@ record HttpReply(
     /** Why a longer body is not read. */
     static final String TOO_LONG = "the reply has more than " + BODY_BYTES_MAX + " bytes: ask for less at a time";
 
-    /** Whether the server guarantees that nothing changed: it is overloaded or has no quorum. */
+    /** Whether the server guarantees that nothing changed: it is overloaded or has no quorum. WebHDFS says so with 403. */
     boolean nothingHappened() {
-        return status == 503 || status == 429;
+        return status == 503 || status == 429 || (status == 403 && retryAfterMillis >= 0 && WebHdfs.isStandby(this));
     }
 
     /** Whether the server doesn't know the media type of the request, and so did nothing. */

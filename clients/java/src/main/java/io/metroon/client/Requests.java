@@ -221,6 +221,12 @@ final class Requests {
         return sender.send(new HttpCall(method, target, typed, body, key, repeat, null), deadlineNanos);
     }
 
+    /** Sends a change without a body, which takes effect once however often it is repeated. */
+    CompletableFuture<HttpReply> change(String method, String target, Consumer<String> sentWith, long deadlineNanos) {
+        HttpCall call = new HttpCall(method, target, headers, HttpCall.NO_BODY, "");
+        return once(call, sentWith, keyed -> sender.send(keyed, deadlineNanos));
+    }
+
     /** The headers of every request. The server's time limit is shorter than the client's, so that its reply arrives in time. */
     static Map<String, String> headers(
             Map<String, String> login, boolean background, Duration timeout, Duration attemptTimeout) {

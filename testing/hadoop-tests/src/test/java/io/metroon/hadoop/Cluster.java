@@ -14,9 +14,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.apache.hadoop.conf.Configuration;
 import org.awaitility.Awaitility;
 
 /** A cluster of real processes on loopback, started by the distribution's {@code metroon up}; closing it deletes it. */
@@ -67,6 +71,53 @@ final class Cluster implements AutoCloseable {
         return IntStream.range(port, port + nodes)
                 .mapToObj(each -> "127.0.0.1:" + each)
                 .toList();
+    }
+
+    /** For the plugin, with all nodes. */
+    URI uri() {
+        return URI.create("metroon://" + String.join("+", addresses()));
+    }
+
+    /** The plugin's jar, as it is shipped. */
+    static Path plugin() {
+        return METROON.resolveSibling("../lib/hadoop/metroon-hadoop.jar").normalize();
+    }
+
+    /** Adds a user, first root, and returns the settings with which the plugin acts as that user. */
+    Configuration addUser(String name) throws IOException {
+        String own = "fs.metroon." + uri().getAuthority();
+        Configuration settings = new Configuration();
+        if (name.equals("root")) {
+            metroon("user", "add", name, "--timeout", "60");
+            settings.set(own + ".token.file", data().resolve("root.token").toString());
+        } else {
+            String password = metroon("user", "add", name).replaceFirst("(?s).*password (\\S+).*", "$1");
+            settings.set(
+                    own + ".token",
+                    metroon(Map.of("METROON_USER", name + ":" + password), "token", "create")
+                            .replaceFirst("(?s).*(metroon_\\S+).*", "$1"));
+        }
+        if (Files.exists(data().resolve("certs/ca.crt"))) {
+            settings.set("fs.metroon.ca", data().resolve("certs/ca.crt").toString());
+        }
+        return settings;
+    }
+
+    /** Runs a program, and kills the leader once it has made some changes. Then starts that node again. */
+    <T> T killingTheLeaderAfter(int changes, Callable<T> program) throws Exception {
+        long before = Awaitility.await().atMost(TIMEOUT).until(this::revision, revision -> revision > 0);
+        FutureTask<T> running = new FutureTask<>(program);
+        new Thread(running, "program").start();
+        Awaitility.await()
+                .pollInterval(Duration.ofMillis(10))
+                .atMost(Duration.ofMinutes(5))
+                .until(() -> running.isDone() || revision() > before + changes);
+        boolean early = running.isDone();
+        killLeader();
+        T result = running.get();
+        up();
+        assertThat(early).as("ended before the kill: %s", result).isFalse();
+        return result;
     }
 
     /** Kills the leader with {@code kill -9}. */
@@ -127,13 +178,20 @@ final class Cluster implements AutoCloseable {
         return home.resolve("data");
     }
 
-    void metroon(String... words) throws IOException {
+    /** Runs a command on this cluster, and returns what it printed. */
+    String metroon(String... words) throws IOException {
+        return metroon(Map.of(), words);
+    }
+
+    private String metroon(Map<String, String> variables, String... words) throws IOException {
         List<String> command = new ArrayList<>(List.of(METROON.toString()));
         command.addAll(List.of(words));
         command.addAll(List.of("--data", data().toString()));
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().putIfAbsent("METROON_JAVA_OPTS", "-Xmx192m -XX:TieredStopAtLevel=1");
+        builder.environment().putAll(variables);
         Program.Result result = Program.run(builder);
         assertThat(result.exit()).as("%s: %s", command, result.output()).isZero();
+        return result.output();
     }
 }

@@ -2,6 +2,7 @@ package io.metroon.hadoop;
 
 import java.net.URI;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.platform.engine.TestExecutionResult;
@@ -21,17 +22,19 @@ final class ContractRun {
 
     private ContractRun() {}
 
-    /** Runs all contract tests against the file system behind {@code endpoint}. */
+    /** Runs the common contract tests against the file system behind {@code endpoint}. */
     static ContractRun against(URI endpoint) {
-        System.setProperty(WebHdfsContract.ENDPOINT, endpoint.toString());
-        ContractRun run = new ContractRun();
+        System.setProperty(EndpointContract.ENDPOINT, endpoint.toString());
+        return new ContractRun().and(ContractTests.all());
+    }
+
+    /** Runs further ones against the same file system. */
+    ContractRun and(List<Class<?>> suites) {
         LauncherDiscoveryRequest request = LauncherDiscoveryRequestBuilder.request()
-                .selectors(ContractTests.all().stream()
-                        .map(DiscoverySelectors::selectClass)
-                        .toList())
+                .selectors(suites.stream().map(DiscoverySelectors::selectClass).toList())
                 .build();
-        LauncherFactory.create().execute(request, run.new Listener());
-        return run;
+        LauncherFactory.create().execute(request, new Listener());
+        return this;
     }
 
     /** How many tests ran. */
@@ -54,7 +57,10 @@ final class ContractRun {
                             + thrown.toString().lines().findFirst().orElse(""))
                     .orElse(PASSED);
             if (test.isTest() || !outcome.equals(PASSED)) {
-                outcomes.merge(name(test), outcome, (one, other) -> one.equals(PASSED) ? other : one);
+                outcomes.merge(
+                        name(test),
+                        outcome,
+                        (one, other) -> one.equals(PASSED) || other.startsWith("FAILED") ? other : one);
             }
         }
 

@@ -21,7 +21,7 @@ import org.apache.hadoop.fs.contract.AbstractFSContract;
 import org.junit.jupiter.api.BeforeEach;
 
 /**
- * Hadoop's contract tests, bound to webhdfs. They are not run directly: {@link ContractRun} starts them and compares
+ * Hadoop's contract tests, bound to the endpoint of a run. They are not run directly: {@link ContractRun} starts them and compares
  * the results with the expected ones.
  */
 final class ContractTests {
@@ -49,91 +49,91 @@ final class ContractTests {
     static final class FileSystemContract extends FileSystemContractBaseTest {
         @BeforeEach
         void connect() throws IOException {
-            fs = FileSystem.get(WebHdfsContract.endpoint(), new Configuration());
+            fs = FileSystem.get(EndpointContract.endpoint(), new Configuration());
         }
     }
 
     static final class Append extends AbstractContractAppendTest {
         @Override
         protected AbstractFSContract createContract(Configuration configuration) {
-            return new WebHdfsContract(configuration);
+            return new EndpointContract(configuration);
         }
     }
 
     static final class Concat extends AbstractContractConcatTest {
         @Override
         protected AbstractFSContract createContract(Configuration configuration) {
-            return new WebHdfsContract(configuration);
+            return new EndpointContract(configuration);
         }
     }
 
     static final class ContentSummary extends AbstractContractContentSummaryTest {
         @Override
         protected AbstractFSContract createContract(Configuration configuration) {
-            return new WebHdfsContract(configuration);
+            return new EndpointContract(configuration);
         }
     }
 
     static final class Create extends AbstractContractCreateTest {
         @Override
         protected AbstractFSContract createContract(Configuration configuration) {
-            return new WebHdfsContract(configuration);
+            return new EndpointContract(configuration);
         }
     }
 
     static final class Delete extends AbstractContractDeleteTest {
         @Override
         protected AbstractFSContract createContract(Configuration configuration) {
-            return new WebHdfsContract(configuration);
+            return new EndpointContract(configuration);
         }
     }
 
     static final class GetFileStatus extends AbstractContractGetFileStatusTest {
         @Override
         protected AbstractFSContract createContract(Configuration configuration) {
-            return new WebHdfsContract(configuration);
+            return new EndpointContract(configuration);
         }
     }
 
     static final class Mkdir extends AbstractContractMkdirTest {
         @Override
         protected AbstractFSContract createContract(Configuration configuration) {
-            return new WebHdfsContract(configuration);
+            return new EndpointContract(configuration);
         }
     }
 
     static final class Open extends AbstractContractOpenTest {
         @Override
         protected AbstractFSContract createContract(Configuration configuration) {
-            return new WebHdfsContract(configuration);
+            return new EndpointContract(configuration);
         }
     }
 
     static final class Rename extends AbstractContractRenameTest {
         @Override
         protected AbstractFSContract createContract(Configuration configuration) {
-            return new WebHdfsContract(configuration);
+            return new EndpointContract(configuration);
         }
     }
 
     static final class RootDirectory extends AbstractContractRootDirectoryTest {
         @Override
         protected AbstractFSContract createContract(Configuration configuration) {
-            return new WebHdfsContract(configuration);
+            return new EndpointContract(configuration);
         }
     }
 
     static final class Seek extends AbstractContractSeekTest {
         @Override
         protected AbstractFSContract createContract(Configuration configuration) {
-            return new WebHdfsContract(configuration);
+            return new EndpointContract(configuration);
         }
     }
 
     static final class SetTimes extends AbstractContractSetTimesTest {
         @Override
         protected AbstractFSContract createContract(Configuration configuration) {
-            return new WebHdfsContract(configuration);
+            return new EndpointContract(configuration);
         }
     }
 }

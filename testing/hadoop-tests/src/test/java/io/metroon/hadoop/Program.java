@@ -26,16 +26,21 @@ final class Program {
 
     /** Runs a main class of this module with one of Hadoop's clients. */
     static Result run(Client client, Class<?> main, List<String> arguments, String... jvmOptions) {
+        return run(java(client.classPath(), main.getName(), arguments, jvmOptions));
+    }
+
+    /** The command for a main class. */
+    static ProcessBuilder java(List<String> classPath, String main, List<String> arguments, String... jvmOptions) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-Dmetroon.reports=" + System.getProperty("metroon.reports", "target"),
                 "-cp",
-                String.join(File.pathSeparator, client.classPath()),
-                main.getName()));
+                String.join(File.pathSeparator, classPath),
+                main));
         command.addAll(1, List.of(jvmOptions));
         command.addAll(arguments);
-        return run(new ProcessBuilder(command));
+        return new ProcessBuilder(command);
     }
 
     /** Runs a command. */
@@ -67,6 +72,11 @@ final class Program {
         }
     }
 
+    /** The oldest release that the plugin supports, without the plugin. */
+    static List<String> oldestHadoop() {
+        return List.of(System.getProperty("hadoop.oldest") + "/*");
+    }
+
     /** The two packagings of Hadoop's client. */
     enum Client {
         /** hadoop-hdfs-client with its dependencies, the class path of this module's tests. */
@@ -80,7 +90,9 @@ final class Program {
         SHADED {
             @Override
             List<String> classPath() {
-                List<String> path = new ArrayList<>(List.of(System.getProperty("hadoop.shaded") + "/*"));
+                List<String> path = new ArrayList<>(List.of(
+                        System.getProperty("hadoop.shaded") + "/*",
+                        Cluster.plugin().toString()));
                 entries().stream()
                         .filter(entry -> entry.endsWith("test-classes") || entry.contains("assertj-core"))
                         .forEach(path::add);

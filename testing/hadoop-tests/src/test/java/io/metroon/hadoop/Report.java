@@ -21,7 +21,7 @@ final class Report {
     static void contract(String system, ContractRun run) throws IOException {
         String line = String.format(
                 Locale.ROOT,
-                "contract tests over webhdfs: %s passed %d of %d",
+                "contract tests: %s passed %d of %d",
                 system,
                 run.size() - run.failures().size(),
                 run.size());

@@ -5,14 +5,12 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.contract.AbstractBondedFSContract;
 
 /** The contract of the file system at the URL in the system property {@value #ENDPOINT}. */
-final class WebHdfsContract extends AbstractBondedFSContract {
-    static final String ENDPOINT = "webhdfs.endpoint";
+final class EndpointContract extends AbstractBondedFSContract {
+    static final String ENDPOINT = "contract.endpoint";
 
-    private static final String SCHEME = "webhdfs";
-
-    WebHdfsContract(Configuration configuration) {
+    EndpointContract(Configuration configuration) {
         super(configuration);
-        addConfResource("contract/webhdfs.xml");
+        addConfResource("contract/" + getScheme() + ".xml");
         configuration.set(getFilesystemConfKey(), endpoint().toString());
     }
 
@@ -23,6 +21,6 @@ final class WebHdfsContract extends AbstractBondedFSContract {
 
     @Override
     public String getScheme() {
-        return SCHEME;
+        return endpoint().getScheme();
     }
 }

@@ -1,0 +1,165 @@
+package io.metroon.hadoop;
+
+import io.metroon.client.MetroonException;
+import io.metroon.client.Stat;
+import io.metroon.files.OpenFile;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.apache.hadoop.fs.StreamCapabilities;
+import org.apache.hadoop.fs.Syncable;
+import org.apache.hadoop.fs.statistics.IOStatistics;
+import org.apache.hadoop.fs.statistics.IOStatisticsSource;
+import org.apache.hadoop.fs.statistics.StreamStatisticNames;
+import org.apache.hadoop.fs.statistics.impl.IOStatisticsBinding;
+
+/**
+ * Writes at the end of a file, as its sole writer. {@link #hflush} and {@link #hsync} both return when a majority has the bytes on disk,
+ * and every client then sees the new length. Thread-safe: others can write on while one thread waits for a flush.
+ */
+final class MetroonOutputStream extends OutputStream implements Syncable, StreamCapabilities, IOStatisticsSource {
+    /** Collects small writes, since each write of an open file takes a monitor that all files share. */
+    private static final int BUFFER_BYTES = 4 << 10;
+
+    private final SharedClient shared;
+    private final OpenFile file;
+    private final Consumer<MetroonOutputStream> whenClosed;
+    private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
+    private final long start;
+    /** The offset of the buffer's first byte. */
+    private long offset;
+
+    private volatile boolean closed;
+
+    MetroonOutputStream(SharedClient shared, OpenFile file, Consumer<MetroonOutputStream> whenClosed) {
+        this.shared = shared;
+        this.file = file;
+        this.whenClosed = whenClosed;
+        start = file.stat().size();
+        offset = start;
+    }
+
+    long start() {
+        return start;
+    }
+
+    @Override
+    public synchronized void write(int b) throws IOException {
+        requireOpen();
+        if (!buffer.hasRemaining()) {
+            drain();
+        }
+        buffer.put((byte) b);
+    }
+
+    @Override
+    public synchronized void write(byte[] bytes, int from, int length) throws IOException {
+        Objects.checkFromIndexSize(from, length, bytes.length);
+        requireOpen();
+        if (length > buffer.remaining()) {
+            drain();
+        }
+        if (length > buffer.remaining()) {
+            pass(ByteBuffer.wrap(bytes, from, length));
+        } else {
+            buffer.put(bytes, from, length);
+        }
+    }
+
+    private void drain() throws IOException {
+        try {
+            if (buffer.flip().hasRemaining()) {
+                pass(buffer);
+            }
+        } finally {
+            buffer.compact();
+        }
+    }
+
+    private void pass(ByteBuffer bytes) throws IOException {
+        int before = bytes.remaining();
+        try {
+            file.write(offset, bytes);
+        } catch (MetroonException failed) {
+            throw Failures.of(failed);
+        } finally {
+            offset += before - bytes.remaining();
+        }
+    }
+
+    /** As in HDFS, this promises nothing. The bytes are sent within a second. */
+    @Override
+    public synchronized void flush() throws IOException {
+        if (!closed) {
+            drain();
+        }
+    }
+
+    @Override
+    public void hflush() throws IOException {
+        hsync();
+    }
+
+    @Override
+    public void hsync() throws IOException {
+        synchronized (this) {
+            requireOpen();
+            drain();
+        }
+        shared.change(() -> {
+            file.flush();
+            return true;
+        });
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        if (closed) {
+            return;
+        }
+        closed = true;
+        try {
+            Stat stored = shared.change(() -> {
+                try (file) {
+                    drain();
+                }
+                return file.stat();
+            });
+            if (stored.nlink() == 0) {
+                throw new FileNotFoundException(
+                        "File does not exist: " + stored.path() + " was deleted while it was written");
+            }
+        } finally {
+            whenClosed.accept(this);
+        }
+    }
+
+    private void requireOpen() throws ClosedChannelException {
+        if (closed) {
+            throw new ClosedChannelException();
+        }
+    }
+
+    @Override
+    @SuppressWarnings("deprecation") // HBase asks for HFLUSH
+    public boolean hasCapability(String capability) {
+        return Set.of(HFLUSH, HSYNC, IOSTATISTICS).contains(capability.toLowerCase(Locale.ROOT));
+    }
+
+    @Override
+    public IOStatistics getIOStatistics() {
+        return IOStatisticsBinding.dynamicIOStatistics()
+                .withLongFunctionCounter(StreamStatisticNames.STREAM_WRITE_BYTES, name -> written())
+                .build();
+    }
+
+    private synchronized long written() {
+        return offset + buffer.position() - start;
+    }
+}

@@ -1,0 +1,74 @@
+package io.metroon.hadoop;
+
+import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.MetroonClient;
+import io.metroon.client.MetroonPath;
+import io.metroon.files.OpenFiles;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The client, the open files and the cache of all file systems of this process that have the same settings. Hadoop makes many instances, and
+ * never closes those of a {@code FileContext}: each would otherwise keep threads, connections and buffers of its own.
+ */
+final class SharedClient {
+    private static final Map<ClusterSettings, SharedClient> IN_USE = new HashMap<>();
+
+    final ClusterSettings settings;
+    final BlockingMetroonClient client;
+    final OpenFiles files;
+    final StatusCache cache;
+
+    private int users;
+
+    private SharedClient(ClusterSettings settings) {
+        OpenFiles.Settings buffers = new OpenFiles.Settings(
+                "hadoop, process " + ProcessHandle.current().pid(), settings.writeBytes(), settings.readBytes());
+        MetroonClient connected = settings.connect();
+        this.settings = settings;
+        this.client = connected.blocking();
+        this.files = OpenFiles.over(connected, buffers);
+        this.cache = new StatusCache(settings.cacheAge(), System::nanoTime);
+        if (!settings.cacheAge().isZero()) {
+            connected.watch(MetroonPath.ROOT, -1, cache::broken).subscribe(cache);
+        }
+    }
+
+    /** Sends nothing yet, unless there is a cache. Each call needs one {@link #release}. */
+    static SharedClient acquire(ClusterSettings settings) {
+        synchronized (IN_USE) {
+            SharedClient shared = IN_USE.computeIfAbsent(settings, SharedClient::new);
+            shared.users++;
+            return shared;
+        }
+    }
+
+    void release() {
+        synchronized (IN_USE) {
+            if (--users > 0) {
+                return;
+            }
+            IN_USE.remove(settings);
+        }
+        try {
+            files.close();
+        } finally {
+            client.close();
+        }
+    }
+
+    /** Runs calls that only read. */
+    <T> T read(Failures.Call<T> call) throws IOException {
+        return Failures.translated(call);
+    }
+
+    /** Runs calls that may change something, which this process must then see. */
+    <T> T change(Failures.Call<T> call) throws IOException {
+        try {
+            return Failures.translated(call);
+        } finally {
+            cache.clear();
+        }
+    }
+}

@@ -1,0 +1,302 @@
+package io.metroon.hadoop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FSDataInputStream;
+import org.apache.hadoop.fs.FSDataOutputStream;
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.LeaseRecoverable;
+import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.permission.AclEntry;
+import org.apache.hadoop.hdfs.DistributedFileSystem;
+import org.apache.hadoop.hdfs.MiniDFSCluster;
+import org.apache.hadoop.ipc.RemoteException;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The plugin on three nodes: what the contract tests and the comparison with HDFS leave out. */
+class PluginTest {
+    private static final String FENCED = "org.apache.hadoop.hdfs.server.namenode.LeaseExpiredException";
+
+    private static Cluster cluster;
+    private static FileSystem fs;
+
+    @BeforeAll
+    static void start() throws IOException {
+        cluster = Cluster.start(3);
+        fs = FileSystem.newInstance(cluster.uri(), new Configuration());
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        fs.close();
+        cluster.close();
+    }
+
+    @Test
+    void theJar_hasNoClassOutsideItsPackage() throws IOException {
+        try (JarFile jar = new JarFile(Cluster.plugin().toFile())) {
+            assertThat(jar.stream().map(JarEntry::getName).filter(name -> name.endsWith(".class")))
+                    .isNotEmpty()
+                    .allMatch(name -> name.startsWith("io/metroon/hadoop/"));
+        }
+    }
+
+    @Test
+    void theFirstCommandsOfThePage_workWithTheOldestHadoop(@TempDir File temporary) throws IOException {
+        String page = Files.readString(new File("../../docs/hadoop.md").toPath());
+        String commands = page.replaceFirst("(?s).*?```sh\n(.*?)```.*", "$1")
+                .replace(
+                        "/usr/share/metroon/lib/hadoop/metroon-hadoop.jar",
+                        Cluster.plugin().toString())
+                .replace("127.0.0.1:8420", cluster.addresses().get(0));
+        Files.writeString(new File(temporary, "core-site.xml").toPath(), "<configuration/>");
+        String hadoop = "hadoop() { shift; '" + System.getProperty("java.home")
+                + "/bin/java' -XX:TieredStopAtLevel=1 -cp \".:"
+                + Program.oldestHadoop().get(0) + ":$HADOOP_CLASSPATH\" org.apache.hadoop.fs.FsShell \"$@\"; }\n";
+
+        Program.Result result = Program.run(new ProcessBuilder("bash", "-ec", hadoop + commands).directory(temporary));
+
+        assertThat(result.exit()).as(result.output()).isZero();
+        assertThat(result.output()).endsWith("hello\n");
+    }
+
+    @Test
+    void aWriterThatIsKilled_leavesEveryFlushedByte_andItsFileToWhoeverRecoversIt() throws Exception {
+        Path log = fs.makeQualified(new Path("/killed/log"));
+        List<String> classPath = new ArrayList<>(Program.oldestHadoop());
+        classPath.add(Cluster.plugin().toString());
+        classPath.add(new File(LogWriter.class
+                        .getProtectionDomain()
+                        .getCodeSource()
+                        .getLocation()
+                        .toURI())
+                .getPath());
+        Process writer = Program.java(classPath, LogWriter.class.getName(), List.of(log.toString()))
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        int flushed = 0;
+        try (BufferedReader lines = writer.inputReader(StandardCharsets.UTF_8)) {
+            while (lines.readLine() != null) {
+                if (++flushed == 200) {
+                    writer.toHandle().destroyForcibly();
+                }
+            }
+        } finally {
+            writer.destroyForcibly();
+        }
+        LeaseRecoverable leases = (LeaseRecoverable) fs;
+        assertThat(flushed).isGreaterThanOrEqualTo(200);
+        assertThat(leases.isFileClosed(log)).isFalse();
+
+        assertThat(leases.recoverLease(log)).isTrue();
+
+        assertThat(leases.isFileClosed(log)).isTrue();
+        assertThat(Trees.read(fs, log)).startsWith(numbers(flushed));
+        fs.append(log).close();
+    }
+
+    private static String numbers(int last) {
+        return IntStream.rangeClosed(1, last).mapToObj(line -> line + "\n").collect(Collectors.joining());
+    }
+
+    @Test
+    void aRecoveredWriter_canWriteNoMore_notEvenBesideItsSuccessorInOneProcess() throws IOException {
+        Path moved = new Path("/fenced-splitting/log");
+        FSDataOutputStream first = fs.create(new Path("/fenced/log"));
+        first.writeBytes("one ");
+        assertThat(fs.rename(new Path("/fenced"), moved.getParent())).isTrue();
+        first.hflush();
+
+        ((LeaseRecoverable) fs).recoverLease(moved);
+
+        try (FSDataOutputStream second = fs.append(moved)) {
+            first.writeBytes("never stored");
+            first.flush();
+            second.writeBytes("two");
+        }
+        assertThatThrownBy(first::hflush)
+                .isInstanceOfSatisfying(
+                        RemoteException.class,
+                        thrown -> assertThat(thrown.getClassName()).isEqualTo(FENCED));
+        assertThatThrownBy(first::close).isInstanceOf(RemoteException.class);
+        assertThat(Trees.read(fs, moved)).isEqualTo("one two");
+    }
+
+    @Test
+    void aWriterOfAReplacedFile_learnsOfItWhenItCloses() throws IOException {
+        Path file = new Path("/replaced");
+        FSDataOutputStream first = fs.create(file);
+        Trees.write(fs, file, "second");
+        first.writeBytes("first");
+
+        assertThatThrownBy(first::close).isInstanceOf(FileNotFoundException.class);
+
+        assertThat(Trees.read(fs, file)).isEqualTo("second");
+    }
+
+    @Test
+    void aReader_keepsItsBytes_whenTheFileIsMovedAndReplaced_andReadsOnAfterAnEviction() throws IOException {
+        byte[] bytes = new byte[10 << 20];
+        new Random(1).nextBytes(bytes);
+        Path file = new Path("/read/large");
+        try (FSDataOutputStream out = fs.create(file)) {
+            out.write(bytes);
+        }
+        try (FSDataInputStream evicted = fs.open(file)) {
+            Matcher ids = Pattern.compile("\"id\" *: *(\\d+)").matcher(cluster.metroon("clients", "list", "--json"));
+            assertThat(ids.find()).isTrue();
+            do {
+                cluster.metroon("clients", "evict", ids.group(1));
+            } while (ids.find());
+            assertThat(Arrays.equals(evicted.readAllBytes(), bytes)).isTrue();
+        }
+        try (FSDataInputStream in = fs.open(file)) {
+            assertThat(fs.rename(file, new Path("/read/moved"))).isTrue();
+            Trees.write(fs, new Path("/read/moved"), "other");
+            assertThat(Arrays.equals(in.readAllBytes(), bytes)).isTrue();
+        }
+    }
+
+    @Test
+    void theStatusCache_followsOtherClients_andShowsOwnChangesAtOnce() throws IOException {
+        Configuration caching = new Configuration();
+        caching.set("fs.metroon.status.cache.age", "1h");
+        Path file = new Path("/cached/file");
+        try (FileSystem cached = FileSystem.newInstance(cluster.uri(), caching)) {
+            for (int length = 1; length <= 20; length++) {
+                long expected = length;
+                Trees.write(length % 2 == 0 ? cached : fs, file, "x".repeat(length));
+                if (length % 2 == 1) {
+                    Awaitility.await()
+                            .pollDelay(Duration.ZERO)
+                            .until(() -> cached.getFileStatus(file).getLen() == expected);
+                }
+                assertThat(cached.getFileStatus(file).getLen()).isEqualTo(expected);
+            }
+            assertThat(fs.rename(file.getParent(), new Path("/cached-moved"))).isTrue();
+            Awaitility.await().until(() -> !cached.exists(file));
+        }
+    }
+
+    @Test
+    void aFailover_isAPause_andOfThoseWhoRaceForANameOneWins() throws Exception {
+        int rounds = 30;
+        Path top = new Path("/failover");
+        fs.mkdirs(top);
+        List<Callable<Integer>> racers = IntStream.range(0, 6)
+                .<Callable<Integer>>mapToObj(racer -> () -> race(top, racer, rounds))
+                .toList();
+        ExecutorService threads = Executors.newFixedThreadPool(racers.size());
+        int wins = 0;
+        try {
+            for (Future<Integer> racer : cluster.killingTheLeaderAfter(100, () -> threads.invokeAll(racers))) {
+                wins += racer.get();
+            }
+        } finally {
+            threads.shutdownNow();
+        }
+        assertThat(wins).isEqualTo(2 * rounds);
+    }
+
+    private static int race(Path top, int racer, int rounds) throws IOException {
+        Path own = new Path(top, "racer-" + racer);
+        Path joined = new Path(own, "joined");
+        Path part = new Path(own, "part");
+        int wins = 0;
+        Trees.write(fs, joined, "");
+        try (FSDataOutputStream log = fs.create(new Path(own, "log"))) {
+            for (int round = 1; round <= rounds; round++) {
+                log.writeBytes(round + "\n");
+                log.hsync();
+                wins += fs.createNewFile(new Path(top, "lock-" + round)) ? 1 : 0;
+                Trees.write(fs, part, "commit");
+                wins += fs.rename(part, new Path(top, "version-" + round)) ? 1 : 0;
+                Trees.write(fs, part, round + "\n");
+                fs.concat(joined, new Path[] {part});
+                fs.modifyAclEntries(joined, AclEntry.parseAclSpec("user:u" + round % 3 + ":r--", true));
+                assertThat(Trees.read(fs, new Path(fs.createSnapshot(own, "s"), "log")))
+                        .isEqualTo(numbers(round));
+                fs.deleteSnapshot(own, "s");
+            }
+        }
+        assertThat(Trees.read(fs, joined)).isEqualTo(numbers(rounds));
+        return wins;
+    }
+
+    @Test
+    void distcp_copiesATreeFromHdfs_andKeepsItEqualByDiffs_whileLeadersAreKilled() throws Exception {
+        try (MiniDFSCluster hdfs = Hdfs.start()) {
+            DistributedFileSystem from = hdfs.getFileSystem();
+            Path source = from.makeQualified(new Path("/source"));
+            Path target = fs.makeQualified(new Path("/distcp"));
+            for (int i = 0; i < 100; i++) {
+                Trees.write(from, new Path(source, i % 5 + "/" + i), ("file " + i).repeat(i == 0 ? 1 << 20 : 1));
+            }
+            from.allowSnapshot(source);
+            distcp(
+                    "-update",
+                    "-pp",
+                    from.makeQualified(from.createSnapshot(source, "s1")).toString(),
+                    target.toString());
+            assertThat(Trees.below(fs, target).equals(Trees.below(from, source)))
+                    .isTrue();
+            fs.createSnapshot(target, "s1");
+            long untouched = fs.getFileStatus(new Path(target, "0/0")).getModificationTime();
+
+            from.rename(new Path(source, "0"), new Path(source, "1/moved"));
+            from.delete(new Path(source, "2"), true);
+            for (int i = 50; i < 150; i++) {
+                Trees.write(from, new Path(source, "3/" + i), "changed");
+            }
+            from.createSnapshot(source, "s2");
+            distcp("-update", "-pp", "-diff", "s1", "s2", source.toString(), target.toString());
+
+            assertThat(Trees.below(fs, target).equals(Trees.below(from, source)))
+                    .isTrue();
+            assertThat(fs.getFileStatus(new Path(target, "1/moved/0")).getModificationTime())
+                    .as("moved, not copied again")
+                    .isEqualTo(untouched);
+        }
+    }
+
+    private static void distcp(String... arguments) throws Exception {
+        String local = new File(System.getProperty("metroon.reports"), "distcp").getAbsolutePath();
+        List<String> all = new ArrayList<>(List.of(
+                "-Dhadoop.tmp.dir=" + local,
+                "-Dmapreduce.jobtracker.staging.root.dir=" + local + "/staging",
+                "-Dmapreduce.client.completion.pollinterval=100"));
+        all.addAll(List.of(arguments));
+        Program.Result result = cluster.killingTheLeaderAfter(
+                20,
+                () -> Program.run(
+                        Program.java(Program.Client.SHADED.classPath(), "org.apache.hadoop.tools.DistCp", all)));
+        assertThat(result.exit()).as(result.output()).isZero();
+    }
+}
