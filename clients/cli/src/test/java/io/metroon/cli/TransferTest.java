@@ -24,11 +24,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Import and export of real directories. */
+@Tag("full")
 class TransferTest {
     private static final Octets ODD = Octets.of(new byte[] {(byte) 0xFF, ' ', (byte) 0xE9, '%', '\n', '\''});
 

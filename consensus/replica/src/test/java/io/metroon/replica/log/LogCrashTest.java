@@ -8,9 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.metroon.replica.disk.MemoryDisk;
 import java.io.IOException;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** After a power failure, all synced records are recovered, unsynced ones may be, and no damage is reported. */
+@Tag("full")
 class LogCrashTest {
     private static final int BLOCK = 128;
     private static final LogSettings SMALL = new LogSettings(48 * BLOCK, BLOCK, true);

@@ -10,9 +10,11 @@ import io.metroon.replica.disk.DiskFile;
 import io.metroon.replica.disk.MemoryDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Damage of synced records is reported. A damaged vote is never recovered as absent or as another vote. */
+@Tag("full")
 class LogDamageTest {
     private static final int BLOCK = 128;
     private static final LogSettings SMALL = new LogSettings(24 * BLOCK, BLOCK, true);

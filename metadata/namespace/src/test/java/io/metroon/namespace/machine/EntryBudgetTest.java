@@ -38,9 +38,11 @@ import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What one log entry reads and writes, and how that grows with the job. Costs are counted in rows, so they don't depend on the machine. */
+@Tag("full")
 class EntryBudgetTest {
     private static final String LARGE = "x".repeat(64 << 10);
 

@@ -92,7 +92,8 @@ class FilesModelTest {
         Tester tester = new Tester(ModelFiles.LIMITS);
         Tester unlimited = new Tester(ModelFiles.LIMITS);
         ModelFiles model = new ModelFiles(tester);
-        RandomFiles commands = new RandomFiles(random, model);
+        // Further draws would take the kept seeds elsewhere.
+        RandomFiles commands = new RandomFiles(random, model, false);
         Command limit = Tester.quota("/", QUOTA_ENTRIES, QUOTA_BYTES);
         model.follow(limit, tester.run(limit));
         int refused = 0;

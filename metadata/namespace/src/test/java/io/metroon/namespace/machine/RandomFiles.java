@@ -21,11 +21,15 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /** Draws commands on links, content, leases, snapshots and the trash below {@code /a} and {@code /b}, so that most of them succeed. */
-public record RandomFiles(RandomGenerator random, ModelFiles model) {
+public record RandomFiles(RandomGenerator random, ModelFiles model, boolean soleWriters) {
     static final String LABEL = "user.label";
     private static final int ENTRIES_MAX = 40;
     private static final int SNAPSHOTS_MAX = 4;
     private static final int HANDLES_MAX = 6;
+
+    public RandomFiles(RandomGenerator random, ModelFiles model) {
+        this(random, model, true);
+    }
 
     private <T> T pick(Collection<T> choices) {
         return List.copyOf(choices).get(random.nextInt(choices.size()));
@@ -180,14 +184,14 @@ public record RandomFiles(RandomGenerator random, ModelFiles model) {
         if (kind < 3) {
             return oneIn(8) ? new LeaseChange.End(lease()) : new LeaseChange.Renew(lease());
         } else if (kind < 5 || (kind < 9 && model.handles.size() >= HANDLES_MAX)) {
-            return oneIn(5)
+            return soleWriters && oneIn(5)
                     ? new LeaseChange.Recover(existing(EntryType.FILE::equals))
                     : new LeaseChange.Close(handle());
         } else if (kind < 9) {
             return new LeaseChange.Open(
                     new Anchor.Handle(lease(), random.nextInt(9)),
                     oneIn(4) ? free() : file(),
-                    oneIn(4) ? LeaseChange.Access.SOLE_WRITE : LeaseChange.Access.READ_WRITE,
+                    soleWriters && oneIn(4) ? LeaseChange.Access.SOLE_WRITE : LeaseChange.Access.READ_WRITE,
                     oneIn(2) ? Attributes.NONE : null,
                     false,
                     oneIn(8));
