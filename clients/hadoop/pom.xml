@@ -97,6 +97,8 @@
                 <exclude>META-INF/io.netty.versions.properties</exclude>
                 <exclude>META-INF/services/reactor.*</exclude>
                 <exclude>META-INF/maven/**</exclude>
+                <!-- The published client has it too. -->
+                <exclude>META-INF/THIRD-PARTY.txt</exclude>
                 <exclude>google/**</exclude>
               </excludes>
             </filter>
