@@ -3,8 +3,9 @@ package io.metroon.hadoop;
 import io.metroon.client.LeaseOperation;
 import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
+import io.metroon.client.Operation;
+import io.metroon.client.Outcome;
 import io.metroon.client.OutcomeUnknownException;
-import io.metroon.client.RefusedException;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 /** The operations that the nodes' WebHDFS decides by the rules of HDFS. Each takes effect once, also through a failover. */
 final class HdfsOperations {
     private static final int CONFLICTS_MAX = 100;
+    private static final int SOURCES_MAX = 900;
 
     private final SharedClient shared;
 
@@ -81,20 +83,7 @@ final class HdfsOperations {
 
     /** It takes no idempotency key. But it deletes its sources in the same step, so that their absence shows that it has happened. */
     void concat(MetroonPath target, List<MetroonPath> sources) throws IOException {
-        long length = 0;
-        for (MetroonPath part :
-                Stream.concat(Stream.of(target), sources.stream()).toList()) {
-            if (part.toString().contains(",") && !part.equals(target)) {
-                throw new HadoopIllegalArgumentException("concat: a source can't have a comma in its path: " + part);
-            }
-            length += Failures.ofExisting(part, () -> shared.client.stat(part)).size();
-            if (shared.client
-                    .execute(new LeaseOperation.GetWriter(part))
-                    .writer()
-                    .isPresent()) {
-                throw Failures.named(Failures.ILLEGAL_ARGUMENT, "concat: " + part + " is under construction");
-            }
-        }
+        long length = joinedLength(target, sources);
         Map<String, String> parameters =
                 Map.of("sources", sources.stream().map(MetroonPath::toString).collect(Collectors.joining(",")));
         long deadline = System.nanoTime() + shared.settings.timeout().toNanos();
@@ -110,13 +99,44 @@ final class HdfsOperations {
             } catch (MetroonException failed) {
                 if (unknown == null) {
                     throw failed;
-                } else if (failed instanceof RefusedException
-                        && shared.client.stat(target).size() == length
-                        && sources.stream().noneMatch(shared.client::exists)) {
-                    return;
+                } else if (!isJoined(target, sources, length)) {
+                    throw unknown;
                 }
-                throw unknown;
+                return;
             }
+        }
+    }
+
+    /** Checks all parts in one request for their attributes and one for their writers. */
+    private long joinedLength(MetroonPath target, List<MetroonPath> sources) throws IOException {
+        if (sources.size() > SOURCES_MAX
+                || sources.stream().anyMatch(source -> source.toString().contains(","))) {
+            throw new HadoopIllegalArgumentException(
+                    "concat takes up to " + SOURCES_MAX + " sources, without commas in their paths");
+        }
+        List<MetroonPath> parts =
+                Stream.concat(Stream.of(target), sources.stream()).toList();
+        List<Outcome> stats = shared.client.batch(
+                parts.stream().map(part -> new Operation.GetStat(part, true)).toList());
+        List<Outcome> writers = shared.client.batch(
+                parts.stream().map(LeaseOperation.GetWriter::new).toList());
+        long length = 0;
+        for (int i = 0; i < parts.size(); i++) {
+            length += Failures.ofExisting(parts.get(i), stats.get(i)::entry).size();
+            if (writers.get(i).done().writer().isPresent()) {
+                throw Failures.named(Failures.ILLEGAL_ARGUMENT, "concat: " + parts.get(i) + " is under construction");
+            }
+        }
+        return length;
+    }
+
+    /** False also if the cluster can't tell: the outcome then stays unknown. */
+    private boolean isJoined(MetroonPath target, List<MetroonPath> sources, long length) {
+        try {
+            return shared.client.stat(target).size() == length
+                    && sources.stream().noneMatch(shared.client::exists);
+        } catch (MetroonException unanswered) {
+            return false;
         }
     }
 

@@ -96,7 +96,6 @@ public final class MetroonFileSystem extends FileSystem implements LeaseRecovera
     private ExtendedAttributes xattrs;
     private String user;
     private volatile Path workingDirectory;
-    private volatile Map.@Nullable Entry<String, FsPermission> lastUmask;
     private volatile boolean closed;
 
     /** Has a thread, so it is loaded only when the file system is used. */
@@ -148,10 +147,14 @@ public final class MetroonFileSystem extends FileSystem implements LeaseRecovera
         return new Path(SCHEME, uri.getAuthority(), absolute);
     }
 
-    private MetroonPath resolve(Path path) throws IOException {
+    private void requireOpen() throws IOException {
         if (closed) {
             throw new IOException("Filesystem closed");
         }
+    }
+
+    private MetroonPath resolve(Path path) throws IOException {
+        requireOpen();
         checkPath(path);
         String text = fixRelativePart(path).toUri().getPath();
         try {
@@ -219,7 +222,7 @@ public final class MetroonFileSystem extends FileSystem implements LeaseRecovera
     @Override
     public FSDataInputStream open(PathHandle handle, int bufferSize) throws IOException {
         MetroonPathHandle reference = MetroonPathHandle.of(handle);
-        MetroonPath unused = toRead(new Path("/"));
+        requireOpen();
         return reading(shared.read(() -> reference.open(shared.files)));
     }
 
@@ -307,18 +310,7 @@ public final class MetroonFileSystem extends FileSystem implements LeaseRecovera
     }
 
     private TreeChanges.Mode masked(@Nullable FsPermission permission, FsPermission byDefault) {
-        return TreeChanges.Mode.of(permission == null ? byDefault : permission, umask());
-    }
-
-    /** Programs change the setting of a file system that they have, and Hadoop parses it with two patterns each time. */
-    private FsPermission umask() {
-        String text = getConf().get(FsPermission.UMASK_LABEL, "");
-        Map.Entry<String, FsPermission> known = lastUmask;
-        if (known == null || !known.getKey().equals(text)) {
-            known = Map.entry(text, FsPermission.getUMask(getConf()));
-            lastUmask = known;
-        }
-        return known.getValue();
+        return TreeChanges.Mode.of(permission == null ? byDefault : permission, FsPermission.getUMask(getConf()));
     }
 
     /** In one step, unlike the default. */

@@ -15,8 +15,8 @@ import org.apache.hadoop.fs.FSExceptionMessages;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes that a file had when it was opened. As in HDFS, a reader goes on when the file is moved: a small file arrives whole with the open,
- * and a larger one gets a handle. Without the right to take one, or after the lease was lost, it is read by its path and number. Thread-safe.
+ * A file up to the length that it had at the open. As in HDFS, a reader goes on when the file is moved: a small file arrives whole with the open,
+ * and a larger one gets a handle. Without the right to take one it is read by its path and number, and after a lost lease it is opened again. Thread-safe.
  */
 final class ReadableFile implements Closeable {
     /** What an open brings along. */

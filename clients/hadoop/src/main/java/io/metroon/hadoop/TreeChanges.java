@@ -23,12 +23,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.hadoop.fs.CreateFlag;
 import org.apache.hadoop.fs.FileAlreadyExistsException;
 import org.apache.hadoop.fs.InvalidPathException;
 import org.apache.hadoop.fs.PathIsNotEmptyDirectoryException;
-import org.apache.hadoop.fs.permission.AclEntry;
-import org.apache.hadoop.fs.permission.AclEntryType;
 import org.apache.hadoop.fs.permission.FsAction;
 import org.apache.hadoop.fs.permission.FsPermission;
 
@@ -41,6 +41,7 @@ final class TreeChanges {
     private static final int OWNER_WRITES_AND_ENTERS = 0300;
 
     private static final int STICKY = 01000;
+    private static final Pattern BASE_ENTRY = Pattern.compile("(?m)^(user|group|mask|other)::([rwx-]{3})$");
 
     private final BlockingMetroonClient client;
     private final OpenFiles files;
@@ -182,14 +183,14 @@ final class TreeChanges {
         if (list == null) {
             return;
         }
-        Map<AclEntryType, FsAction> base = new HashMap<>();
-        for (AclEntry entry : AclEntry.parseAclSpec(list.toString().strip().replace('\n', ','), true)) {
-            if (entry.getName() == null) {
-                base.put(entry.getType(), entry.getPermission());
-            }
+        // Only the entries without a name: Hadoop can't parse every name that a list may have.
+        Map<String, FsAction> base = new HashMap<>();
+        for (Matcher entry = BASE_ENTRY.matcher(list.toString()); entry.find(); ) {
+            base.put(entry.group(1), FsAction.getFsAction(entry.group(2)));
         }
-        FsAction group = base.getOrDefault(AclEntryType.MASK, base.get(AclEntryType.GROUP));
-        int allowed = new FsPermission(base.get(AclEntryType.USER), group, base.get(AclEntryType.OTHER)).toShort();
+        int allowed = new FsPermission(
+                        base.get("user"), base.getOrDefault("mask", base.get("group")), base.get("other"))
+                .toShort();
         Stat unused = client.setMode(path, mode.unmasked() & (STICKY | allowed));
     }
 
@@ -257,27 +258,31 @@ final class TreeChanges {
             }
             return false;
         }
-        try {
-            client.delete(path, recursive);
-            return true;
-        } catch (RefusedException refused) {
-            if (Failures.isAbsence(refused)) {
-                return false;
-            } else if (!refused.code().equals("E2BIG")) {
-                throw refused;
+        while (true) {
+            try {
+                client.delete(path, recursive);
+                return true;
+            } catch (RefusedException refused) {
+                if (Failures.isAbsence(refused)) {
+                    return false;
+                } else if (!refused.code().equals("E2BIG")) {
+                    throw refused;
+                }
+                deletePage(path); // the rights to a large tree can't be checked in one log entry
             }
         }
-        // The rights to a large tree can't be checked in one log entry.
-        List<Entry> some = client.list(path, Listing.FIRST).entries();
-        List<Outcome> outcomes = client.batch(some.stream()
+    }
+
+    private void deletePage(MetroonPath directory) throws IOException {
+        List<Entry> page = client.list(directory, Listing.FIRST).entries();
+        List<Outcome> outcomes = client.batch(page.stream()
                 .map(entry -> new Operation.Delete(entry.stat().path(), false, Precondition.NONE))
                 .toList());
-        for (int i = 0; i < some.size(); i++) {
+        for (int i = 0; i < page.size(); i++) {
             if (outcomes.get(i) instanceof Outcome.Failed) {
-                boolean unused = delete(some.get(i).stat().path(), true);
+                boolean unused = delete(page.get(i).stat().path(), true);
             }
         }
-        return delete(path, true);
     }
 
     void truncate(MetroonPath path, long length) throws IOException {

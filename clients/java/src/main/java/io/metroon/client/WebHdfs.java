@@ -25,6 +25,7 @@ public final class WebHdfs {
      *
      * @param method that of HTTP
      * @param operation such as {@code GETACLSTATUS}
+     * @param path its anchor is ignored
      * @throws RefusedException whose code is the name of the Java class that HDFS would throw
      * @throws OutcomeUnknownException also after a failover during {@code CONCAT} and {@code TRUNCATE}, which can't be repeated
      */

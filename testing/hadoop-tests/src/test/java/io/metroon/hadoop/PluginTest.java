@@ -170,11 +170,12 @@ class PluginTest {
             out.write(bytes);
         }
         try (FSDataInputStream evicted = fs.open(file)) {
-            Matcher ids = Pattern.compile("\"id\" *: *(\\d+)").matcher(cluster.metroon("clients", "list", "--json"));
-            assertThat(ids.find()).isTrue();
-            do {
-                cluster.metroon("clients", "evict", ids.group(1));
-            } while (ids.find());
+            // Not that of a killed writer, which may expire at any moment.
+            Matcher own = Pattern.compile("\"id\" *: *(\\d+)[^}]*process "
+                            + ProcessHandle.current().pid() + '"')
+                    .matcher(cluster.metroon("clients", "list", "--json"));
+            assertThat(own.find()).isTrue();
+            cluster.metroon("clients", "evict", own.group(1));
             assertThat(Arrays.equals(evicted.readAllBytes(), bytes)).isTrue();
         }
         try (FSDataInputStream in = fs.open(file)) {

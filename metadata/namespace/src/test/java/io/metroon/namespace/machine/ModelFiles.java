@@ -485,6 +485,11 @@ public final class ModelFiles {
                 now.put(path, stat.version());
             }
         });
+        if (!sole.isEmpty()) {
+            root.all("/").forEach((path, node) -> compareWriter(path, node, soleWriter(node)));
+            snapshots.forEach(
+                    (top, snapshot) -> snapshot.all(top).forEach((path, node) -> compareWriter(path, node, null)));
+        }
         handles.forEach((handle, file) -> {
             if (!sole.contains(handle)) { // which can't read
                 compareLinks(compare(FilePath.ROOT.with(handle), file), file, names);
@@ -590,5 +595,17 @@ public final class ModelFiles {
 
     private static boolean isAtOrBelow(String path, FilePath above) {
         return above.isRoot() || (path + "/").startsWith(above + "/");
+    }
+
+    private void compareWriter(String path, Node node, Anchor.@Nullable Handle writer) {
+        if (node.type == EntryType.FILE) {
+            Reply reply = tester.ask(new Query.GetWriter(path(path)));
+            assertThat(
+                            reply instanceof Reply.Leases found
+                                    ? found.leases().get(0).id()
+                                    : reply)
+                    .as("writer of %s", path)
+                    .isEqualTo(writer == null ? new Reply.Done() : writer.lease());
+        }
     }
 }

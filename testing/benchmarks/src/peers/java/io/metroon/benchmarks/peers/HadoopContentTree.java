@@ -52,7 +52,8 @@ final class HadoopContentTree extends HadoopTree implements ContentTree {
     public CompletableFuture<?> sync() {
         return run(() -> {
             FSDataOutputStream free = logs.pollFirst();
-            FSDataOutputStream log = free != null ? free : files.create(new Path("/logs/" + logsMade.incrementAndGet()));
+            FSDataOutputStream log =
+                    free != null ? free : files.create(new Path("/logs/" + logsMade.incrementAndGet()));
             log.write(RECORD);
             log.hsync();
             return logs.offerFirst(log);

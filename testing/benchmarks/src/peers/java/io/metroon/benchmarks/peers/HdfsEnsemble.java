@@ -57,12 +57,18 @@ final class HdfsEnsemble implements Ensemble {
 
     private static Server dataNode(Path home, String uri) {
         List<String> settings = settings(Map.of(
-                "fs.defaultFS", uri,
-                "dfs.datanode.address", "127.0.0.1:0",
-                "dfs.datanode.ipc.address", "127.0.0.1:0",
-                "dfs.datanode.http.address", "127.0.0.1:0",
-                "dfs.datanode.data.dir", home.resolve("blocks").toUri().toString(),
-                "hadoop.tmp.dir", home.resolve("tmp").toString()));
+                "fs.defaultFS",
+                uri,
+                "dfs.datanode.address",
+                "127.0.0.1:0",
+                "dfs.datanode.ipc.address",
+                "127.0.0.1:0",
+                "dfs.datanode.http.address",
+                "127.0.0.1:0",
+                "dfs.datanode.data.dir",
+                home.resolve("blocks").toUri().toString(),
+                "hadoop.tmp.dir",
+                home.resolve("tmp").toString()));
         return new Server(home, Server.java("org.apache.hadoop.hdfs.server.datanode.DataNode", settings));
     }
 
@@ -92,7 +98,9 @@ final class HdfsEnsemble implements Ensemble {
         for (Server dataNode : dataNodes.values()) {
             dataNode.start();
         }
-        Server.await("the DataNodes", () -> ((DistributedFileSystem) tree.files).getDataNodeStats().length == dataNodes.size());
+        Server.await(
+                "the DataNodes",
+                () -> ((DistributedFileSystem) tree.files).getDataNodeStats().length == dataNodes.size());
     }
 
     private static List<String> settings(Map<String, String> values) {

@@ -12,7 +12,9 @@ final class Main {
         known.put("zookeeper", ZooKeeperEnsemble::new);
         known.put("etcd", EtcdEnsemble::new);
         known.put("hdfs", (directory, port) -> new HdfsEnsemble(directory, port, false));
-        Peers.Hadoop hadoop = new Peers.Hadoop((directory, port) -> new HdfsEnsemble(directory, port, true), url -> new HadoopContentTree(url.replace("http://", "metroon://")));
+        Peers.Hadoop hadoop = new Peers.Hadoop(
+                (directory, port) -> new HdfsEnsemble(directory, port, true),
+                url -> new HadoopContentTree(url.replace("http://", "metroon://")));
         System.exit(Peers.run(known, hadoop, arguments));
     }
 }
