@@ -178,6 +178,8 @@ class ReplicaTest {
             String padding = "x".repeat(20_000);
             for (int i = 0; i < 300; i++) {
                 propose(cluster.node(1), i + padding);
+                // If node 2 leads, it refuses commands once its state machine lags by a few of this size.
+                cluster.node(2).replica.readIndex(TIMEOUT).join();
             }
             long slot = cluster.node(2).replica.readIndex(TIMEOUT).join();
             cluster.stop(1);

@@ -40,7 +40,11 @@ class ChangeReplayTest {
 
     static LongStream seeds() {
         Long one = Long.getLong("namespace.seed");
-        return one != null ? LongStream.of(one) : LongStream.concat(LongStream.range(1, 6), new Random().longs(5));
+        return one != null
+                ? LongStream.of(one)
+                : LongStream.concat(
+                        LongStream.of(1, 2, 3, -6325693547713120263L, 5213439616935009154L),
+                        new Random().longs(Long.getLong("namespace.seeds", 5)));
     }
 
     @ParameterizedTest
@@ -172,13 +176,10 @@ class ChangeReplayTest {
                 return;
             }
             Known known = entries.get(stat.inode());
-            if (change.kind() == Kind.DELETED) {
+            // Whatever its version: changes below it are not told while it is elsewhere.
+            if (to == null) {
                 remove(stat.inode());
-            } else if (known != null && known.stat().version() >= stat.version()) {
-                return;
-            } else if (to == null) {
-                remove(stat.inode());
-            } else {
+            } else if (known == null || change.unlisted() || known.stat().version() < stat.version()) {
                 boolean listed = known == null ? change.kind() == Kind.CREATED : known.listed();
                 long parent = to.equals(top) ? 0 : change.parent();
                 entries.put(stat.inode(), new Known(parent, to, stat, listed && !change.unlisted()));
@@ -259,15 +260,18 @@ class ChangeReplayTest {
         Random random = new Random(seed);
         Tester tester = new Tester();
         RandomCommands commands = new RandomCommands(random);
-        tester.must(Tester.change("/", new Attributes(0777, null, null, null, null, null, Map.of(), null)));
+        Command open = Tester.change("/", new Attributes(0777, null, null, null, null, null, Map.of(), null));
+        tester.must(open);
         int hidden = 0;
-        for (int step = 0; step < STEPS; step++) {
+        for (int step = 0; step < STEPS || (hidden == 0 && step < 20 * STEPS); step++) {
             NamespaceState before = tester.namespace.state();
             Command command = random.nextInt(4) == 0 ? commands.accessControl() : commands.next();
             tester.run(commands.ofSomebody(command));
             NamespaceState after = tester.namespace.state();
             Query.GetChanges query = new Query.GetChanges(FilePath.ROOT, before.revision());
             if (!(tester.ask(new Query.As(ADA, query)) instanceof Reply.Changes told)) {
+                // Else the root may stay closed to the end.
+                tester.must(open);
                 continue;
             }
             List<String> expected = new ArrayList<>();
