@@ -23,11 +23,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Bounds the heap for request heads of HTTP/1 that the gateway has not seen yet: incomplete ones, and those that are pipelined behind
+ * Bounds the heap for request heads that the gateway has not seen yet: incomplete ones, and those that are pipelined behind
  * another request. When they take too much, the connection that has had one for the longest time is closed. A head that arrives in one
  * piece is never charged here. Thread-safe.
  *
@@ -133,6 +134,9 @@ final class PendingHeads {
         private int unanswered;
         private long charged;
 
+        /** Null while the connection speaks HTTP/1. */
+        private @Nullable HeaderBlocks blocks;
+
         Meter(Channel connection) {
             this.connection = connection;
         }
@@ -151,9 +155,15 @@ final class PendingHeads {
             }
             earlier = undecoded;
             undecoded += read;
+            if (message instanceof ByteBuf bytes && !isHttp1()) {
+                blocks = blocks == null ? new HeaderBlocks() : blocks;
+                blocks.read(bytes);
+            }
             context.fireChannelRead(message);
-            // HTTP/2 has no such decoder, and builds the objects of a head only when it is complete.
-            if (undecoded > 0 && context.pipeline().get(HttpRequestDecoder.class) == null) {
+            // The first bytes decide the version, and a request may upgrade it.
+            if (isHttp1()) {
+                blocks = null;
+            } else {
                 undecoded = 0;
             }
             update();
@@ -164,8 +174,13 @@ final class PendingHeads {
             free(this);
         }
 
+        private boolean isHttp1() {
+            return connection.pipeline().get(HttpRequestDecoder.class) != null;
+        }
+
         private void update() {
-            long bytes = WIRE_TO_HEAP * (undecoded + pipelined);
+            // HTTP/2 builds the objects of a head only when it is complete, but its buffer grows by doubling.
+            long bytes = WIRE_TO_HEAP * (undecoded + pipelined) + (blocks == null ? 0 : 2 * blocks.unfinishedBytes());
             if (bytes != charged && connection.isOpen()) {
                 charged = bytes;
                 for (Channel oldest : charge(this, bytes)) {

@@ -2,6 +2,7 @@ package io.metroon.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -9,6 +10,8 @@ import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.LastHttpContent;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** There is room for 1,000 bytes on the wire. */
 final class PendingHeadsTest {
@@ -58,6 +61,37 @@ final class PendingHeadsTest {
 
         assertThat(upload.isOpen()).isTrue();
         upload.finishAndReleaseAll();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 7, 100_000})
+    void unfinishedHeaderBlocksOfHttp2_count(int readBytes) {
+        EmbeddedChannel complete = connectHttp2(readBytes, frame(1, 0, 9_000), frame(9, 4, 0), frame(0, 0, 16_000));
+        EmbeddedChannel oldest = connectHttp2(readBytes, frame(1, 4, 10), frame(1, 0, 5_000), frame(9, 0, 4_000));
+        EmbeddedChannel newest = connectHttp2(readBytes, frame(1, 0, 9_000));
+
+        assertThat(complete.isOpen()).isTrue();
+        assertThat(oldest.isOpen()).isFalse();
+        assertThat(newest.isOpen()).isTrue();
+    }
+
+    private static ByteBuf frame(int type, int flags, int bytes) {
+        return Unpooled.buffer()
+                .writeMedium(bytes)
+                .writeByte(type)
+                .writeByte(flags)
+                .writeInt(1)
+                .writeZero(bytes);
+    }
+
+    private EmbeddedChannel connectHttp2(int readBytes, ByteBuf... frames) {
+        EmbeddedChannel connection = new EmbeddedChannel(new ChannelInboundHandlerAdapter());
+        heads.watch(connection);
+        send(connection, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
+        for (ByteBuf all = Unpooled.copiedBuffer(frames); all.isReadable(); ) {
+            connection.writeInbound(all.readRetainedSlice(Math.min(readBytes, all.readableBytes())));
+        }
+        return connection;
     }
 
     private EmbeddedChannel connect(String... reads) {
