@@ -3,8 +3,8 @@ package io.metroon.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.namespace.mapdb.MapDbRunFiles;
+import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.NamespaceStore;
-import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.SavedState;
 import io.metroon.namespace.store.Table;
 import io.metroon.node.config.NodeConfig;

@@ -14,11 +14,11 @@ import io.metroon.namespace.codec.CommandCodec;
 import io.metroon.namespace.codec.CommandCodec.Request;
 import io.metroon.namespace.machine.RandomCommands;
 import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.run.Row;
+import io.metroon.namespace.run.SortedRows;
 import io.metroon.namespace.store.NamespaceStore;
-import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RunFiles;
 import io.metroon.namespace.store.SavedState;
-import io.metroon.namespace.store.SortedRows;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -146,6 +146,11 @@ final class SimulatedRun implements StateMachineFactory<Heard, SimulatedNamespac
         @Override
         public Saved saved() {
             return last;
+        }
+
+        @Override
+        public long fileBytes() {
+            return files.fileBytes();
         }
 
         @Override

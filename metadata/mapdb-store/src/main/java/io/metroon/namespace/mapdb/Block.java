@@ -1,7 +1,7 @@
 package io.metroon.namespace.mapdb;
 
 import io.metroon.namespace.bytes.ByteWriter;
-import io.metroon.namespace.store.Row;
+import io.metroon.namespace.run.Row;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;

@@ -1,13 +1,12 @@
 package io.metroon.namespace.mapdb;
 
-import io.metroon.namespace.store.Row;
+import io.metroon.namespace.run.Row;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -27,12 +26,9 @@ final class BlockTree implements StoredRows {
 
     private static final int INNER_BYTES = 4_096;
 
-    /** With {@link #CACHED_BYTES_MAX}, the cache takes at most 2.2 MiB. */
-    private static final int CACHED_INNER_BLOCKS = 512;
-
     private static final int CACHED_BYTES_MAX = INNER_BYTES + 64;
 
-    private static final Serializer<byte[]> WHOLE_RECORD = new Serializer<>() {
+    static final Serializer<byte[]> WHOLE_RECORD = new Serializer<>() {
         @Override
         public byte[] deserialize(DataInput2 in, int length) {
             // The volume has made a copy of just this record.
@@ -48,7 +44,7 @@ final class BlockTree implements StoredRows {
 
     private final Store store;
     private final Block root;
-    private final AtomicReferenceArray<@Nullable Cached> cache = new AtomicReferenceArray<>(CACHED_INNER_BLOCKS);
+    private final ReadCache.OfFile cache;
 
     /** Lookups of neighbouring keys mostly follow each other. A thread may see any earlier value. */
     private @Nullable Cached lastLeaf;
@@ -56,7 +52,8 @@ final class BlockTree implements StoredRows {
     private record Cached(long record, Block block) {}
 
     /** Opens the tree whose root is in this record, which the store's volume must check. */
-    BlockTree(Store store, long root) {
+    BlockTree(Store store, long root, ReadCache.OfFile cache) {
+        this.cache = cache;
         this.store = store;
         this.root = read(root);
     }
@@ -73,10 +70,12 @@ final class BlockTree implements StoredRows {
     private Block child(Block parent, int row) {
         ByteBuffer reference = ByteBuffer.wrap(parent.value(row));
         long record = reference.getLong();
-        int place = (int) ((record * 0x9E3779B97F4A7C15L) >>> 40) & (CACHED_INNER_BLOCKS - 1);
-        Cached cached = parent.height() > 1 ? cache.get(place) : lastLeaf;
-        if (cached != null && cached.record() == record) {
-            return cached.block();
+        Cached leaf = lastLeaf;
+        Block cached = parent.height() > 1
+                ? cache.block(record)
+                : leaf != null && leaf.record() == record ? leaf.block() : null;
+        if (cached != null) {
+            return cached;
         }
         Block block = read(record);
         byte[] bytes = block.bytes();
@@ -84,7 +83,7 @@ final class BlockTree implements StoredRows {
             throw new IllegalStateException("block " + record + " has a wrong checksum");
         }
         if (bytes.length <= CACHED_BYTES_MAX && parent.height() > 1) {
-            cache.lazySet(place, new Cached(record, block));
+            cache.put(record, block);
         } else if (bytes.length <= CACHED_BYTES_MAX) {
             lastLeaf = new Cached(record, block);
         }

@@ -1,6 +1,5 @@
 package io.metroon.namespace.mapdb;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ref.SoftReference;
@@ -14,8 +13,6 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
-import org.mapdb.DataInput2;
-import org.mapdb.volume.Volume;
 
 /**
  * A memory-mapped file that is only read. Bytes are copied out of the mapping before anybody checks or uses them: the file may change
@@ -25,15 +22,12 @@ import org.mapdb.volume.Volume;
  * slice. Every read compares those of its pages, until the reader {@linkplain #leaveChecksToReader has its own}. A read that finds
  * damage throws an {@link IllegalStateException}.
  */
-final class CheckedVolume extends Volume {
-    static final int SLICE_SHIFT = 20;
-    private static final int SLICE_BYTES = 1 << SLICE_SHIFT;
+final class CheckedVolume extends CopyingVolume {
     private static final int PAGE_BYTES = 4_096;
 
     /** One mapping holds at most 2 GiB. */
     private static final int MAPPING_SHIFT = 30;
 
-    private final Path path;
     private final int[] checksums;
     private final List<ByteBuffer> mapped = new ArrayList<>();
 
@@ -41,12 +35,12 @@ final class CheckedVolume extends Volume {
     private volatile @Nullable AtomicReferenceArray<@Nullable SoftReference<int[]>> pageChecksums;
 
     /**
-     * Maps a file.
+     * Maps a file, until the garbage collector finds that no reader uses it.
      *
      * @param checksums CRC32C of each slice
      */
     CheckedVolume(Path path, int[] checksums) throws IOException {
-        this.path = path;
+        super(path);
         this.checksums = checksums;
         pageChecksums = new AtomicReferenceArray<>(checksums.length);
         long bytes = (long) checksums.length << SLICE_SHIFT;
@@ -140,32 +134,9 @@ final class CheckedVolume extends Volume {
         }
     }
 
-    private byte[] copy(long offset, int size) {
-        byte[] bytes = new byte[size];
-        getData(offset, bytes, 0, size);
-        return bytes;
-    }
-
     @Override
     public long getLong(long offset) {
-        return pageChecksums == null
-                ? mapping(offset).getLong(place(offset))
-                : ByteBuffer.wrap(copy(offset, Long.BYTES)).getLong();
-    }
-
-    @Override
-    public int getInt(long offset) {
-        return ByteBuffer.wrap(copy(offset, Integer.BYTES)).getInt();
-    }
-
-    @Override
-    public byte getByte(long offset) {
-        return copy(offset, 1)[0];
-    }
-
-    @Override
-    public DataInput2 getDataInput(long offset, int size) {
-        return new DataInput2.ByteArray(copy(offset, size));
+        return pageChecksums == null ? mapping(offset).getLong(place(offset)) : super.getLong(offset);
     }
 
     @Override
@@ -174,39 +145,9 @@ final class CheckedVolume extends Volume {
     }
 
     @Override
-    public boolean isSliced() {
-        return true;
-    }
-
-    @Override
-    public int sliceSize() {
-        return SLICE_BYTES;
-    }
-
-    @Override
     public boolean isReadOnly() {
         return true;
     }
-
-    @Override
-    public File getFile() {
-        return path.toFile();
-    }
-
-    /** Not needed: {@link DirectoryLock} locks the directory. */
-    @Override
-    public boolean getFileLocked() {
-        return false;
-    }
-
-    /** The mapping ends when the garbage collector finds that no reader uses it. */
-    @Override
-    public void close() {
-        closed.set(true);
-    }
-
-    @Override
-    public void sync() {}
 
     @Override
     public void ensureAvailable(long offset) {

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
@@ -25,42 +26,44 @@ import java.util.zip.CRC32C;
  * are useless, so it is kept twice. Integers are big-endian.
  *
  * <pre>
- * manifest = "METROONR" format(4)=3 runs(4) run* states(4) state* crc
- * run      = nameLength(2) name slices(4) crc*      one for each MiB
- * state    = headLength(4) head noteLength(4) note runs(4) number(4)*
- *                                                   newest run first, by their places in the list above, from 0
+ * manifest = "METROONR" format(4)=4 files(4) file* states(4) state* crc
+ * file     = nameLength(2) name slices(4) crc*      one for each MiB
+ * state    = headLength(4) head noteLength(4) note runs(4) run*       newest run first
+ * run      = parts(4) part*
+ * part     = number(4) firstLength(4) first lastLength(4) last hasGarbage(1)
+ *                                                   number: the place of a file in the list above, from 0
  * crc      = CRC32C(4), of everything before it or of a slice
  * </pre>
  *
- * The first state is the current one, the others are kept, newest first.
+ * The first state is the current one, the others are kept, newest first. In format 3 a run is one file, and only its number is stored.
  *
- * @param runs of all states
+ * @param files of all states
  * @param states the current one first
  */
-record Manifest(List<Run> runs, List<State> states) {
+record Manifest(List<File> files, List<State> states) {
     static final String FILE = "manifest";
     static final String COPY = "manifest.copy";
 
     /** In the order in which they are written and read. */
     static final List<String> FILES = List.of(FILE, COPY);
 
-    static final int FORMAT = 3;
+    static final int FORMAT = 4;
+    private static final int RELEASED_FORMAT = 3;
 
     private static final byte[] MAGIC = {'M', 'E', 'T', 'R', 'O', 'O', 'N', 'R'};
 
     /**
-     * A run's file.
+     * A file of a run.
      *
      * @param checksums of its slices
      */
-    record Run(String name, int[] checksums) {}
+    record File(String name, int[] checksums) {}
 
-    /**
-     * A state.
-     *
-     * @param newestFirst places in the list of runs
-     */
-    record State(StateHeader head, byte[] note, List<Integer> newestFirst) {}
+    /** A state, with the parts of each run. */
+    record State(StateHeader head, byte[] note, List<List<Part>> newestFirst) {}
+
+    /** A {@link io.metroon.namespace.run.Run.Part}, with its file's place in the list of files. */
+    record Part(int file, byte[] first, byte[] last, boolean hasGarbage) {}
 
     /**
      * Reads one file; empty if it is missing or damaged.
@@ -97,21 +100,27 @@ record Manifest(List<Run> runs, List<State> states) {
 
     private static Manifest decode(ByteReader in) {
         int format = in.int32();
-        if (format < FORMAT) {
+        if (format < RELEASED_FORMAT) {
             throw UnknownFormatException.unreleased("namespace store format " + format);
         }
-        UnknownFormatException.requireFormat("namespace store", format, FORMAT);
-        List<Run> runs = new ArrayList<>();
-        for (int left = in.int32(); left > 0; left--) {
-            runs.add(new Run(in.string(), numbers(in)));
+        if (format != RELEASED_FORMAT) {
+            UnknownFormatException.requireFormat("namespace store", format, FORMAT);
         }
-        List<State> states = new ArrayList<>();
+        // Every key begins with the number of a table, which is below 0xff.
+        Supplier<List<Part>> run = format == RELEASED_FORMAT
+                ? () -> List.of(new Part(in.int32(), new byte[0], new byte[] {-1}, true))
+                : () -> list(in, () -> new Part(in.int32(), in.bytes(), in.bytes(), in.bool()));
+        return new Manifest(
+                list(in, () -> new File(in.string(), numbers(in))),
+                list(in, () -> new State(StateHeader.decode(in.bytes()), in.bytes(), list(in, run))));
+    }
+
+    private static <T> List<T> list(ByteReader in, Supplier<T> element) {
+        List<T> elements = new ArrayList<>();
         for (int left = in.int32(); left > 0; left--) {
-            StateHeader head = StateHeader.decode(in.bytes());
-            byte[] note = in.bytes();
-            states.add(new State(head, note, Arrays.stream(numbers(in)).boxed().toList()));
+            elements.add(element.get());
         }
-        return new Manifest(runs, states);
+        return elements;
     }
 
     private static int[] numbers(ByteReader in) {
@@ -124,16 +133,22 @@ record Manifest(List<Run> runs, List<State> states) {
 
     /** Replaces these files of a directory, one after the other. Durable when it returns. */
     void write(Path directory, List<String> names) throws IOException {
-        ByteWriter out = new ByteWriter(1 << 10).raw(MAGIC).int32(FORMAT).int32(runs.size());
-        for (Run run : runs) {
-            out.string(run.name()).int32(run.checksums().length);
-            Arrays.stream(run.checksums()).forEach(out::int32);
+        ByteWriter out = new ByteWriter(1 << 10).raw(MAGIC).int32(FORMAT).int32(files.size());
+        for (File file : files) {
+            out.string(file.name()).int32(file.checksums().length);
+            Arrays.stream(file.checksums()).forEach(out::int32);
         }
         out.int32(states.size());
         for (State state : states) {
             out.bytes(state.head().encode()).bytes(state.note());
             out.int32(state.newestFirst().size());
-            state.newestFirst().forEach(out::int32);
+            for (List<Part> run : state.newestFirst()) {
+                out.int32(run.size());
+                run.forEach(part -> out.int32(part.file())
+                        .bytes(part.first())
+                        .bytes(part.last())
+                        .bool(part.hasGarbage()));
+            }
         }
         byte[] body = out.toBytes();
         ByteBuffer bytes = ByteBuffer.allocate(body.length + 4).put(body).putInt(crc(body, body.length));

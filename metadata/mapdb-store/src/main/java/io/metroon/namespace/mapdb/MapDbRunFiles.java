@@ -1,28 +1,34 @@
 package io.metroon.namespace.mapdb;
 
 import io.metroon.namespace.bytes.UnknownFormatException;
-import io.metroon.namespace.store.Row;
+import io.metroon.namespace.run.Row;
+import io.metroon.namespace.run.Run;
+import io.metroon.namespace.run.SortedRows;
 import io.metroon.namespace.store.RunFiles;
 import io.metroon.namespace.store.SavedState;
-import io.metroon.namespace.store.SortedRows;
 import io.metroon.namespace.store.StateHeader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -49,9 +55,10 @@ public final class MapDbRunFiles implements RunFiles {
 
     private final Path directory;
     private final DirectoryLock lock;
-    private final ReservedVolume.Growth growth;
+    private final BufferedVolume.Writes writes;
     private final Predicate<IOException> isFull;
     private final Consumer<String> onDamage;
+    private final ReadCache cache = new ReadCache();
     private final AtomicLong names = new AtomicLong();
     private Saved saved = Saved.NOTHING;
     /** The runs of {@link #saved} and of the manifest on the disk, which differ only during a {@link #hold}. */
@@ -73,13 +80,13 @@ public final class MapDbRunFiles implements RunFiles {
     private MapDbRunFiles(
             Path directory,
             DirectoryLock lock,
-            ReservedVolume.Growth growth,
+            BufferedVolume.Writes writes,
             Predicate<IOException> isFull,
             Consumer<String> onDamage)
             throws IOException {
         this.directory = directory;
         this.lock = lock;
-        this.growth = growth;
+        this.writes = writes;
         this.isFull = isFull;
         this.onDamage = onDamage;
         Optional<Manifest> first = Manifest.read(directory.resolve(Manifest.FILE));
@@ -106,9 +113,11 @@ public final class MapDbRunFiles implements RunFiles {
     /** Opens the states whose runs are all there. */
     private void open(Manifest manifest) {
         List<Optional<RunFile>> found =
-                manifest.runs().stream().map(this::existing).toList();
-        List<Optional<SavedState>> states =
-                manifest.states().stream().map(state -> whole(state, found)).toList();
+                manifest.files().stream().map(this::existing).toList();
+        Map<List<?>, Run> shared = new HashMap<>();
+        List<Optional<SavedState>> states = manifest.states().stream()
+                .map(state -> whole(state, found, shared))
+                .toList();
         SavedState current = states.get(0)
                 .filter(state -> !state.head().equals(StateHeader.EMPTY))
                 .orElse(SavedState.EMPTY);
@@ -120,25 +129,37 @@ public final class MapDbRunFiles implements RunFiles {
         ofDamaged = states.stream().anyMatch(Optional::isEmpty) ? manifest : null;
     }
 
-    private Optional<SavedState> whole(Manifest.State state, List<Optional<RunFile>> found) {
-        if (!state.newestFirst().stream().allMatch(run -> found.get(run).isPresent())) {
+    private Optional<SavedState> whole(Manifest.State state, List<Optional<RunFile>> found, Map<List<?>, Run> shared) {
+        if (!state.newestFirst().stream()
+                .flatMap(List::stream)
+                .allMatch(part -> found.get(part.file()).isPresent())) {
             LOG.warn(
                     "the namespace's state at slot {} in {} is damaged",
                     state.head().revision(),
                     directory);
             return Optional.empty();
         }
-        List<SortedRows> newestFirst = state.newestFirst().stream()
-                .<SortedRows>map(run -> found.get(run).orElseThrow())
-                .toList();
+        List<Run> newestFirst = new ArrayList<>();
+        for (List<Manifest.Part> parts : state.newestFirst()) {
+            // A merge replaces its runs in every state that has the same objects.
+            List<?> identity = parts.stream()
+                    .map(part -> Map.entry(part.file(), ByteBuffer.wrap(part.first())))
+                    .toList();
+            newestFirst.add(shared.computeIfAbsent(
+                    identity,
+                    absent -> new Run(parts.stream()
+                            .map(part -> new Run.Part(
+                                    found.get(part.file()).orElseThrow(), part.first(), part.last(), part.hasGarbage()))
+                            .toList())));
+        }
         return Optional.of(new SavedState(state.head(), state.note(), newestFirst));
     }
 
-    private Optional<RunFile> existing(Manifest.Run run) {
+    private Optional<RunFile> existing(Manifest.File run) {
         Path path = directory.resolve(run.name());
         try {
             avoidName(run.name());
-            return Optional.of(RunFile.existing(path, run.checksums(), onDamage));
+            return Optional.of(RunFile.existing(path, run.checksums(), cache, onDamage));
         } catch (IOException e) {
             LOG.warn("can't open {}: {}", path, e.toString());
             return Optional.empty();
@@ -180,17 +201,17 @@ public final class MapDbRunFiles implements RunFiles {
      * @throws UncheckedIOException if the directory can't be used
      */
     public static MapDbRunFiles open(Path directory, Predicate<IOException> isFull, Consumer<String> onDamage) {
-        return open(directory, ReservedVolume.Growth.WRITE, isFull, onDamage);
+        return open(directory, BufferedVolume.Writes.ORDINARY, isFull, onDamage);
     }
 
     static MapDbRunFiles open(
-            Path directory, ReservedVolume.Growth growth, Predicate<IOException> isFull, Consumer<String> onDamage) {
+            Path directory, BufferedVolume.Writes writes, Predicate<IOException> isFull, Consumer<String> onDamage) {
         try {
             Files.createDirectories(directory);
             DirectoryLock lock = DirectoryLock.take(directory);
             boolean opened = false;
             try {
-                MapDbRunFiles files = new MapDbRunFiles(directory, lock, growth, isFull, onDamage);
+                MapDbRunFiles files = new MapDbRunFiles(directory, lock, writes, isFull, onDamage);
                 opened = true;
                 return files;
             } finally {
@@ -215,8 +236,9 @@ public final class MapDbRunFiles implements RunFiles {
             return RunFile.write(
                     path,
                     rows,
-                    awaitsRoom.getAsBoolean() ? growth : sparing(),
+                    awaitsRoom.getAsBoolean() ? writes : sparing(),
                     failure -> isFull.test(failure) && awaitsRoom.getAsBoolean(),
+                    cache,
                     onDamage);
         } catch (UncheckedIOException e) {
             LOG.warn("can't write {}: {}", path, String.valueOf(e.getCause()));
@@ -224,12 +246,12 @@ public final class MapDbRunFiles implements RunFiles {
         }
     }
 
-    private ReservedVolume.Growth sparing() {
-        return (channel, zeros, position) -> {
+    private BufferedVolume.Writes sparing() {
+        return (channel, bytes, position) -> {
             if (position >= SMALL_BYTES && directory.toFile().getUsableSpace() < SPARED_BYTES) {
                 throw new IOException("the disk is nearly full");
             }
-            return growth.write(channel, zeros, position);
+            return writes.write(channel, bytes, position);
         };
     }
 
@@ -281,20 +303,29 @@ public final class MapDbRunFiles implements RunFiles {
 
     private static Set<RunFile> runsOf(Saved states) {
         Set<RunFile> listed = new LinkedHashSet<>();
-        all(states).forEach(state -> state.newestFirst().forEach(run -> listed.add((RunFile) run)));
+        all(states).stream()
+                .flatMap(state -> state.newestFirst().stream())
+                .flatMap(run -> run.parts().stream())
+                .forEach(part -> listed.add((RunFile) part.file()));
         return listed;
     }
 
     private static Manifest manifestOf(Saved states, List<RunFile> order) {
+        Map<SortedRows, Integer> places = new HashMap<>();
+        order.forEach(file -> places.put(file, places.size()));
+        Function<Run, List<Manifest.Part>> parts = run -> run.parts().stream()
+                .map(part -> new Manifest.Part(
+                        Objects.requireNonNull(places.get(part.file())), part.first(), part.last(), part.hasGarbage()))
+                .toList();
         return new Manifest(
                 order.stream()
-                        .map(run -> new Manifest.Run(String.valueOf(run.path().getFileName()), run.checksums()))
+                        .map(run -> new Manifest.File(String.valueOf(run.path().getFileName()), run.checksums()))
                         .toList(),
                 all(states).stream()
                         .map(state -> new Manifest.State(
                                 state.head(),
                                 state.note(),
-                                state.newestFirst().stream().map(order::indexOf).toList()))
+                                state.newestFirst().stream().map(parts).toList()))
                         .toList());
     }
 

@@ -1,9 +1,9 @@
 package io.metroon.namespace.mapdb;
 
+import io.metroon.namespace.run.Lookahead;
+import io.metroon.namespace.run.Row;
+import io.metroon.namespace.run.SortedRows;
 import io.metroon.namespace.store.DamagedStoreException;
-import io.metroon.namespace.store.Lookahead;
-import io.metroon.namespace.store.Row;
-import io.metroon.namespace.store.SortedRows;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
@@ -18,25 +18,21 @@ import java.util.Iterator;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.mapdb.DB;
 import org.mapdb.DBMaker;
 import org.mapdb.Serializer;
+import org.mapdb.Store;
 
 /**
- * A run in a memory-mapped MapDB file that was written once. It is opened with the first read. A read that finds damage renames the
+ * Rows of a run in a memory-mapped MapDB file that was written once. It is opened with the first read. A read that finds damage renames the
  * file, so that no state with it is opened again, reports it, and throws a {@link DamagedStoreException}.
  */
 final class RunFile implements SortedRows {
-    /** With {@link #CACHED_BYTES_MAX}, the cache of a run takes at most 1.3 MiB. */
-    private static final int CACHED_ROWS = 4_096;
-
-    private static final int CACHED_BYTES_MAX = 256;
-
     /** Ends the name of a file that was set aside. */
     static final String DAMAGED = ".damaged";
 
@@ -44,26 +40,26 @@ final class RunFile implements SortedRows {
     static final String UNFINISHED = ".new";
 
     private static final String ROOT = "root";
-    private static final String FILTER = "filter";
+    private static final String FILTER_RECORD = "filterRecord";
+    private static final String FILTER_BLOCKS = "filterBlocks";
+    private static final String HEAP_FILTER = "filter";
 
     private final Path path;
     private final int[] checksums;
     private final Consumer<String> onDamage;
     private final CheckedVolume volume;
+    private final ReadCache.OfFile cache;
 
     /** Whether the file was set aside or deleted. Damage is then no news. */
     private final AtomicBoolean gone = new AtomicBoolean();
 
     private volatile @Nullable Content content;
 
-    /**
-     * An open file.
-     *
-     * @param cache the row last found for each hash, since most paths lead through the same directories
-     */
-    private record Content(DB db, StoredRows rows, KeyFilter filter, AtomicReferenceArray<@Nullable Row> cache) {}
+    /** An open file. */
+    private record Content(Store store, StoredRows rows, KeyFilter filter) {}
 
-    private RunFile(Path path, int[] checksums, Consumer<String> onDamage) throws IOException {
+    private RunFile(Path path, int[] checksums, ReadCache cache, Consumer<String> onDamage) throws IOException {
+        this.cache = cache.ofNewFile();
         volume = new CheckedVolume(path, checksums);
         this.path = path;
         this.checksums = checksums;
@@ -79,50 +75,42 @@ final class RunFile implements SortedRows {
     static RunFile write(
             Path path,
             Iterator<Row> rows,
-            ReservedVolume.Growth growth,
+            BufferedVolume.Writes writes,
             Predicate<IOException> isFull,
+            ReadCache cache,
             Consumer<String> onDamage)
             throws IOException {
         Path unfinished = path.resolveSibling(path.getFileName() + UNFINISHED);
         try {
-            fill(unfinished, rows, new ReservedVolume(unfinished, growth, isFull));
+            try (FileChannel channel = FileChannel.open(
+                    unfinished, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW)) {
+                fill(rows, new BufferedVolume(unfinished, channel, writes, isFull));
+            }
             int[] checksums = CheckedVolume.checksums(unfinished);
             Files.move(unfinished, path, StandardCopyOption.ATOMIC_MOVE);
-            return new RunFile(path, checksums, onDamage);
+            return new RunFile(path, checksums, cache, onDamage);
         } finally {
-            if (Files.exists(unfinished)) {
-                // Else its mapping would hold the space until the garbage collector finds it.
-                Files.write(unfinished, new byte[0]);
-                Files.delete(unfinished);
-            }
+            Files.deleteIfExists(unfinished);
         }
     }
 
-    private static void fill(Path path, Iterator<Row> rows, ReservedVolume volume) throws IOException {
-        DB db;
-        try {
-            db = DBMaker.volumeDB(volume, false).make();
-        } catch (RuntimeException e) {
-            volume.close();
-            throw e;
-        }
-        try {
-            KeyFilter filter = new KeyFilter();
+    private static void fill(Iterator<Row> rows, BufferedVolume volume) throws IOException {
+        try (DB db = DBMaker.volumeDB(volume, false).concurrencyDisable().make()) {
+            LongStream.Builder hashes = LongStream.builder();
             BlockTree.Writer tree = new BlockTree.Writer(db.getStore());
-            while (rows.hasNext()) {
+            int keys = 0;
+            for (; rows.hasNext(); keys++) {
                 Row row = rows.next();
-                filter.add(row.key());
+                hashes.add(KeyHash.of(row.key()).first());
                 tree.add(row);
             }
+            BlockedKeyFilter filter = BlockedKeyFilter.write(db.getStore(), hashes.build(), keys);
             db.atomicLong(ROOT, tree.finish()).create();
-            db.atomicVar(FILTER, Serializer.BYTE_ARRAY).create().set(filter.encode());
-        } finally {
-            db.close();
+            db.atomicLong(FILTER_RECORD, filter.firstRecord()).create();
+            db.atomicInteger(FILTER_BLOCKS, filter.blocks()).create();
         }
         UnpackedLibrary.delete();
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE)) {
-            channel.force(true);
-        }
+        volume.finish();
     }
 
     /**
@@ -132,13 +120,13 @@ final class RunFile implements SortedRows {
      * @param onDamage receives a message when a read finds damage
      * @throws IOException if it is missing, or has another length
      */
-    static RunFile existing(Path path, int[] checksums, Consumer<String> onDamage) throws IOException {
+    static RunFile existing(Path path, int[] checksums, ReadCache cache, Consumer<String> onDamage) throws IOException {
         long bytes = Files.size(path);
 
         if (bytes != (long) checksums.length << CheckedVolume.SLICE_SHIFT) {
             throw new IOException(path + " has " + bytes + " bytes, not " + checksums.length + " MiB");
         }
-        return new RunFile(path, checksums, onDamage);
+        return new RunFile(path, checksums, cache, onDamage);
     }
 
     private Content content() {
@@ -156,10 +144,17 @@ final class RunFile implements SortedRows {
                     .concurrencyDisable()
                     .make();
             StoredRows rows = db.exists(ROOT)
-                    ? new BlockTree(db.getStore(), db.atomicLong(ROOT).open().get())
+                    ? new BlockTree(db.getStore(), db.atomicLong(ROOT).open().get(), cache)
                     : new TreeMapRows(db);
-            byte[] filter = db.atomicVar(FILTER, Serializer.BYTE_ARRAY).open().get();
-            opened = new Content(db, rows, KeyFilter.decode(filter), new AtomicReferenceArray<>(CACHED_ROWS));
+            KeyFilter filter = db.exists(HEAP_FILTER)
+                    ? HeapKeyFilter.decode(db.atomicVar(HEAP_FILTER, Serializer.BYTE_ARRAY)
+                            .open()
+                            .get())
+                    : new BlockedKeyFilter(
+                            db.getStore(),
+                            db.atomicLong(FILTER_RECORD).open().get(),
+                            db.atomicInteger(FILTER_BLOCKS).open().get());
+            opened = new Content(db.getStore(), rows, filter);
             if (rows instanceof BlockTree tree && tree.checksItself()) {
                 volume.leaveChecksToReader();
             }
@@ -259,17 +254,12 @@ final class RunFile implements SortedRows {
     private byte @Nullable [] find(byte[] key) {
         Content open = content();
         KeyHash hash = KeyHash.of(key);
-        if (!open.filter().mayContain(key, hash)) {
-            return null;
-        }
-        int place = (int) hash.second() & (CACHED_ROWS - 1);
-        Row cached = open.cache().get(place);
-        if (cached != null && Arrays.equals(cached.key(), key)) {
-            return cached.value();
-        }
-        byte[] value = open.rows().get(key);
-        if (value != null && key.length + value.length <= CACHED_BYTES_MAX) {
-            open.cache().lazySet(place, new Row(key, value));
+        byte[] value = cache.value(key, hash);
+        if (value == null && open.filter().mayContain(key, hash)) {
+            value = open.rows().get(key);
+            if (value != null) {
+                cache.put(key, hash, value);
+            }
         }
         return value;
     }
@@ -294,7 +284,7 @@ final class RunFile implements SortedRows {
     void close() {
         Content open = content;
         if (open != null) {
-            open.db().close();
+            open.store().close();
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.metroon.namespace.mapdb;
 
-import io.metroon.namespace.store.Row;
+import io.metroon.namespace.run.Row;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.metroon.namespace.mapdb;
 
-import io.metroon.namespace.store.Lookahead;
-import io.metroon.namespace.store.Row;
+import io.metroon.namespace.run.Lookahead;
+import io.metroon.namespace.run.Row;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.Map;

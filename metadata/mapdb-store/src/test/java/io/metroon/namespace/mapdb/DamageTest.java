@@ -145,6 +145,8 @@ class DamageTest {
         readAll();
         flip(directory.resolve("1.run"), value(50));
 
+        // Without a new row in its range, the file would not be read.
+        store.put(TABLE, key(ROWS - 1), value(0));
         for (int row = ROWS; row < 2 * ROWS; row++) {
             store.put(TABLE, key(row), value(row));
         }

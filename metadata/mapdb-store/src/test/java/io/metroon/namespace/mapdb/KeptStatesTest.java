@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.model.Limits;
+import io.metroon.namespace.run.Row;
+import io.metroon.namespace.run.SortedRows;
 import io.metroon.namespace.store.NamespaceStore;
-import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RunFiles;
 import io.metroon.namespace.store.SavedState;
-import io.metroon.namespace.store.SortedRows;
 import io.metroon.namespace.store.StateDigest;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -21,8 +21,13 @@ class ManifestTest extends DecoderContract {
 
     @Override
     protected List<Decoder> decoders() throws IOException {
-        Manifest.Run run = new Manifest.Run("run-1", new int[] {7, 8});
-        new Manifest(List.of(run), List.of(new Manifest.State(StateHeader.EMPTY, new byte[] {9}, List.of(0))))
+        Manifest.File run = new Manifest.File("run-1", new int[] {7, 8});
+        new Manifest(
+                        List.of(run),
+                        List.of(new Manifest.State(
+                                StateHeader.EMPTY,
+                                new byte[] {9},
+                                List.of(List.of(new Manifest.Part(0, new byte[] {1}, new byte[] {2}, true))))))
                 .write(directory, Manifest.FILES);
         return List.of(new Decoder(
                 "the manifest",

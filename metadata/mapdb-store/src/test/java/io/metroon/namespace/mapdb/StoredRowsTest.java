@@ -3,13 +3,14 @@ package io.metroon.namespace.mapdb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.DamagedStoreException;
-import io.metroon.namespace.store.Row;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
@@ -80,7 +81,12 @@ class StoredRowsTest {
 
         requireLikeTheModel(
                 RunFile.write(
-                        directory.resolve("1.run"), sorted, ReservedVolume.Growth.WRITE, full -> false, damage -> {}),
+                        directory.resolve("1.run"),
+                        sorted,
+                        BufferedVolume.Writes.ORDINARY,
+                        full -> false,
+                        new ReadCache(),
+                        damage -> {}),
                 keyBytes);
     }
 
@@ -89,21 +95,22 @@ class StoredRowsTest {
         fill(2_000, 30, 2_000);
         Path file = directory.resolve("1.run");
         try (DB db = DBMaker.fileDB(file.toFile()).fileMmapEnable().make()) {
-            KeyFilter filter = new KeyFilter();
+
             DB.TreeMapSink<byte[], byte[]> sink = db.treeMap("rows", Serializer.BYTE_ARRAY, Serializer.BYTE_ARRAY)
                     .createFromSink();
             model.forEach((key, value) -> {
-                filter.add(key);
                 sink.put(key, value.length <= 1_024 ? value : reference(db, value));
             });
             sink.create();
-            db.atomicVar("filter", Serializer.BYTE_ARRAY).create().set(filter.encode());
+            db.atomicVar("filter", Serializer.BYTE_ARRAY)
+                    .create()
+                    .set(KeyFilterTest.released(List.copyOf(model.keySet())));
         }
 
-        requireLikeTheModel(RunFile.existing(file, CheckedVolume.checksums(file), damage -> {}), 30);
+        requireLikeTheModel(RunFile.existing(file, CheckedVolume.checksums(file), new ReadCache(), damage -> {}), 30);
 
         // Its blocks have no checksums, yet a bit that flips after the first read is found.
-        RunFile read = RunFile.existing(file, CheckedVolume.checksums(file), damage -> {});
+        RunFile read = RunFile.existing(file, CheckedVolume.checksums(file), new ReadCache(), damage -> {});
         read.scan(new byte[0]).forEachRemaining(row -> {});
         byte[] large = model.values().stream()
                 .filter(value -> value.length > 1_024)

@@ -2,7 +2,7 @@ package io.metroon.namespace.account;
 
 import io.metroon.namespace.model.Token;
 import io.metroon.namespace.model.User;
-import io.metroon.namespace.store.Row;
+import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.RowKey;
 import io.metroon.namespace.store.View;
 import java.util.List;

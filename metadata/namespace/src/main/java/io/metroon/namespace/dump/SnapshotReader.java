@@ -1,10 +1,10 @@
 package io.metroon.namespace.dump;
 
 import io.metroon.namespace.bytes.UnknownFormatException;
+import io.metroon.namespace.run.Lookahead;
+import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.Counters;
-import io.metroon.namespace.store.Lookahead;
 import io.metroon.namespace.store.NamespaceStore;
-import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RowDigest;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.StateHeader;

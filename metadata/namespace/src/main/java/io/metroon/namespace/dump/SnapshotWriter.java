@@ -1,8 +1,8 @@
 package io.metroon.namespace.dump;
 
+import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.DamagedStoreException;
 import io.metroon.namespace.store.NamespaceState;
-import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RowDigest;
 import io.metroon.namespace.store.Table;
 import java.io.BufferedOutputStream;

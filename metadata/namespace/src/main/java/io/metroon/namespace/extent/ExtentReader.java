@@ -4,7 +4,7 @@ import io.metroon.namespace.Reply;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.Piece;
 import io.metroon.namespace.model.RefusedException;
-import io.metroon.namespace.store.Row;
+import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.View;
 import java.util.ArrayList;

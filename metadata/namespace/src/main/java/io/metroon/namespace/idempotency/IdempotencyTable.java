@@ -11,7 +11,7 @@ import io.metroon.namespace.codec.ReplyCodec;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.RefusedException;
-import io.metroon.namespace.store.Row;
+import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.RowKey;
 import io.metroon.namespace.store.Rows;

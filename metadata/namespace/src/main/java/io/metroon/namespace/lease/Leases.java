@@ -8,7 +8,7 @@ import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Lease;
 import io.metroon.namespace.model.RefusedException;
-import io.metroon.namespace.store.Row;
+import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.View;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.metroon.namespace.lock;
 
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.RefusedException;
-import io.metroon.namespace.store.Row;
+import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.Rows;
 import io.metroon.namespace.tree.Inode;
 import io.metroon.namespace.tree.LookupResult;

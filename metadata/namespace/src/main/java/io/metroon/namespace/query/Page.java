@@ -7,7 +7,7 @@ import io.metroon.namespace.codec.ReplyCodec;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Glob;
 import io.metroon.namespace.model.Name;
-import io.metroon.namespace.store.Row;
+import io.metroon.namespace.run.Row;
 import io.metroon.namespace.tree.Checks;
 import io.metroon.namespace.tree.Dentry;
 import io.metroon.namespace.tree.Inode;

@@ -1,8 +1,8 @@
 package io.metroon.namespace.restore;
 
 import io.metroon.namespace.dump.SnapshotReader;
+import io.metroon.namespace.run.Row;
 import io.metroon.namespace.snapshot.SnapshotCheck;
-import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.Table;
 import io.metroon.namespace.tree.TreeCheck;
 import java.util.HashSet;

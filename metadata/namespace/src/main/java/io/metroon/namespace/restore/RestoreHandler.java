@@ -205,7 +205,7 @@ public final class RestoreHandler {
 
     /** Lets a large restore take effect. */
     private void begin(FilePath path, SnapshotTree then, long source, long target) {
-        quotas.reserve(then, source, tree.withOverlay(), target);
+        quotas.reserve(then, then.revision(), source, tree.withOverlay(), target);
         RestoreWriter.begin(tree, copyOnWrite, path, then, source, target);
         if (tree.has(Feature.POSIX)) {
             RestoredLinks links = new Restorer(tree, path, then, true, Restorer.Bounds.NONE).links();

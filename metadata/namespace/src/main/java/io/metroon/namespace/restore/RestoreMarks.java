@@ -1,7 +1,7 @@
 package io.metroon.namespace.restore;
 
-import io.metroon.namespace.store.Lookahead;
-import io.metroon.namespace.store.Row;
+import io.metroon.namespace.run.Lookahead;
+import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.RowKey;
 import io.metroon.namespace.store.Rows;
 import io.metroon.namespace.store.Table;

@@ -1,8 +1,8 @@
 package io.metroon.namespace.restore;
 
 import io.metroon.namespace.bytes.ByteWriter;
-import io.metroon.namespace.store.Lookahead;
-import io.metroon.namespace.store.Row;
+import io.metroon.namespace.run.Lookahead;
+import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.Table;
 import io.metroon.namespace.store.View;
 import io.metroon.namespace.tree.Dentry;

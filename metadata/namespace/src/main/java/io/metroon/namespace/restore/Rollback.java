@@ -1,13 +1,13 @@
 package io.metroon.namespace.restore;
 
 import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.run.Row;
 import io.metroon.namespace.snapshot.CopyOnWrite;
 import io.metroon.namespace.snapshot.NewNames;
 import io.metroon.namespace.snapshot.PreimageDirectory;
 import io.metroon.namespace.snapshot.SnapshotKey;
 import io.metroon.namespace.snapshot.SnapshotTree;
 import io.metroon.namespace.snapshot.Snapshots;
-import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.Rows;
 import io.metroon.namespace.tree.Checks;

@@ -6,7 +6,7 @@ import io.metroon.namespace.model.Difference.Kind;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Name;
-import io.metroon.namespace.store.Row;
+import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.View;
 import io.metroon.namespace.tree.Dentry;

@@ -2,8 +2,8 @@ package io.metroon.namespace.snapshot;
 
 import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.extent.Extents;
+import io.metroon.namespace.run.Row;
 import io.metroon.namespace.snapshot.SnapshotKey.Preimage;
-import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.RowKey;
 import io.metroon.namespace.store.Rows;

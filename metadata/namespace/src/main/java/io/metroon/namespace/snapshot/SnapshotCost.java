@@ -3,7 +3,7 @@ package io.metroon.namespace.snapshot;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.extent.ExtentKey;
 import io.metroon.namespace.model.DirectorySnapshot;
-import io.metroon.namespace.store.Row;
+import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.View;
 import io.metroon.namespace.tree.Holders;
 import io.metroon.namespace.tree.Inode;

@@ -1,8 +1,8 @@
 package io.metroon.namespace.snapshot;
 
 import io.metroon.namespace.model.EntryType;
-import io.metroon.namespace.store.Lookahead;
-import io.metroon.namespace.store.Row;
+import io.metroon.namespace.run.Lookahead;
+import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.tree.Dentry;
 import io.metroon.namespace.tree.Inode;

@@ -1,6 +1,6 @@
 package io.metroon.namespace.snapshot;
 
-import io.metroon.namespace.store.Row;
+import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.RowKey;
 import io.metroon.namespace.tree.Tree;
 import io.metroon.namespace.tree.TreeView;

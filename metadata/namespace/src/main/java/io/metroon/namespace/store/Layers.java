@@ -1,5 +1,9 @@
 package io.metroon.namespace.store;
 
+import io.metroon.namespace.run.Lookahead;
+import io.metroon.namespace.run.MergedRows;
+import io.metroon.namespace.run.Row;
+import io.metroon.namespace.run.SortedRows;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -13,17 +17,17 @@ final class Layers implements View {
     /** A scan that passes more removed rows than this before its first row is remembered. */
     private static final int REMOVED_ROWS_MAX = 64;
 
-    private volatile List<SortedRows> newestFirst;
+    private volatile List<? extends SortedRows> newestFirst;
     /** Scans add to it. If two do at once, one of them is forgotten. */
     private volatile EmptyRanges empty;
 
     private final Consumer<byte[]> onSlowScan;
 
-    Layers(List<SortedRows> newestFirst, EmptyRanges empty) {
+    Layers(List<? extends SortedRows> newestFirst, EmptyRanges empty) {
         this(newestFirst, empty, start -> {});
     }
 
-    private Layers(List<SortedRows> newestFirst, EmptyRanges empty, Consumer<byte[]> onSlowScan) {
+    private Layers(List<? extends SortedRows> newestFirst, EmptyRanges empty, Consumer<byte[]> onSlowScan) {
         this.onSlowScan = onSlowScan;
         this.newestFirst = newestFirst;
         this.empty = empty;

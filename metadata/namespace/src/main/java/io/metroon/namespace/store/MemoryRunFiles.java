@@ -1,5 +1,7 @@
 package io.metroon.namespace.store;
 
+import io.metroon.namespace.run.Row;
+import io.metroon.namespace.run.SortedRows;
 import java.util.Iterator;
 import java.util.function.BooleanSupplier;
 
@@ -8,6 +10,12 @@ public final class MemoryRunFiles implements RunFiles {
     @Override
     public Saved saved() {
         return Saved.NOTHING;
+    }
+
+    /** Small, so that small tests have runs of several files. */
+    @Override
+    public long fileBytes() {
+        return 4 << 10;
     }
 
     @Override

@@ -1,5 +1,8 @@
 package io.metroon.namespace.store;
 
+import io.metroon.namespace.run.Lookahead;
+import io.metroon.namespace.run.Row;
+import io.metroon.namespace.run.Run;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The ordered tables of a {@link io.metroon.namespace.machine.Namespace}. Changes go into a tree in memory. When that gets
- * too large, a background thread writes it into a run: a sorted file that never changes. A crash loses only what is not
+ * too large, a background thread writes it into a run: sorted files that never change. A crash loses only what is not
  * in a run yet, and the log has that.
  *
  * <p>A state can be {@linkplain #keep kept} on the disk while the store changes. That costs little, since states share
@@ -61,7 +64,7 @@ public final class NamespaceStore implements View, AutoCloseable {
     private int savedUndos;
 
     private EmptyRanges savedEmpty = empty;
-    private List<SortedRows> files;
+    private List<Run> files;
     private Layers below;
 
     /** Newest first. */
@@ -317,8 +320,8 @@ public final class NamespaceStore implements View, AutoCloseable {
     /**
      * Merges all runs into one, which frees the space of removed rows; on any thread. Does nothing if that would free little.
      *
-     * @param roomBytes that the new run may take
-     * @return false if it should be tried again, because another merge is under way or the disk failed
+     * @param roomBytes that the new files may take
+     * @return false if it should be tried again, because another merge is under way, the room is used up or the disk failed
      */
     public boolean compact(long roomBytes) {
         return runs.compact(roomBytes);

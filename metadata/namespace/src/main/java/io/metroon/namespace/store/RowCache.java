@@ -1,6 +1,7 @@
 package io.metroon.namespace.store;
 
 import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.run.Row;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,9 @@
 package io.metroon.namespace.store;
 
 import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.run.Lookahead;
+import io.metroon.namespace.run.Row;
+import io.metroon.namespace.run.SortedRows;
 import java.util.Arrays;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;

@@ -2,6 +2,8 @@ package io.metroon.namespace.store;
 
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.run.Lookahead;
+import io.metroon.namespace.run.Row;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.function.Supplier;

@@ -1,5 +1,12 @@
 package io.metroon.namespace.store;
 
+import io.metroon.namespace.run.Lookahead;
+import io.metroon.namespace.run.Merge;
+import io.metroon.namespace.run.MergedRows;
+import io.metroon.namespace.run.PartWriter;
+import io.metroon.namespace.run.Row;
+import io.metroon.namespace.run.Run;
+import io.metroon.namespace.run.SortedRows;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -12,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +41,7 @@ final class Runs {
 
     private final RunFiles files;
     private final Executor background;
-    private volatile List<SortedRows> newestFirst;
+    private volatile List<Run> newestFirst;
     private volatile boolean closing;
     private volatile @Nullable RuntimeException failure;
     private RunFiles.Saved saved;
@@ -54,7 +62,7 @@ final class Runs {
      *
      * @throws RuntimeException if a run could not be read while it was merged
      */
-    List<SortedRows> newestFirst() {
+    List<Run> newestFirst() {
         RuntimeException failed = failure;
         if (failed != null) {
             throw failed;
@@ -77,8 +85,9 @@ final class Runs {
         CompletableFuture<?> unused = done.whenCompleteAsync(
                 (nothing, failed) -> {
                     try {
-                        if (failed == null) {
-                            mergeSimilar();
+                        boolean merges = failed == null;
+                        while (merges && !similar(newestFirst).isEmpty()) {
+                            merges = exclusively(expected -> mergeNewerThan(null, expected));
                         }
                     } finally {
                         end();
@@ -90,8 +99,7 @@ final class Runs {
 
     private void write(SortedRows changed, StateHeader at, byte[] note, boolean keep, int expected) {
         unchecked(() -> {
-            Iterator<Row> rows = changed.scan(START);
-            List<SortedRows> run = rows.hasNext() ? List.of(files.write(rows, () -> !closing)) : List.of();
+            List<Run> run = writeRun(changed.scan(START), cuts(List.of(changed)), Long.MAX_VALUE, () -> !closing);
             while (true) {
                 try {
                     save(run, at, note, keep, expected);
@@ -106,15 +114,42 @@ final class Runs {
         });
     }
 
-    private synchronized void save(List<SortedRows> run, StateHeader at, byte[] note, boolean keep, int expected)
+    /** Returns one run, or none if there are no rows. */
+    private List<Run> writeRun(Iterator<Row> rows, List<byte[]> cuts, long fileBytes, BooleanSupplier awaitsRoom)
+            throws IOException {
+        PartWriter writer = new PartWriter(some -> files.write(some, awaitsRoom));
+        try {
+            return rows.hasNext() ? List.of(writer.write(Lookahead.of(rows), cuts, fileBytes)) : List.of();
+        } catch (IOException | RuntimeException e) {
+            discard(writer.takeWritten());
+            throw e;
+        }
+    }
+
+    private synchronized void discard(List<SortedRows> unused) throws IOException {
+        for (SortedRows file : unused) {
+            files.discard(file);
+        }
+    }
+
+    /** The content of small files gets files of its own if there is enough of it, so that merges of the other rows don't copy it. */
+    private List<byte[]> cuts(List<? extends SortedRows> newestFirst) {
+        Iterator<Row> content = new Layers(newestFirst, EmptyRanges.NONE).scan(Table.CONTENT, START);
+        return fits(content, Merge.reusedBytesMin(files.fileBytes()))
+                ? List.of()
+                : List.of(Table.CONTENT.place(START), Table.CONTENT.end());
+    }
+
+    private synchronized void save(List<Run> run, StateHeader at, byte[] note, boolean keep, int expected)
             throws IOException {
         if (generation != expected) {
-            for (SortedRows unused : run) {
-                files.discard(unused);
-            }
+            discard(run.stream()
+                    .flatMap(unused -> unused.parts().stream())
+                    .map(Run.Part::file)
+                    .toList());
             throw new CancellationException("the state at revision " + at.revision() + " was replaced");
         }
-        List<SortedRows> all = new ArrayList<>(run);
+        List<Run> all = new ArrayList<>(run);
         all.addAll(newestFirst);
         SavedState state = new SavedState(at, note, List.copyOf(all));
         List<SavedState> kept = new ArrayList<>(saved.kept());
@@ -137,57 +172,104 @@ final class Runs {
         notifyAll();
     }
 
-    private void mergeSimilar() {
-        Merge next = nextMerge(false);
-        while (next != null && merge(next, Long.MAX_VALUE)) {
-            next = nextMerge(false);
-        }
-    }
-
     /** See {@link NamespaceStore#compact}. */
     boolean compact(long roomBytes) {
-        Merge all;
+        return exclusively(expected -> {
+            List<Run> all = newestFirst;
+            long bytes = all.stream().mapToLong(Run::bytes).sum();
+            // A step writes up to two files. With less room than that, the whole result must fit.
+            long stepsBytes = roomBytes - 2 * files.fileBytes();
+            long resultBytesMax = Math.min(bytes - bytes / 4, stepsBytes > 0 ? bytes : roomBytes);
+            return all.size() < 2
+                    || !fits(whileOpen(new MergedRows(all, START, false)), resultBytesMax)
+                    || merge(new ArrayList<>(all), stepsBytes > 0 ? stepsBytes : Long.MAX_VALUE, expected);
+        });
+    }
+
+    private interface MergeWork {
+        /** Returns whether it is finished. */
+        boolean run(int generation) throws IOException;
+    }
+
+    /** Runs merges unless others are under way. Returns whether they are finished. */
+    private boolean exclusively(MergeWork work) {
+        int expected;
         synchronized (this) {
-            all = nextMerge(true);
-            if (all == null) {
-                return newestFirst.size() < 2;
+            if (closing || !merging.compareAndSet(false, true)) {
+                return false;
             }
+            expected = generation;
             tasks++;
         }
         try {
-            long bytes = all.similar().stream().mapToLong(SortedRows::bytes).sum();
-            return merge(all, Math.min(roomBytes, bytes - bytes / 4));
-        } finally {
-            end();
-        }
-    }
-
-    /** Merges runs, unless the result would be too large. Returns false if that failed. */
-    private boolean merge(Merge merge, long bytesMax) {
-        try {
-            if (bytesMax == Long.MAX_VALUE || fits(rowsOf(merge), bytesMax)) {
-                replace(merge.similar(), files.write(rowsOf(merge), () -> false), merge.generation());
-            }
-            return true;
+            return work.run(expected);
         } catch (IOException | DamagedStoreException e) {
             // Nothing is lost, and the files have reported damage. It is tried again after the next run.
             return false;
         } catch (RuntimeException e) {
-            failed(e, merge.generation());
+            failed(e, expected);
             return false;
         } finally {
             merging.set(false);
+            end();
         }
+    }
+
+    /** Merges the newest similar runs among those that are newer than one, or among all. */
+    private boolean mergeNewerThan(@Nullable Run bound, int expected) throws IOException {
+        List<Run> similar = new ArrayList<>(
+                similar(newestFirst.stream().takeWhile(run -> run != bound).toList()));
+        return similar.isEmpty() || merge(similar, Long.MAX_VALUE, expected);
+    }
+
+    /**
+     * Merges adjacent runs. Between the steps it merges newer runs, which would else pile up during a large merge.
+     *
+     * @param runs replaced by the result of each step, since a deleted file takes space as long as somebody refers to it
+     * @return false if it ended early, because it has written {@code bytesMax} or the state was replaced
+     */
+    private boolean merge(List<Run> runs, long bytesMax, int expected) throws IOException {
+        Merge merge = new Merge(List.copyOf(runs), !isOldest(runs.get(runs.size() - 1)), cuts(runs), files.fileBytes());
+        PartWriter writer = new PartWriter(rows -> files.write(whileOpen(rows), () -> false));
+        try {
+            for (long bytes = 0; bytes < bytesMax; ) {
+                List<Run> next = merge.step(writer);
+                synchronized (this) {
+                    if (generation != expected) {
+                        return false;
+                    }
+                    // The manifest may name them even if the commit fails.
+                    bytes += writer.takeWritten().stream()
+                            .mapToLong(SortedRows::bytes)
+                            .sum();
+                    commit(
+                            replaced(saved.current(), runs, next),
+                            saved.kept().stream()
+                                    .map(state -> replaced(state, runs, next))
+                                    .toList());
+                }
+                runs.clear();
+                runs.addAll(next);
+                if (merge.isDone()) {
+                    return true;
+                }
+                mergeNewerThan(runs.get(0), expected);
+            }
+            return false;
+        } finally {
+            discard(writer.takeWritten());
+        }
+    }
+
+    private boolean isOldest(Run run) {
+        List<Run> all = newestFirst;
+        return all.indexOf(run) == all.size() - 1;
     }
 
     private synchronized void failed(RuntimeException cause, int expected) {
         if (!closing && generation == expected) {
             failure = cause;
         }
-    }
-
-    private Iterator<Row> rowsOf(Merge merge) {
-        return whileOpen(new MergedRows(merge.similar(), START, merge.hasOlder()));
     }
 
     private static boolean fits(Iterator<Row> rows, long bytesMax) {
@@ -197,18 +279,6 @@ final class Runs {
             bytes += row.key().length + row.value().length;
         }
         return bytes <= bytesMax;
-    }
-
-    private record Merge(List<SortedRows> similar, boolean hasOlder, int generation) {}
-
-    private synchronized @Nullable Merge nextMerge(boolean ofAll) {
-        List<SortedRows> all = newestFirst;
-        List<SortedRows> similar = ofAll ? all : similar(all);
-        if (closing || similar.size() < 2 || !merging.compareAndSet(false, true)) {
-            return null;
-        }
-        boolean hasOlder = all.get(all.size() - 1) != similar.get(similar.size() - 1);
-        return new Merge(similar, hasOlder, generation);
     }
 
     private Iterator<Row> whileOpen(Iterator<Row> rows) {
@@ -223,30 +293,20 @@ final class Runs {
         };
     }
 
-    /** Replaces adjacent runs by one with the same rows, in each state that has them all. */
-    private synchronized void replace(List<SortedRows> old, SortedRows run, int expected) throws IOException {
-        if (generation != expected) {
-            files.discard(run);
-            return;
-        }
-        commit(
-                replaced(saved.current(), old, run),
-                saved.kept().stream().map(state -> replaced(state, old, run)).toList());
-    }
-
-    private static SavedState replaced(SavedState state, List<SortedRows> old, SortedRows run) {
+    /** The state with other runs in place of adjacent ones, if it has all of these. */
+    private static SavedState replaced(SavedState state, List<Run> old, List<Run> same) {
         int place = Collections.indexOfSubList(state.newestFirst(), old);
         if (place < 0) {
             return state;
         }
-        List<SortedRows> changed = new ArrayList<>(state.newestFirst());
+        List<Run> changed = new ArrayList<>(state.newestFirst());
         changed.removeAll(old);
-        changed.add(place, run);
+        changed.addAll(place, same);
         return new SavedState(state.head(), state.note(), List.copyOf(changed));
     }
 
     /** The newest adjacent runs worth merging; empty if there are none. */
-    static List<SortedRows> similar(List<SortedRows> newestFirst) {
+    static <R extends SortedRows> List<R> similar(List<R> newestFirst) {
         for (int from = 0; from < newestFirst.size(); from++) {
             long bytes = newestFirst.get(from).bytes();
             int to = from + 1;
@@ -263,7 +323,7 @@ final class Runs {
     /** Writes rows into the first run. Not durable before {@link #commit(StateHeader, byte[])}. */
     synchronized void load(Iterator<Row> rows) {
         unchecked(() -> {
-            newestFirst = List.of(files.write(rows, () -> true));
+            newestFirst = writeRun(rows, List.of(), files.fileBytes(), () -> true);
             // Without a header it is no state yet, but whoever commits meanwhile must not delete the run.
             saved = new RunFiles.Saved(new SavedState(StateHeader.EMPTY, new byte[0], newestFirst), saved.kept());
         });

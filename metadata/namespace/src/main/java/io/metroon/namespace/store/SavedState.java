@@ -1,5 +1,6 @@
 package io.metroon.namespace.store;
 
+import io.metroon.namespace.run.Run;
 import java.util.List;
 
 /**
@@ -9,7 +10,7 @@ import java.util.List;
  * @param note what the owner of the store needs to know together with this state; empty if nothing
  * @param newestFirst the runs with its rows
  */
-public record SavedState(StateHeader head, byte[] note, List<SortedRows> newestFirst) {
+public record SavedState(StateHeader head, byte[] note, List<Run> newestFirst) {
     /** The state of a store that has none. */
     public static final SavedState EMPTY = new SavedState(StateHeader.EMPTY, new byte[0], List.of());
 

@@ -1,5 +1,7 @@
 package io.metroon.namespace.store;
 
+import io.metroon.namespace.run.Lookahead;
+import io.metroon.namespace.run.Row;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 

@@ -2,8 +2,8 @@ package io.metroon.namespace.trash;
 
 import io.metroon.namespace.dump.SnapshotReader;
 import io.metroon.namespace.model.TrashItem;
+import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.Counters;
-import io.metroon.namespace.store.Row;
 import io.metroon.namespace.store.Table;
 import io.metroon.namespace.tree.TreeCheck;
 import io.metroon.namespace.tree.TreeKey;

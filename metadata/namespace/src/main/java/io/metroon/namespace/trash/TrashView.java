@@ -7,7 +7,7 @@ import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.TrashItem;
 import io.metroon.namespace.model.TrashLimits;
 import io.metroon.namespace.model.Usage;
-import io.metroon.namespace.store.Row;
+import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.RowKey;
 import io.metroon.namespace.store.View;

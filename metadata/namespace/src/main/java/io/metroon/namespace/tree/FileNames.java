@@ -1,7 +1,7 @@
 package io.metroon.namespace.tree;
 
 import io.metroon.namespace.model.FilePath;
-import io.metroon.namespace.store.Row;
+import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.View;
 import java.util.ArrayDeque;
 import java.util.Arrays;

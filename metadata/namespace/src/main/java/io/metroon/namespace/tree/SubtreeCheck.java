@@ -3,7 +3,7 @@ package io.metroon.namespace.tree;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Name;
-import io.metroon.namespace.store.Row;
+import io.metroon.namespace.run.Row;
 import java.util.Iterator;
 
 /**

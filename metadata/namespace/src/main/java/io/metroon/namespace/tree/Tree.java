@@ -8,7 +8,7 @@ import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Limits;
-import io.metroon.namespace.store.Row;
+import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.RowKey;
 import io.metroon.namespace.store.Rows;
 import java.util.Arrays;

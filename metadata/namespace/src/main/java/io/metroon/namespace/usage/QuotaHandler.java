@@ -8,8 +8,9 @@ import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.model.Usage;
-import io.metroon.namespace.store.Row;
+import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.RowKey;
+import io.metroon.namespace.store.Table;
 import io.metroon.namespace.tree.Checks;
 import io.metroon.namespace.tree.Dentry;
 import io.metroon.namespace.tree.Inode;
@@ -17,6 +18,7 @@ import io.metroon.namespace.tree.Tree;
 import io.metroon.namespace.tree.TreeView;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -53,12 +55,13 @@ public record QuotaHandler(Tree tree, SumKeeper sums) {
     }
 
     /**
-     * Reserves what a large restore will add, in the quotas at and above its target, and in those of owners unless a superuser restores.
+     * Reserves what a large restore will add, in the quotas at, above and below its target, and in those of owners unless a superuser restores.
      * That reads all entries on both sides, so nothing is read if there is no such quota.
      *
+     * @param revision of the snapshot {@code then}
      * @param now the tree without this restore
      */
-    public void reserve(TreeView then, long source, TreeView now, long target) {
+    public void reserve(TreeView then, long revision, long source, TreeView now, long target) {
         if (!tree.has(Feature.QUOTAS) || !tree.rows().contains(new UsageKey.Quotas())) {
             return;
         }
@@ -70,6 +73,26 @@ public record QuotaHandler(Tree tree, SumKeeper sums) {
             directories.forEach(key -> sums.reserve(key, growth));
             if (owners) {
                 owned.forEach(sums::reserve);
+            }
+        }
+        if (source == target) {
+            reserveBelow(then, revision, now, target);
+        }
+    }
+
+    /** A directory keeps its quota through a rollback of one above it. */
+    private void reserveBelow(TreeView then, long revision, TreeView now, long target) {
+        Iterator<Row> quotas = tree.rows().scan(Table.USAGE.tagged(UsageKey.QUOTA), 1);
+        while (quotas.hasNext()) {
+            if (UsageKey.ofSum(quotas.next().key(), 1) instanceof UsageKey.OfDirectory key
+                    && key.directory() != target
+                    && now.isAttached(key.directory(), target)
+                    && then.isAttached(key.directory(), target)
+                    && !sums.isUnchangedSince(key, revision)) {
+                Map<RowKey, Usage> owned = new HashMap<>();
+                Usage known = sums.below(key.directory());
+                Usage present = known == null ? count(now, key.directory(), true, owned) : known;
+                sums.reserve(key, count(then, key.directory(), true, owned).minus(present));
             }
         }
     }

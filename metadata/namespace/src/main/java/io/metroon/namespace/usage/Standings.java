@@ -11,7 +11,7 @@ import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.model.Usage;
-import io.metroon.namespace.store.Row;
+import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.RowKey;
 import io.metroon.namespace.store.Table;
 import io.metroon.namespace.store.View;

@@ -3,7 +3,7 @@ package io.metroon.namespace.usage;
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.Quota;
 import io.metroon.namespace.model.Usage;
-import io.metroon.namespace.store.Row;
+import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.RowKey;
 import io.metroon.namespace.store.Rows;
@@ -261,6 +261,14 @@ public final class SumKeeper implements TreeObserver {
                 && lastCounted().isEmpty()
                 && !tree.overlay().isWriting(Overlay.NOW);
         return exact ? directory(directory).now.usage() : null;
+    }
+
+    /** Whether the usage below a directory is known to be the same as at a revision. */
+    boolean isUnchangedSince(UsageKey.OfDirectory key, long revision) {
+        byte[] row = rows.get(key);
+        return row != null
+                && RowFormat.revision(row) <= revision
+                && Sum.decode(row).usage().equals(below(key.directory()));
     }
 
     // ---- quotas ----

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.metroon.namespace.dump.DamagedSnapshotException;
+import io.metroon.namespace.run.Row;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;

@@ -2,6 +2,9 @@ package io.metroon.namespace.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.metroon.namespace.run.Row;
+import io.metroon.namespace.run.Run;
+import io.metroon.namespace.run.SortedRows;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.List;
@@ -28,7 +31,7 @@ class NamespaceStoreTest extends NamespaceStoreContract {
     /** Remembers the runs that it has. */
     private static final class CountedRunFiles implements RunFiles {
         private final RunFiles files = new MemoryRunFiles();
-        private List<SortedRows> runs = List.of();
+        private List<Run> runs = List.of();
 
         @Override
         public Saved saved() {

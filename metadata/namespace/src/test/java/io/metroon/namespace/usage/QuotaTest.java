@@ -210,6 +210,26 @@ class QuotaTest {
     }
 
     @Test
+    void aLargeRollback_isHeldToQuotasBelowItsTarget() {
+        tester.must(directory("/p"));
+        fill("/p/q", 30);
+        tester.must(take("/p", "s"), directory("/p/later"), quota("/p/later", 0, 0));
+        for (int i = 0; i < 25; i++) {
+            tester.must(delete("/p/q/" + i));
+        }
+        tester.must(quota("/p/q", 29, UNLIMITED));
+        Command rollback = RollbackTest.back("/p", "s", "kept");
+        assertThat(tester.refused(rollback).code()).isEqualTo(ErrorCode.EDQUOT);
+
+        tester.must(quota("/p/q", 31, UNLIMITED), rollback, file("/p/q/last"));
+
+        assertThat(tester.namespace.isRestoring()).isTrue();
+        assertThat(tester.refused(file("/p/q/more")).code()).isEqualTo(ErrorCode.EDQUOT);
+        tester.reclaim();
+        assertThat(tester.usage("/p/q").standings().get(0).usage().entries()).isEqualTo(31);
+    }
+
+    @Test
     void aLargeRollback_needsRoomOnlyForWhatItAdds() {
         fill("/q", 30);
         tester.must(take("/q", "s"), quota("/q", 30, 30));

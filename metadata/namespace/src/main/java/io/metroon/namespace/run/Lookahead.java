@@ -1,4 +1,4 @@
-package io.metroon.namespace.store;
+package io.metroon.namespace.run;
 
 import java.util.Iterator;
 import java.util.NoSuchElementException;
@@ -12,6 +12,16 @@ import org.jspecify.annotations.Nullable;
 public abstract class Lookahead<T> implements Iterator<T> {
     private @Nullable T next;
     private boolean fetched;
+
+    /** The remaining elements of an iterator. */
+    public static <T> Lookahead<T> of(Iterator<T> elements) {
+        return new Lookahead<>() {
+            @Override
+            protected @Nullable T advance() {
+                return elements.hasNext() ? elements.next() : null;
+            }
+        };
+    }
 
     /** The next element, or null at the end. Not called again after the end. */
     protected abstract @Nullable T advance();

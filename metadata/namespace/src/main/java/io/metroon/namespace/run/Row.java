@@ -1,4 +1,4 @@
-package io.metroon.namespace.store;
+package io.metroon.namespace.run;
 
 import io.metroon.namespace.bytes.ByteWriter;
 

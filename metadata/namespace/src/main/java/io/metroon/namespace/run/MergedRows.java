@@ -1,4 +1,4 @@
-package io.metroon.namespace.store;
+package io.metroon.namespace.run;
 
 import java.util.Arrays;
 import java.util.Iterator;
@@ -7,7 +7,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The rows of several layers in one order. Of rows with equal keys the newest layer's counts. */
-final class MergedRows extends Lookahead<Row> {
+public final class MergedRows extends Lookahead<Row> {
     private final Layer[] newestFirst;
     private final Predicate<byte[]> keepsRemoved;
     private int removedRows;
@@ -30,19 +30,19 @@ final class MergedRows extends Lookahead<Row> {
     }
 
     /** With {@code keepsRemoved} the result can hide rows of older layers. */
-    MergedRows(List<? extends SortedRows> newestFirst, byte[] from, boolean keepsRemoved) {
+    public MergedRows(List<? extends SortedRows> newestFirst, byte[] from, boolean keepsRemoved) {
         this(newestFirst, from, key -> keepsRemoved);
     }
 
     /** The same with only some of the removed rows, by key. */
-    MergedRows(List<? extends SortedRows> newestFirst, byte[] from, Predicate<byte[]> keepsRemoved) {
+    public MergedRows(List<? extends SortedRows> newestFirst, byte[] from, Predicate<byte[]> keepsRemoved) {
         this.newestFirst =
                 newestFirst.stream().map(layer -> new Layer(layer.scan(from))).toArray(Layer[]::new);
         this.keepsRemoved = keepsRemoved;
     }
 
     /** The removed rows passed so far. */
-    int removedRows() {
+    public int removedRows() {
         return removedRows;
     }
 
