@@ -172,7 +172,7 @@ final class Client<R, M extends StateMachine<R>> {
         if (!operation.finished) {
             operation.finished = true;
             inFlight--;
-            cluster.meter().answered(operation.begunNanos, events.now(), reply.slot());
+            cluster.meter().answered(operation.begunNanos, events.now(), reply.slot(), favourite);
             seen = Math.max(seen, reply.slot());
             cluster.guard(() -> cluster.witness().finished(operation, reply, events.now()));
             think();

@@ -48,8 +48,8 @@ final class Meter {
     }
 
     /** A client got a reply. */
-    void answered(long begunNanos, long answeredNanos, long slot) {
-        answers.add(new SteadyCluster.Answer(begunNanos, answeredNanos, slot));
+    void answered(long begunNanos, long answeredNanos, long slot, int node) {
+        answers.add(new SteadyCluster.Answer(begunNanos, answeredNanos, slot, node));
     }
 
     /** Syncs of all logs. */

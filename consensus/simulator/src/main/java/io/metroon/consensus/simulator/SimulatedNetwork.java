@@ -4,6 +4,7 @@ import io.metroon.replica.transport.PeerNetwork;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Links between nodes. Frames may be lost, repeated, delayed, reordered or corrupted; links can be cut in one direction
@@ -31,6 +32,7 @@ final class SimulatedNetwork {
     private final long[][] queuedBytes;
     private final double[][] slowness;
     private boolean healthy;
+    private @Nullable Links links;
     private final long[] bytesTo;
     private long framesSent;
 
@@ -101,7 +103,9 @@ final class SimulatedNetwork {
         queuedBytes[from][to] += frame.length;
         long begins = Math.max(Math.max(events.now(), cloggedUntil[from][to]), busyUntil[from][to]);
         busyUntil[from][to] = begins + swarm.capacity().nanosFor(frame.length);
-        long arrival = busyUntil[from][to] + delay(from, to);
+        long arrival = busyUntil[from][to]
+                + delay(from, to)
+                + (links == null ? 0 : links.delayNanos(from, to, frame.length, random));
         if (swarm.inOrder() || healthy) {
             arrival = Math.max(arrival, lastArrival[from][to] + 1);
             lastArrival[from][to] = arrival;
@@ -142,6 +146,10 @@ final class SimulatedNetwork {
     /** Delays all frames from one node to another until this time has passed. */
     void clog(int from, int to, long nanos) {
         cloggedUntil[from][to] = Math.max(cloggedUntil[from][to], events.now() + nanos);
+    }
+
+    void use(Links slow) {
+        links = slow;
     }
 
     /** Restores all links. Frames in flight are not affected. */

@@ -6,6 +6,7 @@ import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.consensus.simulator.Workload.Query;
 import io.metroon.replica.ReadLevel;
 import io.metroon.replica.ReadPermit;
+import io.metroon.replica.Replica;
 import io.metroon.replica.ReplicaStatus;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,8 +48,9 @@ public final class SteadyCluster {
      * @param begunNanos time of the client's first request
      * @param answeredNanos time of the reply
      * @param slot at which it took effect
+     * @param node that its client stays at
      */
-    public record Answer(long begunNanos, long answeredNanos, long slot) {}
+    public record Answer(long begunNanos, long answeredNanos, long slot, int node) {}
 
     /**
      * The total cost so far, of all nodes.
@@ -216,8 +218,7 @@ public final class SteadyCluster {
 
     /** Asks a running node to permit a read, and runs until it has answered. */
     CompletableFuture<ReadPermit> read(int node, ReadLevel level) {
-        CompletableFuture<ReadPermit> permit =
-                Objects.requireNonNull(cluster.host(node).replica()).position(level, Duration.ofSeconds(4));
+        CompletableFuture<ReadPermit> permit = replica(node).position(level, Duration.ofSeconds(4));
         runUntil(permit::isDone, LEADER_TIMEOUT_NANOS);
         return permit;
     }
@@ -286,9 +287,19 @@ public final class SteadyCluster {
         cluster.slowStates(nanos);
     }
 
+    /** From now on frames take the time of these links. */
+    void use(Links links) {
+        cluster.network().use(links);
+    }
+
+    /** A running node. */
+    Replica<RegisterMachine.Result> replica(int node) {
+        return Objects.requireNonNull(cluster.host(node).replica());
+    }
+
     /** The status of a running node. */
     ReplicaStatus status(int node) {
-        return Objects.requireNonNull(cluster.host(node).replica()).status();
+        return replica(node).status();
     }
 
     /** How many snapshots nodes have loaded, from peers or at a start. */

@@ -1,5 +1,7 @@
 package io.metroon.benchmarks.compare;
 
+import io.metroon.consensus.simulator.Links;
+
 /** The measures, in the order of the report. */
 enum Measure {
     SIM_MESSAGES_ALONE(Group.SIMULATOR, "messages per operation, few at a time", "", false),
@@ -21,6 +23,34 @@ enum Measure {
     SIM_QUORUM_LOSS(Group.SIMULATOR_SHAPES, "quorum loss: longest time without a write", "ms", false),
     SIM_CONSTRAINED(Group.SIMULATOR_SHAPES, "constrained election: longest time without a write", "ms", false),
     SIM_CHAINED(Group.SIMULATOR_SHAPES, "chained: longest time without a write", "ms", false),
+    NARROW_WRITE(Group.NARROW, Latency.WRITE),
+    NARROW_FOLLOWER_WRITE(Group.NARROW, Latency.FOLLOWER_WRITE),
+    NARROW_LINEARIZABLE(Group.NARROW, Latency.LINEARIZABLE),
+    NARROW_FOLLOWER_LINEARIZABLE(Group.NARROW, Latency.FOLLOWER_LINEARIZABLE),
+    NARROW_LEASE(Group.NARROW, Latency.LEASE),
+    NARROW_QUORUM(Group.NARROW, Latency.QUORUM),
+    NARROW_AT_LEAST(Group.NARROW, Latency.AT_LEAST),
+    NARROW_BOUNDED(Group.NARROW, Latency.BOUNDED),
+    NARROW_STALE(Group.NARROW, Latency.STALE),
+    LOSSY_WRITE(Group.LOSSY, Latency.WRITE),
+    LOSSY_FOLLOWER_WRITE(Group.LOSSY, Latency.FOLLOWER_WRITE),
+    LOSSY_LINEARIZABLE(Group.LOSSY, Latency.LINEARIZABLE),
+    LOSSY_FOLLOWER_LINEARIZABLE(Group.LOSSY, Latency.FOLLOWER_LINEARIZABLE),
+    LOSSY_LEASE(Group.LOSSY, Latency.LEASE),
+    LOSSY_QUORUM(Group.LOSSY, Latency.QUORUM),
+    LOSSY_AT_LEAST(Group.LOSSY, Latency.AT_LEAST),
+    LOSSY_BOUNDED(Group.LOSSY, Latency.BOUNDED),
+    LOSSY_STALE(Group.LOSSY, Latency.STALE),
+    REGIONS_WRITE(Group.REGIONS, Latency.WRITE),
+    REGIONS_FOLLOWER_WRITE(Group.REGIONS, Latency.FOLLOWER_WRITE),
+    REGIONS_LINEARIZABLE(Group.REGIONS, Latency.LINEARIZABLE),
+    REGIONS_FOLLOWER_LINEARIZABLE(Group.REGIONS, Latency.FOLLOWER_LINEARIZABLE),
+    REGIONS_LEASE(Group.REGIONS, Latency.LEASE),
+    REGIONS_QUORUM(Group.REGIONS, Latency.QUORUM),
+    REGIONS_AT_LEAST(Group.REGIONS, Latency.AT_LEAST),
+    REGIONS_BOUNDED(Group.REGIONS, Latency.BOUNDED),
+    REGIONS_STALE(Group.REGIONS, Latency.STALE),
+
     CREATE_ALONE(Group.PROCESSES, "creates per second, one at a time", "/s", true),
     CREATE_ALONE_MEDIAN(Group.PROCESSES, "latency of a create, one at a time, median", "ms", false),
     CREATE_ALONE_99(Group.PROCESSES, "latency of a create, one at a time, 99 %", "ms", false),
@@ -52,6 +82,11 @@ enum Measure {
                 "Partial connectivity, in the simulator",
                 "Five nodes, or three for chained; clients write at all of them. The links are cut for twelve"
                         + " election timeouts, 6,000 ms: that value in a row means that no write succeeded."),
+        NARROW("A narrow link, in the simulator", "10 Mbit/s, and round trips of 2 ms." + Latency.LOAD),
+        LOSSY("A lossy link, in the simulator", "TCP repeats 2 % of the packets; round trips of 10 ms." + Latency.LOAD),
+        REGIONS(
+                "Three regions, in the simulator",
+                "Round trips of 60 and 80 ms from the leader, and 140 ms between the followers." + Latency.LOAD),
         PROCESSES(
                 "On real processes",
                 "Three nodes and the load generator on this machine, over loopback. Every write is synced to disk"
@@ -75,10 +110,18 @@ enum Measure {
     final String unit;
     final boolean moreIsBetter;
 
+    Measure(Group group, Latency latency) {
+        this(group, latency.title, "ms", false);
+    }
+
     Measure(Group group, String title, String unit, boolean moreIsBetter) {
         this.group = group;
         this.title = title;
         this.unit = unit;
         this.moreIsBetter = moreIsBetter;
+    }
+
+    static Measure of(Links links, Latency latency) {
+        return valueOf(links.name() + "_" + latency.name());
     }
 }

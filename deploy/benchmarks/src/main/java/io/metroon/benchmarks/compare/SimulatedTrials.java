@@ -2,6 +2,8 @@ package io.metroon.benchmarks.compare;
 
 import io.metroon.consensus.ConsensusSettings;
 import io.metroon.consensus.epoch.EpochConfig.Engine;
+import io.metroon.consensus.simulator.LinkTrial;
+import io.metroon.consensus.simulator.Links;
 import io.metroon.consensus.simulator.PartialConnectivity;
 import io.metroon.consensus.simulator.PartialConnectivityTrial;
 import io.metroon.consensus.simulator.SteadyCluster;
@@ -42,6 +44,12 @@ final class SimulatedTrials {
             cutOff(seed, engine);
             halfFull(seed, engine);
             catchUp(seed, engine);
+            for (Links links : Links.values()) {
+                LinkTrial trial = new LinkTrial(seed, engine, links);
+                for (Latency latency : Latency.values()) {
+                    figures.add(Measure.of(links, latency), engine, latency.millis(trial));
+                }
+            }
         }
         for (PartialConnectivity shape : PartialConnectivity.values()) {
             shape(seed, shape, pictures);

@@ -22,10 +22,18 @@ class SimulatedTrialsTest {
         Figures figures = new Figures();
         new SimulatedTrials(figures).run(1, true);
         List<Measure> simulated = Arrays.stream(Measure.values())
-                .filter(measure -> measure.group == Group.SIMULATOR || measure.group == Group.SIMULATOR_SHAPES)
+                .filter(measure -> measure.group != Group.PROCESSES && measure.group != Group.PROCESS_SHAPES)
                 .toList();
         assertThat(figures.rows()).extracting(Row::measure).containsExactlyElementsOf(simulated);
         assertThat(figures.timeLines()).hasSize(3);
+        Row write = figures.rows().get(simulated.indexOf(Measure.REGIONS_WRITE));
+        assertThat(List.of(write.paxos().median(), write.raft().median()))
+                .as("one round trip to the nearest region")
+                .allMatch(millis -> millis > 60 && millis < 65);
+        Row caughtUp = figures.rows().get(simulated.indexOf(Measure.SIM_CATCH_UP_OCTETS));
+        assertThat(caughtUp.paxos().median())
+                .as("no entry is sent twice")
+                .isLessThan(1.2 * caughtUp.raft().median());
 
         StringWriter text = new StringWriter();
         TextReport.print(figures, new PrintWriter(text));
