@@ -15,6 +15,7 @@ enum Measure {
     RENAME("rename", Kind.RENAME, Value.PER_SECOND),
     DELETE("delete", Kind.DELETE, Value.PER_SECOND),
     MIX("mixed", Kind.MIX, Value.PER_SECOND),
+    CREATE_COLD("create, first ten seconds after a start", null, Value.PER_SECOND),
     READ("open and read of 4 KiB", Kind.STAT, Value.PER_SECOND),
     HSYNC("write of 100 bytes and hsync", Kind.CREATE, Value.PER_SECOND),
     CREATE_ALONE("create, one in flight, median", Kind.CREATE, Value.MEDIAN_ALONE),

@@ -13,9 +13,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** A cluster of Metroon, started by the launcher as a user would. */
 final class MetroonEnsemble implements Ensemble {
@@ -29,13 +30,15 @@ final class MetroonEnsemble implements Ensemble {
     private final Path data;
     private final int port;
     private final Map<String, FileTree> trees = new LinkedHashMap<>();
-    private final MetroonClient client;
+    private final boolean secured;
+    private @Nullable MetroonClient client;
     private JsonNode nodes = MissingNode.getInstance();
 
     private MetroonEnsemble(
             Path launcher,
             String name,
             Map<String, ? extends Function<String, ? extends FileTree>> ways,
+            boolean secured,
             Path data,
             int port) {
         this.launcher = launcher;
@@ -43,13 +46,29 @@ final class MetroonEnsemble implements Ensemble {
         this.ways = ways;
         this.data = data;
         this.port = port;
+        this.secured = secured;
+    }
+
+    private MetroonClient connect() throws IOException, InterruptedException {
         // Completions run on the transport's thread: they are so short that a change of thread would cost more.
-        this.client = MetroonClient.builder()
-                .endpoints(IntStream.range(port, port + NODES)
-                        .mapToObj(each -> "http://127.0.0.1:" + each)
-                        .toArray(String[]::new))
-                .executor(Runnable::run)
-                .build();
+        MetroonClient.Builder builder = MetroonClient.builder()
+                .endpoints(nodes.findValuesAsText("http").toArray(String[]::new))
+                .executor(Runnable::run);
+        if (secured) {
+            run("user", "add", "root");
+            run("chmod", "777", "/");
+            String password = new ObjectMapper()
+                    .readTree(run("user", "add", "load", "--json"))
+                    .path("password")
+                    .asText();
+            builder.trust(data.resolve("certs/ca.crt")).user("load", password);
+        }
+        return builder.build();
+    }
+
+    /** A cluster with TLS and users, and so with an audit log. The Java client is that of a user who isn't root. */
+    static Factory secured(Path launcher) {
+        return (data, port) -> new MetroonEnsemble(launcher, "TLS and user", Map.of(), true, data, port);
     }
 
     /** A cluster that is reached through the Java client, through plain HTTP requests, and perhaps through WebHDFS and HTTP/2. */
@@ -62,34 +81,43 @@ final class MetroonEnsemble implements Ensemble {
         if (webHdfs) {
             ways.put("WebHDFS", WebHdfsTree::new);
         }
-        return (data, port) -> new MetroonEnsemble(launcher, "Metroon", ways, data, port);
+        return (data, port) -> new MetroonEnsemble(launcher, "Metroon", ways, false, data, port);
     }
 
     /** A cluster that is reached only through a plugin, which gets the URL of the leader. */
     static Factory factory(Path launcher, Function<String, ContentTree> plugin) {
-        return (data, port) -> new MetroonEnsemble(launcher, "Metroon", Map.of("Metroon", plugin), data, port);
+        return (data, port) -> new MetroonEnsemble(launcher, "Metroon", Map.of("Metroon", plugin), false, data, port);
     }
 
     /** A cluster of another build, which is reached through the Java client of this one. */
     static Factory factory(Path launcher, String name) {
-        return (data, port) -> new MetroonEnsemble(launcher, name, Map.of(), data, port);
+        return (data, port) -> new MetroonEnsemble(launcher, name, Map.of(), false, data, port);
     }
 
     @Override
     public void start() throws IOException, InterruptedException {
         nodes = up();
         if (trees.isEmpty()) {
+            client = connect();
             trees.put(name, new MetroonTree(client));
             String leader = leaderUrl();
             ways.forEach((way, tree) -> trees.put(way, tree.apply(leader)));
         }
     }
 
+    /** Stops all nodes, and starts them again. */
+    void restart() throws IOException, InterruptedException {
+        run("down");
+        start();
+    }
+
     private JsonNode up() throws IOException, InterruptedException {
-        return new ObjectMapper()
-                .readTree(
-                        run("up", "--json", "--nodes", Integer.toString(NODES), "--http-port", Integer.toString(port)))
-                .path("nodes");
+        List<String> up = new ArrayList<>(
+                List.of("up", "--json", "--nodes", Integer.toString(NODES), "--http-port", Integer.toString(port)));
+        if (secured) {
+            up.add("--tls");
+        }
+        return new ObjectMapper().readTree(run(up.toArray(String[]::new))).path("nodes");
     }
 
     private byte[] run(String... arguments) throws IOException, InterruptedException {
@@ -131,7 +159,11 @@ final class MetroonEnsemble implements Ensemble {
 
     @Override
     public Optional<ProcessHandle> leader() {
-        return client.blocking().cluster().leader().map(id -> processes().get("node " + id));
+        return Objects.requireNonNull(client)
+                .blocking()
+                .cluster()
+                .leader()
+                .map(id -> processes().get("node " + id));
     }
 
     @Override
@@ -143,7 +175,9 @@ final class MetroonEnsemble implements Ensemble {
                 plugin.close();
             }
         }
-        client.close();
+        if (client != null) {
+            client.close();
+        }
         try {
             run("down", "--purge");
         } catch (InterruptedException stopped) {

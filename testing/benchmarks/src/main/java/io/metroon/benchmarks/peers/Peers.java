@@ -50,7 +50,7 @@ final class Peers implements Callable<Integer> {
             names = "--with",
             paramLabel = "PEER",
             split = ",",
-            description = "Peers to measure: zookeeper, etcd, hdfs. Default: those that can run here.")
+            description = "Peers to measure: zookeeper, etcd, hdfs, or none. Default: those that can run here.")
     private Set<String> peers = new LinkedHashSet<>();
 
     @Option(
@@ -76,6 +76,9 @@ final class Peers implements Callable<Integer> {
 
     @Option(names = "--http2", description = "Measure plain requests over one HTTP/2 connection too.")
     private boolean http2;
+
+    @Option(names = "--secured", description = "Measure Metroon with TLS and a user who isn't root too.")
+    private boolean secured;
 
     @Option(names = "--rounds", paramLabel = "N", description = "Trials of each. Default: ${DEFAULT-VALUE}.")
     private int rounds = 3;
@@ -172,7 +175,7 @@ final class Peers implements Callable<Integer> {
 
     private void requireKnown() {
         for (String peer : peers) {
-            if (!known.containsKey(peer)) {
+            if (!known.containsKey(peer) && !peer.equals("none")) {
                 throw new ParameterException(
                         spec.commandLine(), peer + " is not one of " + String.join(", ", known.keySet()));
             }
@@ -185,7 +188,15 @@ final class Peers implements Callable<Integer> {
     private void start(Progress progress) throws IOException, InterruptedException {
         Path launcher = Path.of(System.getProperty("metroon.launcher", "metroon"));
         Map<String, Ensemble.Factory> all = new LinkedHashMap<>();
-        all.put("metroon", MetroonEnsemble.factory(launcher, webHdfs, http2));
+        // Further ways into one cluster would warm it up more than the clusters that it is compared with.
+        all.put(
+                "metroon",
+                peers.contains("none") && !webHdfs && !http2
+                        ? MetroonEnsemble.factory(launcher, "Metroon")
+                        : MetroonEnsemble.factory(launcher, webHdfs, http2));
+        if (secured) {
+            all.put("secured", MetroonEnsemble.secured(launcher));
+        }
         builds.forEach((name, build) -> all.put(name, MetroonEnsemble.factory(build.toAbsolutePath(), name)));
         known.forEach((name, starter) -> {
             if (peers.isEmpty() || peers.contains(name)) {

@@ -37,6 +37,7 @@ final class Rounds {
     /** Linux counts processor time in hundredths of a second. */
     private static final int IDLE_SECONDS = 10;
 
+    private static final Duration COLD = Duration.ofSeconds(10);
     private static final Duration SHORT = Duration.ofMillis(500);
 
     private final Settings settings;
@@ -97,6 +98,24 @@ final class Rounds {
             if (settings.measures.contains(Measure.FIRST_WRITE)) {
                 progress.at("kill -9 of each leader: round " + round + " of " + settings.rounds);
                 kills(ensembles, round);
+            }
+        }
+        for (int round = 1; round <= settings.rounds; round++) {
+            if (settings.measures.contains(Measure.CREATE_COLD)) {
+                progress.at("creates after a start: round " + round + " of " + settings.rounds);
+                coldCreates();
+            }
+        }
+    }
+
+    /** Only Metroon's nodes start again. The load generator stays warm. */
+    private void coldCreates() throws IOException, InterruptedException {
+        for (Subject subject : subjects) {
+            if (subject.ensemble instanceof MetroonEnsemble cluster && subject.name.equals(firstTree(cluster))) {
+                cluster.restart();
+                Result result =
+                        subject.generator.run(Kind.CREATE, new Load.InFlight(settings.inFlight), Duration.ZERO, COLD);
+                figures.add(Measure.CREATE_COLD, subject.name, Trial.of(result.perSecond()));
             }
         }
     }

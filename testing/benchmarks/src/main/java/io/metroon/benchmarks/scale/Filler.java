@@ -29,7 +29,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates files in the directory of a stopped node, several times faster than through HTTP: with the log, the state machine
@@ -37,6 +40,7 @@ import java.util.function.LongFunction;
  */
 final class Filler {
     private static final int BATCH = 1_000;
+    private static final int BATCH_BYTES = 512 << 10;
     private static final int BATCHES = 16;
     /** As a node with a heap of 1 GiB. */
     private static final long STORE_MEMORY_BYTES = 64 << 20;
@@ -50,8 +54,9 @@ final class Filler {
      *
      * @param home of a node that is its cluster's only one
      * @param path of a file, by its number; missing directories are created
+     * @param fileBytes random content of each, up to 64 KiB
      */
-    static void fill(NodeDirectory home, long from, long to, LongFunction<String> path)
+    static void fill(NodeDirectory home, long from, long to, LongFunction<String> path, int fileBytes)
             throws IOException, InterruptedException {
         ExecutorService runs = Executors.newFixedThreadPool(2);
         Vertx vertx = Vertx.vertx();
@@ -76,11 +81,17 @@ final class Filler {
                 .toCompletableFuture()
                 .join();
         Semaphore free = new Semaphore(BATCHES);
-        for (long next = from; next < to; next += BATCH) {
+        int files = fileBytes == 0 ? BATCH : Math.min(BATCH / 2, BATCH_BYTES / fileBytes);
+        AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+        for (long next = from; next < to && failure.get() == null; next += files) {
             free.acquire();
-            CompletableFuture<?> unused = service.execute(batch(next, Math.min(to, next + BATCH), path), null, TIMEOUT)
+            CompletableFuture<?> unused = service.execute(
+                            batch(next, Math.min(to, next + files), path, fileBytes), null, TIMEOUT)
                     .toCompletableFuture()
-                    .thenRun(free::release);
+                    .whenComplete((done, failed) -> {
+                        failure.compareAndSet(null, failed);
+                        free.release();
+                    });
         }
         free.acquire(BATCHES);
         replica.shutdown().join();
@@ -88,20 +99,29 @@ final class Filler {
         namespace.close();
         runs.shutdown();
         vertx.close().await();
+        if (failure.get() != null) {
+            throw new IOException("files were not created", failure.get());
+        }
     }
 
-    private static Command.Batch batch(long from, long to, LongFunction<String> path) {
+    private static Command.Batch batch(long from, long to, LongFunction<String> path, int fileBytes) {
         List<Command.Keyed> items = new ArrayList<>(BATCH);
         for (long file = from; file < to; file++) {
             Command.Create create = new Command.Create(
                     FilePath.parse(path.apply(file)),
                     EntryType.FILE,
                     null,
-                    file == from,
+                    file == from || fileBytes > 0,
                     Attributes.NONE,
                     Command.IfExists.REFUSE,
                     Condition.NONE);
             items.add(new Command.Keyed(create, null));
+            if (fileBytes > 0) {
+                byte[] content = new byte[fileBytes];
+                ThreadLocalRandom.current().nextBytes(content);
+                items.add(new Command.Keyed(
+                        new Command.PutContent(create.path(), content, Attributes.NONE, Condition.NONE), null));
+            }
         }
         return new Command.Batch(items);
     }

@@ -94,6 +94,16 @@ final class OneNode {
                 .build();
     }
 
+    /** Begins {@code metroon members add}, which ends when the new node votes. */
+    Process addMember() throws IOException {
+        String launcher = Path.of(System.getProperty("metroon.home", ""), "bin", "metroon")
+                .toString();
+        return new ProcessBuilder(launcher, "members", "add", "--data", data.toString())
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+    }
+
     /** Stops it cleanly. */
     void stop() throws IOException, LocalClusterException {
         cluster.down(false);

@@ -10,6 +10,7 @@ import io.metroon.cli.bench.Workload;
 import io.metroon.cli.bench.Workload.Kind;
 import io.metroon.client.MetroonClient;
 import io.metroon.localcluster.LocalClusterException;
+import io.metroon.namespace.model.Limits;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -21,6 +22,8 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.DoubleUnaryOperator;
+import java.util.stream.DoubleStream;
+import org.HdrHistogram.Histogram;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,6 +43,7 @@ import picocli.CommandLine.Spec;
 final class Scale implements Callable<Integer> {
     private static final String WIDE = "/wide";
     private static final int STOCK = 20_000;
+    private static final int JOIN_CREATES_A_SECOND = 500;
     private static final int DU_SAMPLES = 501;
     private static final int FIND_SAMPLES = 3;
     /** Files that are created meanwhile when a node is killed: more than are saved at a time. */
@@ -98,6 +102,17 @@ final class Scale implements Callable<Integer> {
             description = "The share of those minutes with load. Default: ${DEFAULT-VALUE}.")
     private int busyPercent = 100;
 
+    @Option(
+            names = "--file-bytes",
+            paramLabel = "N",
+            description = "Content of each file, up to 65536. The operations add empty ones. Default: none.")
+    private int fileBytes;
+
+    @Option(
+            names = "--join",
+            description = "In the end, add two members under steady writes. Each fetches the whole state.")
+    private boolean joins;
+
     @Option(names = "--keep", description = "Keep the data of the node.")
     private boolean keeps;
 
@@ -110,9 +125,12 @@ final class Scale implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, LocalClusterException, InterruptedException {
+        if (fileBytes < 0 || fileBytes > Limits.DEFAULT.contentBytesMax()) {
+            throw new CommandLine.ParameterException(spec.commandLine(), "--file-bytes takes 0 to 65536");
+        }
         Progress progress = new Progress(spec.commandLine().getErr());
         Path directory = options.createDirectory("metroon-scale");
-        OneNode node = new OneNode(directory.resolve("node"), options.firstPort(1));
+        OneNode node = new OneNode(directory.resolve("node"), options.firstPort(3));
         try (MetroonClient client = node.client()) {
             Thread atInterrupt = new Thread(node::kill, "stop the measured node");
             Runtime.getRuntime().addShutdownHook(atInterrupt);
@@ -147,6 +165,7 @@ final class Scale implements Callable<Integer> {
                 "list, not cached",
                 "rename",
                 "delete",
+                "mixed, a second",
                 "du ms",
                 "find, entries a second",
                 "clean start s",
@@ -155,7 +174,22 @@ final class Scale implements Callable<Integer> {
                 "disk bytes a file"));
         progress.at("starts of an empty node");
         row(List.of(
-                "0", "", "", "", "", "", "", "", "", "", "", cleanStarts(node), "", megabytes(node.heapBytes()), ""));
+                "0",
+                "",
+                "",
+                "",
+                "",
+                "",
+                "",
+                "",
+                "",
+                "",
+                "",
+                "",
+                cleanStarts(node),
+                "",
+                megabytes(node.heapBytes()),
+                ""));
         ManyFiles tree = new ManyFiles(client, "/files");
         for (long files : sizes) {
             measure(files, node, tree, progress);
@@ -166,12 +200,43 @@ final class Scale implements Callable<Integer> {
             new Bystanders(node, client.blocking(), tree, progress)
                     .measure(rounds, Duration.ofSeconds(seconds), Duration.ofSeconds(warmUpSeconds), WIDE, this::row);
         }
+        if (joins) {
+            measureJoins(node, tree, progress);
+        }
+    }
+
+    private void measureJoins(OneNode node, ManyFiles tree, Progress progress)
+            throws IOException, InterruptedException {
+        Workload workload = new Workload(tree, "/joins", ManyFiles.IN_DIRECTORY);
+        workload.prepare();
+        row(List.of("new member", "s until it votes", "creates meanwhile", "longest create ms"));
+        for (int member = 2; member <= 3; member++) {
+            progress.at("member " + member + " joins");
+            long began = System.nanoTime();
+            Process adding = node.addMember();
+            Histogram micros = new Histogram(2);
+            while (adding.isAlive()) {
+                micros.add(new LoadGenerator(workload)
+                        .run(Kind.CREATE, new Load.Rate(JOIN_CREATES_A_SECOND), Duration.ZERO, Duration.ofSeconds(1))
+                        .micros());
+            }
+            if (adding.exitValue() != 0) {
+                throw new IOException("member " + member + " was not added");
+            }
+            row(DoubleStream.of(
+                            member,
+                            (System.nanoTime() - began) / 1e9,
+                            (double) micros.getTotalCount(),
+                            micros.getMaxValue() / 1e3)
+                    .mapToObj(Samples::number)
+                    .toList());
+        }
     }
 
     private void measureWide(OneNode node, MetroonClient client)
             throws IOException, LocalClusterException, InterruptedException {
         node.stop();
-        Filler.fill(node.home(), 0, wideEntries, number -> WIDE + "/f" + number);
+        Filler.fill(node.home(), 0, wideEntries, number -> WIDE + "/f" + number, 0);
         node.start();
         row(List.of("entries of a directory", "all pages s", "a page of 1,000 ms"));
         long began = System.nanoTime();
@@ -190,10 +255,11 @@ final class Scale implements Callable<Integer> {
             throws IOException, LocalClusterException, InterruptedException {
         List<String> cells = new ArrayList<>(List.of(String.format(Locale.ROOT, "%,d", files)));
         progress.at(cells.get(0) + " files: import");
-        if (files - tree.files() > IMPORTED) {
+        long filled = files - (fileBytes == 0 ? IMPORTED : ManyFiles.IN_DIRECTORY);
+        if (filled > tree.files()) {
             node.stop();
-            Filler.fill(node.home(), tree.files(), files - IMPORTED, tree::file);
-            tree.found(files - IMPORTED);
+            Filler.fill(node.home(), tree.files(), filled, tree::file, fileBytes);
+            tree.found(filled);
             node.start();
         }
         double before = node.processorSeconds();
@@ -214,6 +280,10 @@ final class Scale implements Callable<Integer> {
         tree.list(ManyFiles.Lists.ANY);
         cells.add(micros(Kind.RENAME, workload, node));
         cells.add(micros(Kind.DELETE, workload, node));
+        workload.stock(STOCK);
+        cells.add(Samples.number(new LoadGenerator(workload)
+                .run(Kind.MIX, new Load.InFlight(64), Duration.ZERO, Duration.ofSeconds(seconds))
+                .perSecond()));
         cells.add(times(DU_SAMPLES, tree::du, seconds -> seconds * 1e3));
         cells.add(times(FIND_SAMPLES, tree::findNothing, seconds -> tree.files() / seconds));
         String heap = megabytes(node.heapBytes());
