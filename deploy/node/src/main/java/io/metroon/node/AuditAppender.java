@@ -33,6 +33,8 @@ final class AuditAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
     /** A character takes at most two bytes. */
     private static final int WAITING_CHARS_MAX = 4 << 20;
 
+    private static final int WRITTEN_CHARS = 32 << 10;
+
     private final BlockingQueue<String> waiting = new LinkedBlockingQueue<>();
     private final Semaphore room = new Semaphore(WAITING_CHARS_MAX);
     private final AtomicLong dropped = new AtomicLong();
@@ -103,12 +105,17 @@ final class AuditAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
     private void write() {
         try {
             while (isStarted()) {
-                String line = waiting.take();
-                reportDropped();
-                if (!write(line)) {
-                    dropped.incrementAndGet();
+                // The lines of a batch take one system call.
+                StringBuilder text = new StringBuilder(waiting.take());
+                int lines = 1;
+                for (; text.length() < WRITTEN_CHARS && !waiting.isEmpty(); lines++) {
+                    text.append('\n').append(waiting.remove());
                 }
-                room.release(line.length());
+                reportDropped();
+                if (!write(text.toString())) {
+                    dropped.addAndGet(lines);
+                }
+                room.release(text.length() - (lines - 1));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
