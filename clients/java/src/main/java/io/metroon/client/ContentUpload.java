@@ -3,6 +3,7 @@ package io.metroon.client;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -64,7 +65,10 @@ final class ContentUpload {
 
     private byte[] read() {
         try {
-            return bytes.readNBytes(PIECE_BYTES);
+            // readNBytes(int) would read 8 KiB at a time, and copy them again.
+            byte[] piece = new byte[PIECE_BYTES];
+            int count = bytes.readNBytes(piece, 0, piece.length);
+            return count == piece.length ? piece : Arrays.copyOf(piece, count);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -11,6 +11,7 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +38,9 @@ final class QuickTransport implements Transport {
     private static final int CONNECT_MILLIS_MAX = 1_000;
 
     private static final int PIECE_BYTES = 64 << 10;
+
+    /** Each piece changes threads twice, so it is all that has arrived, up to this size. */
+    private static final int DOWNLOAD_PIECE_BYTES = 1 << 20;
 
     private static final int UNAUTHORIZED = 401;
     /** {@link HttpURLConnection} drops the body of a 401 to a request whose own body was streamed. */
@@ -218,7 +222,9 @@ final class QuickTransport implements Transport {
 
     private static long drain(InputStream in, ByteSink sink) throws IOException {
         long bytes = 0;
-        for (byte[] piece = in.readNBytes(PIECE_BYTES); piece.length > 0; piece = in.readNBytes(PIECE_BYTES)) {
+        byte[] buffer = new byte[DOWNLOAD_PIECE_BYTES];
+        for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+            byte[] piece = Arrays.copyOf(buffer, count);
             try {
                 sink.take(piece).join();
             } catch (CompletionException failed) {

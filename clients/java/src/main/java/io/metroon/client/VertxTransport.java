@@ -287,7 +287,8 @@ final class VertxTransport implements Transport {
     }
 
     private static CompletableFuture<Void> put(HttpClientRequest request, byte[] piece) {
-        Future<Void> gone = piece.length == 0 ? request.end() : request.write(Buffer.buffer(piece));
+        Future<Void> gone =
+                piece.length == 0 ? request.end() : request.write(BufferInternal.buffer(Unpooled.wrappedBuffer(piece)));
         return gone.toCompletionStage().toCompletableFuture();
     }
 

@@ -96,7 +96,9 @@ final class ChunkUpload {
     }
 
     private ChunkBuffer newBuffer() {
-        return new ChunkBuffer(budget, write.client(), context, write.announced() - flushed, this::fail);
+        // A body of unknown length that has filled one chunk mostly fills the next.
+        long expected = write.announced() <= 0 && flushed > 0 ? Chunk.BYTES_MAX : write.announced() - flushed;
+        return new ChunkBuffer(budget, write.client(), context, expected, this::fail);
     }
 
     Future<RevisionedReply> start() {

@@ -25,6 +25,10 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class ChunkDirectory {
     private static final String UNFINISHED = "unfinished";
 
+    /** Eight blocks. A channel would copy each array through such a buffer anyway. */
+    private static final ThreadLocal<ByteBuffer> BUFFER = ThreadLocal.withInitial(
+            () -> ByteBuffer.allocateDirect((int) ChunkFormat.fileBytes(8 * ChunkFormat.BLOCK_BYTES)));
+
     private final Path root;
     private final AtomicLong writes = new AtomicLong();
 
@@ -88,7 +92,7 @@ public final class ChunkDirectory {
 
     private static void writeSynced(Path file, Chunk chunk, byte[] bytes) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-            ChunkFormat.write(chunk, bytes, channel);
+            ChunkFormat.write(chunk, bytes, BUFFER.get(), channel);
             channel.force(true);
         }
     }
@@ -117,7 +121,8 @@ public final class ChunkDirectory {
     public byte[] readWhole(Chunk chunk) throws IOException {
         try (FileChannel channel = FileChannel.open(path(chunk), StandardOpenOption.READ)) {
             long bytes = Math.min(channel.size(), ChunkFormat.fileBytes(Chunk.BYTES_MAX) + 1);
-            return ChunkFormat.decodeWhole(chunk, read(channel, 0, (int) bytes));
+            return ChunkFormat.decodeWhole(
+                    chunk, read(channel, 0, ByteBuffer.allocate((int) bytes)).array());
         } catch (IOException e) {
             throw unreadable(chunk, e);
         }
@@ -134,7 +139,10 @@ public final class ChunkDirectory {
             if (channel.size() != ChunkFormat.fileBytes(chunk.length())) {
                 throw new ContentStoreException(Kind.DAMAGED, "chunk " + chunk + ": the file has the wrong length");
             }
-            return ChunkFormat.decode(chunk, offset, length, read(channel, span.position(), span.bytes()));
+            ByteBuffer blocks = span.bytes() <= BUFFER.get().capacity()
+                    ? BUFFER.get().clear().limit(span.bytes())
+                    : ByteBuffer.allocate(span.bytes());
+            return ChunkFormat.decode(chunk, offset, length, read(channel, span.position(), blocks));
         } catch (IOException e) {
             throw unreadable(chunk, e);
         }
@@ -151,12 +159,11 @@ public final class ChunkDirectory {
                         Kind.DAMAGED, "chunk " + chunk + " can't be read on this node: " + failure, failure);
     }
 
-    private static byte[] read(FileChannel channel, long position, int bytes) throws IOException {
-        ByteBuffer into = ByteBuffer.allocate(bytes);
+    private static ByteBuffer read(FileChannel channel, long position, ByteBuffer into) throws IOException {
         while (into.hasRemaining() && channel.read(into, position + into.position()) >= 0) {
             // Reads may be short. The file ends early only if another process truncates it.
         }
-        return into.array();
+        return into;
     }
 
     /** Deletes a chunk, if it exists. Not synced: a chunk that reappears after a crash is swept again. */

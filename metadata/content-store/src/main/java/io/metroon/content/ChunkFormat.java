@@ -26,7 +26,6 @@ public final class ChunkFormat {
     static final int HEADER_BYTES = 16;
     private static final byte[] MAGIC = {'M', 'E', 'T', 'R', 'O', 'O', 'N', 'C'};
     private static final int CRC_BYTES = 4;
-    private static final int WRITTEN_BLOCKS = 4;
 
     private ChunkFormat() {}
 
@@ -54,9 +53,8 @@ public final class ChunkFormat {
         return file.array();
     }
 
-    /** Writes a chunk as a file, without a second copy of it in memory. */
-    static void write(Chunk chunk, byte[] bytes, WritableByteChannel file) throws IOException {
-        ByteBuffer some = ByteBuffer.allocate((int) fileBytes(Math.min(bytes.length, WRITTEN_BLOCKS * BLOCK_BYTES)));
+    /** Writes a chunk as a file, through a buffer of at least two blocks. */
+    static void write(Chunk chunk, byte[] bytes, ByteBuffer some, WritableByteChannel file) throws IOException {
         for (int block = 0; block < blocks(bytes.length); ) {
             block = encode(chunk, bytes, block, some.clear());
             for (some.flip(); some.hasRemaining(); ) {
@@ -76,16 +74,16 @@ public final class ChunkFormat {
             if (into.remaining() < length + CRC_BYTES) {
                 break;
             }
-            into.put(bytes, at, length).putInt(crc(chunk, block, bytes, at, length));
+            into.put(bytes, at, length).putInt(crc(chunk, block, ByteBuffer.wrap(bytes, at, length)));
         }
         return block;
     }
 
-    private static int crc(Chunk chunk, int block, byte[] bytes, int offset, int length) {
+    private static int crc(Chunk chunk, int block, ByteBuffer bytes) {
         CRC32C crc = new CRC32C();
         crc.update(chunk.hash());
         crc.update(ByteBuffer.allocate(4).putInt(0, block));
-        crc.update(bytes, offset, length);
+        crc.update(bytes);
         return (int) crc.getValue();
     }
 
@@ -113,16 +111,20 @@ public final class ChunkFormat {
      * @throws ContentStoreException DAMAGED if the checksum of a block is wrong
      */
     public static byte[] decode(Chunk chunk, int offset, int length, byte[] blocks) throws ContentStoreException {
+        return decode(chunk, offset, length, ByteBuffer.wrap(blocks));
+    }
+
+    static byte[] decode(Chunk chunk, int offset, int length, ByteBuffer blocks) throws ContentStoreException {
         Span span = span(chunk, offset, length);
         byte[] bytes = new byte[length];
         for (int block = span.block(), at = 0; at < span.bytes(); block++, at += BLOCK_BYTES + CRC_BYTES) {
             int held = Math.min(BLOCK_BYTES, chunk.length() - block * BLOCK_BYTES);
-            if (ByteBuffer.wrap(blocks).getInt(at + held) != crc(chunk, block, blocks, at, held)) {
+            if (blocks.getInt(at + held) != crc(chunk, block, blocks.slice(at, held))) {
                 throw damaged(chunk, "block " + block + " has the wrong checksum");
             }
             int from = Math.max(offset, block * BLOCK_BYTES);
             int to = Math.min(offset + length, block * BLOCK_BYTES + held);
-            System.arraycopy(blocks, at + from - block * BLOCK_BYTES, bytes, from - offset, to - from);
+            blocks.get(at + from - block * BLOCK_BYTES, bytes, from - offset, to - from);
         }
         return bytes;
     }
@@ -139,7 +141,11 @@ public final class ChunkFormat {
         if (file.length != fileBytes(chunk.length()) || !Arrays.equals(header, expected.array())) {
             throw damaged(chunk, "not a file of a chunk of " + chunk.length() + " bytes");
         }
-        byte[] bytes = decode(chunk, 0, chunk.length(), Arrays.copyOfRange(file, HEADER_BYTES, file.length));
+        byte[] bytes = decode(
+                chunk,
+                0,
+                chunk.length(),
+                ByteBuffer.wrap(file).position(HEADER_BYTES).slice());
         if (!Hashes.match(chunk, bytes)) {
             throw damaged(chunk, "the bytes have the wrong hash");
         }
