@@ -36,6 +36,11 @@ final class ChannelLocks {
                     ProcessHandle.current().pid());
         }
 
+        /** Frees the range of a lock that was not granted. */
+        void forget() {
+            remove(this);
+        }
+
         @Override
         public boolean isValid() {
             return valid;
@@ -63,7 +68,7 @@ final class ChannelLocks {
         return lock;
     }
 
-    synchronized void remove(Lock lock) {
+    private synchronized void remove(Lock lock) {
         lock.valid = false;
         byInode.computeIfPresent(
                 lock.channel.inode(), (inode, held) -> held.remove(lock) && held.isEmpty() ? null : held);

@@ -12,9 +12,19 @@ import java.util.stream.Stream;
 /** Makes a client from the authority of a URI and the settings of a file system. */
 final class Connection {
     private static final int PORT = 8420;
-    private static final Set<String> KEYS = Set.of("ca", "tls", "token", "user", "password", "timeoutSeconds");
+    private static final Set<String> KEYS =
+            Set.of("ca", "tls", "token", "user", "password", "timeoutSeconds", "readOnly");
 
     private Connection() {}
+
+    /** A mistyped value must not turn a protection off. */
+    static boolean flag(Map<String, ?> settings, String key) {
+        String value = settings.containsKey(key) ? String.valueOf(settings.get(key)) : "false";
+        if (!value.equalsIgnoreCase("true") && !value.equalsIgnoreCase("false")) {
+            throw new IllegalArgumentException("the setting " + key + " is true or false, not " + value);
+        }
+        return Boolean.parseBoolean(value);
+    }
 
     static MetroonClient open(String authority, Map<String, ?> given, Map<String, String> variables) {
         Map<String, String> settings = new HashMap<>();
@@ -34,8 +44,7 @@ final class Connection {
             throw new IllegalArgumentException("a URI names no user: give the settings user and password, or token");
         }
         String nodes = authority.isEmpty() ? variables.getOrDefault("METROON_ENDPOINTS", "127.0.0.1") : authority;
-        String scheme =
-                settings.containsKey("ca") || Boolean.parseBoolean(settings.get("tls")) ? "https://" : "http://";
+        String scheme = settings.containsKey("ca") || flag(settings, "tls") ? "https://" : "http://";
         MetroonClient.Builder client = MetroonClient.builder()
                 .endpoints(Stream.of(nodes.split(",", -1))
                         .map(String::strip)

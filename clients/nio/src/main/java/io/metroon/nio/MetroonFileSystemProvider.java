@@ -8,6 +8,7 @@ import io.metroon.client.Precondition;
 import io.metroon.client.Stat;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.FileChannel;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.AccessDeniedException;
@@ -36,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ExecutorService;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -82,7 +84,11 @@ public final class MetroonFileSystemProvider extends FileSystemProvider {
     private synchronized NioFileSystem open(String authority, Map<String, ?> settings) {
         return fileSystems.computeIfAbsent(
                 authority,
-                none -> new NioFileSystem(this, authority, Connection.open(authority, settings, System.getenv())));
+                none -> new NioFileSystem(
+                        this,
+                        authority,
+                        Connection.flag(settings, "readOnly"),
+                        Connection.open(authority, settings, System.getenv())));
     }
 
     synchronized void forget(NioFileSystem closed) {
@@ -112,6 +118,16 @@ public final class MetroonFileSystemProvider extends FileSystemProvider {
     }
 
     @Override
+    public AsynchronousFileChannel newAsynchronousFileChannel(
+            Path path,
+            Set<? extends OpenOption> options,
+            @Nullable ExecutorService executor,
+            FileAttribute<?>... attributes)
+            throws IOException {
+        return new NioAsynchronousChannel(NioPath.of(path), options, executor, attributes);
+    }
+
+    @Override
     public SeekableByteChannel newByteChannel(
             Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes) throws IOException {
         return newFileChannel(path, options, attributes);
@@ -125,6 +141,7 @@ public final class MetroonFileSystemProvider extends FileSystemProvider {
 
     private static void execute(Path path, Function<MetroonPath, Operation> operation) throws IOException {
         NioPath own = NioPath.of(path);
+        own.fileSystem().requireWritable();
         own.fileSystem().call(own, at -> own.fileSystem().cluster().execute(operation.apply(at)));
     }
 
@@ -202,8 +219,9 @@ public final class MetroonFileSystemProvider extends FileSystemProvider {
 
     @Override
     public FileStore getFileStore(Path path) throws IOException {
-        checkAccess(path);
-        return new NioFileStore(NioPath.of(path).fileSystem());
+        NioPath own = NioPath.of(path);
+        MetroonPath real = own.fileSystem().call(own, own.fileSystem()::real);
+        return new NioFileStore(own.fileSystem(), stat(path, true).isDirectory() ? real : real.parent());
     }
 
     /** Goes by the permission bits, and not by access control lists. */
@@ -221,7 +239,7 @@ public final class MetroonFileSystemProvider extends FileSystemProvider {
         for (AccessMode mode : modes) {
             int bit = switch (mode) {
                 case READ -> 4;
-                case WRITE -> NioFileSystem.isInSnapshot(stat.path()) ? 0 : 2;
+                case WRITE -> own.fileSystem().isReadOnly() || NioFileSystem.isInSnapshot(stat.path()) ? 0 : 2;
                 case EXECUTE -> 1;
             };
             if ((granted & bit) == 0) {

@@ -9,6 +9,7 @@ import io.metroon.files.OpenOptions;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
+import java.nio.channels.AsynchronousCloseException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
@@ -55,6 +56,9 @@ final class NioChannel extends FileChannel {
         Set<OpenOption> options = complete(given);
         OpenOptions how = how(options, NioAttributes.initial(attributes));
         NioFileSystem fileSystem = path.fileSystem();
+        if (how.writes() || options.contains(StandardOpenOption.DELETE_ON_CLOSE)) {
+            fileSystem.requireWritable();
+        }
         NioChannel channel = fileSystem.call(path, at -> {
             if (options.contains(LinkOption.NOFOLLOW_LINKS)
                     && !how.mustBeNew()
@@ -132,23 +136,29 @@ final class NioChannel extends FileChannel {
         }
     }
 
-    private void requireReadable() throws ClosedChannelException {
+    void requireReadable() throws ClosedChannelException {
         requireOpen();
         if (!options.contains(StandardOpenOption.READ)) {
             throw new NonReadableChannelException();
         }
     }
 
-    private void requireWritable() throws ClosedChannelException {
+    void requireWritable() throws ClosedChannelException {
         requireOpen();
         if (!writes()) {
             throw new NonWritableChannelException();
         }
     }
 
-    private static void requireNotNegative(long number) {
+    static void requireNotNegative(long number) {
         if (number < 0) {
             throw new IllegalArgumentException(number + " is negative");
+        }
+    }
+
+    static void requireFillable(ByteBuffer buffer) {
+        if (buffer.isReadOnly()) {
+            throw new IllegalArgumentException("the buffer is read-only");
         }
     }
 
@@ -163,7 +173,11 @@ final class NioChannel extends FileChannel {
             return call.apply(file);
         } catch (MetroonException | IllegalStateException failure) {
             closeIfInterrupted();
-            requireOpen();
+            if (!isOpen()) {
+                IOException closed = new AsynchronousCloseException();
+                closed.initCause(failure); // it tells whether a change may have happened
+                throw closed;
+            }
             if (failure instanceof MetroonException ofCluster) {
                 throw Failures.of(ofCluster, path);
             }
@@ -191,9 +205,7 @@ final class NioChannel extends FileChannel {
     public int read(ByteBuffer into, long offset) throws IOException {
         requireNotNegative(offset);
         requireReadable();
-        if (into.isReadOnly()) {
-            throw new IllegalArgumentException("the buffer is read-only");
-        }
+        requireFillable(into);
         int bytes = call(open -> open.read(offset, into));
         return bytes == 0 && into.hasRemaining() ? -1 : bytes;
     }
@@ -356,7 +368,7 @@ final class NioChannel extends FileChannel {
     @Override
     public FileLock lock(long offset, long size, boolean shared) throws IOException {
         try {
-            return Objects.requireNonNull(lock(offset, size, shared, true));
+            return Objects.requireNonNull(acquire(reserve(offset, size, shared), true));
         } catch (ClosedByInterruptException interrupted) {
             throw new FileLockInterruptionException();
         }
@@ -364,16 +376,20 @@ final class NioChannel extends FileChannel {
 
     @Override
     public @Nullable FileLock tryLock(long offset, long size, boolean shared) throws IOException {
-        return lock(offset, size, shared, false);
+        return acquire(reserve(offset, size, shared), false);
     }
 
-    private @Nullable FileLock lock(long offset, long size, boolean shared, boolean waits) throws IOException {
+    /** Claims a range within this program, without asking the cluster. */
+    ChannelLocks.Lock reserve(long offset, long size, boolean shared) throws ClosedChannelException {
         if (shared) {
             requireReadable();
         } else {
             requireWritable();
         }
-        ChannelLocks.Lock lock = path.fileSystem().locks().add(this, offset, size, shared);
+        return path.fileSystem().locks().add(this, offset, size, shared);
+    }
+
+    @Nullable FileLock acquire(ChannelLocks.Lock lock, boolean waits) throws IOException {
         boolean granted = false;
         try {
             granted = call(open -> {
@@ -385,7 +401,7 @@ final class NioChannel extends FileChannel {
             return granted ? lock : null;
         } finally {
             if (!granted) {
-                path.fileSystem().locks().remove(lock);
+                lock.forget();
             }
         }
     }

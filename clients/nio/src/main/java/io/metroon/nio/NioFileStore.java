@@ -1,23 +1,51 @@
 package io.metroon.nio;
 
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Quota;
+import io.metroon.client.RefusedException;
 import io.metroon.client.Usage;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.attribute.FileAttributeView;
 import java.nio.file.attribute.FileStoreAttributeView;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The sizes of all files, and the free disk of one node. */
+/**
+ * The space below a directory: that of the tightest quota at or above it, or else the sizes of all files and the free disk of one node. All
+ * stores of a file system are equal, since programs compare them to learn whether a move is atomic.
+ */
 final class NioFileStore extends FileStore {
     private final NioFileSystem fileSystem;
+    private final MetroonPath directory;
 
-    NioFileStore(NioFileSystem fileSystem) {
+    private record Space(long total, long free) {}
+
+    NioFileStore(NioFileSystem fileSystem, MetroonPath directory) {
         this.fileSystem = fileSystem;
+        this.directory = directory;
     }
 
-    private Usage usage() throws IOException {
-        return fileSystem.call(
-                fileSystem.getPath("/"), root -> fileSystem.cluster().usage());
+    private Space space() throws IOException {
+        return fileSystem.call(fileSystem.getPath("/"), root -> {
+            Usage usage = fileSystem.cluster().usage();
+            Space tightest = new Space(usage.bytes() + usage.freeBytes(), usage.freeBytes());
+            for (Quota.Standing limited : quotas()) {
+                long most = limited.quota().bytes().orElse(Long.MAX_VALUE);
+                if (most - limited.bytes() < tightest.free()) {
+                    tightest = new Space(most, Math.max(0, most - limited.bytes()));
+                }
+            }
+            return tightest;
+        });
+    }
+
+    private List<Quota.Standing> quotas() {
+        try {
+            return fileSystem.cluster().quotas().limiting(directory);
+        } catch (RefusedException goneOrUnlistedOrInASnapshot) {
+            return List.of();
+        }
     }
 
     @Override
@@ -32,18 +60,17 @@ final class NioFileStore extends FileStore {
 
     @Override
     public boolean isReadOnly() {
-        return false;
+        return fileSystem.isReadOnly();
     }
 
     @Override
     public long getTotalSpace() throws IOException {
-        Usage usage = usage();
-        return usage.bytes() + usage.freeBytes();
+        return space().total();
     }
 
     @Override
     public long getUsableSpace() throws IOException {
-        return usage().freeBytes();
+        return space().free();
     }
 
     @Override

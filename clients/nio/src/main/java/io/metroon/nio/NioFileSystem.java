@@ -21,6 +21,7 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
+import java.nio.file.ReadOnlyFileSystemException;
 import java.nio.file.WatchService;
 import java.nio.file.attribute.UserPrincipalLookupService;
 import java.util.ArrayDeque;
@@ -40,15 +41,17 @@ final class NioFileSystem extends FileSystem {
 
     private final MetroonFileSystemProvider provider;
     private final String authority;
+    private final boolean readOnly;
     private final MetroonClient client;
     private final OpenFiles files;
     private final Set<Closeable> resources = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean open = new AtomicBoolean(true);
     private final ChannelLocks locks = new ChannelLocks();
 
-    NioFileSystem(MetroonFileSystemProvider provider, String authority, MetroonClient client) {
+    NioFileSystem(MetroonFileSystemProvider provider, String authority, boolean readOnly, MetroonClient client) {
         this.provider = provider;
         this.authority = authority;
+        this.readOnly = readOnly;
         this.client = client;
         this.files = OpenFiles.over(
                 client,
@@ -136,6 +139,7 @@ final class NioFileSystem extends FileSystem {
 
     /** Changes attributes, behind the buffered writes. */
     void change(NioPath path, boolean follow, Attributes attributes) throws IOException {
+        requireWritable();
         call(path, at -> {
             flush(at);
             return cluster().execute(new Operation.SetAttributes(at, follow, attributes, Precondition.NONE));
@@ -194,6 +198,13 @@ final class NioFileSystem extends FileSystem {
         }
     }
 
+    void requireWritable() {
+        requireOpen();
+        if (readOnly) {
+            throw new ReadOnlyFileSystemException();
+        }
+    }
+
     @Override
     public void close() throws IOException {
         if (!open.getAndSet(false)) {
@@ -230,7 +241,7 @@ final class NioFileSystem extends FileSystem {
 
     @Override
     public boolean isReadOnly() {
-        return false;
+        return readOnly;
     }
 
     @Override
@@ -246,7 +257,7 @@ final class NioFileSystem extends FileSystem {
     @Override
     public Iterable<FileStore> getFileStores() {
         requireOpen();
-        return List.of(new NioFileStore(this));
+        return List.of(new NioFileStore(this, MetroonPath.ROOT));
     }
 
     @Override

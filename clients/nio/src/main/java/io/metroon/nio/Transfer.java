@@ -34,6 +34,7 @@ record Transfer(NioPath from, NioPath to, Set<CopyOption> options) {
                 throw new UnsupportedOperationException(option + " is not supported");
             }
         }
+        NioPath.of(to).fileSystem().requireWritable();
         return new Transfer(NioPath.of(from), NioPath.of(to), options);
     }
 
@@ -116,6 +117,7 @@ record Transfer(NioPath from, NioPath to, Set<CopyOption> options) {
     }
 
     void move() throws IOException {
+        from.fileSystem().requireWritable();
         boolean atomic = options.contains(StandardCopyOption.ATOMIC_MOVE);
         if (options.contains(StandardCopyOption.COPY_ATTRIBUTES)) {
             throw new UnsupportedOperationException("COPY_ATTRIBUTES is no option of a move");

@@ -15,14 +15,21 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.ByteBuffer;
+import java.nio.channels.AsynchronousCloseException;
+import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.CompletionHandler;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.channels.NonWritableChannelException;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.FileStore;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.ReadOnlyFileSystemException;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.StandardWatchEventKinds;
@@ -31,13 +38,21 @@ import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserDefinedFileAttributeView;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -84,6 +99,106 @@ class ProviderTest {
             }
             assertThat(other.tryLock(15, 1, false)).isNotNull();
         }
+    }
+
+    @Test
+    void anAsynchronousChannel_writesAndReads_andFailsThroughItsFutureWhenItIsClosed() throws Exception {
+        CompletableFuture<Integer> written = new CompletableFuture<>();
+        try (AsynchronousFileChannel out =
+                AsynchronousFileChannel.open(here.getPath("/f"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            out.write(
+                    ByteBuffer.wrap(new byte[] {7, 8}),
+                    1,
+                    written,
+                    new CompletionHandler<Integer, CompletableFuture<Integer>>() {
+                        @Override
+                        public void completed(Integer bytes, CompletableFuture<Integer> result) {
+                            result.complete(bytes);
+                        }
+
+                        @Override
+                        public void failed(Throwable failure, CompletableFuture<Integer> result) {
+                            result.completeExceptionally(failure);
+                        }
+                    });
+            assertThat(written.get(SECONDS, TimeUnit.SECONDS)).isEqualTo(2);
+        }
+        ByteBuffer bytes = ByteBuffer.allocate(4);
+        AsynchronousFileChannel in = AsynchronousFileChannel.open(there.getPath("/f"));
+
+        assertThat(in.read(bytes, 0).get()).isEqualTo(3);
+
+        assertThat(bytes.array()).containsExactly(0, 7, 8, 0);
+        assertThat(in.read(bytes, 3).get()).isEqualTo(-1);
+        assertThatThrownBy(() -> in.write(bytes, 0).get()).isInstanceOf(NonWritableChannelException.class);
+        there.close();
+        assertThatThrownBy(in.read(bytes, 0)::get).hasCauseExactlyInstanceOf(ClosedChannelException.class);
+    }
+
+    @Test
+    void anAsynchronousLock_waitsUntilItIsFreeOrTheChannelCloses_andIsNotKeptForNobody() throws Exception {
+        ExecutorService inOrder = Executors.newSingleThreadExecutor();
+        try (FileChannel other =
+                FileChannel.open(there.getPath("/f"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            AsynchronousFileChannel own =
+                    AsynchronousFileChannel.open(here.getPath("/f"), Set.of(StandardOpenOption.WRITE), inOrder);
+            FileLock obstacle = other.lock();
+            assertThat(own.tryLock()).isNull();
+            assertThat(own.lock(0, 1, false).cancel(false)).isTrue();
+            Future<FileLock> wanted = own.lock(1, 1, false);
+            assertThatThrownBy(() -> own.lock(1, 1, false).get()).isInstanceOf(OverlappingFileLockException.class);
+
+            obstacle.release();
+
+            assertThat(wanted.get(SECONDS, TimeUnit.SECONDS).acquiredBy()).isSameAs(own);
+            assertThat(other.tryLock(1, 1, false)).isNull();
+            assertThat(other.tryLock(0, 1, false)).as("the cancelled one").isNotNull();
+            Future<FileLock> waiting = own.lock(0, 1, false);
+            inOrder.shutdown();
+            assertThatThrownBy(() -> own.lock(2, 1, false).get()).isInstanceOf(RejectedExecutionException.class);
+            assertThat(own.tryLock(2, 1, false)).as("the rejected one").isNotNull();
+            own.close();
+            assertThatThrownBy(() -> waiting.get(SECONDS, TimeUnit.SECONDS))
+                    .hasCauseInstanceOf(AsynchronousCloseException.class);
+            assertThat(wanted.get().isValid()).isFalse();
+        } finally {
+            inOrder.shutdownNow();
+        }
+    }
+
+    @Test
+    void aReadOnlyFileSystem_isTheSourceOfCopies_andOfNoChange() throws IOException {
+        Files.setAttribute(Files.writeString(here.getPath("/f"), "text"), "user:k", new byte[1]);
+        URI uri = there.getPath("/").toUri();
+        there.close();
+        assertThatThrownBy(() -> FileSystems.newFileSystem(uri, Map.of("readOnly", "yes")))
+                .hasMessageContaining("true or false");
+        there = FileSystems.newFileSystem(uri, Map.of("readOnly", true));
+        Path file = there.getPath("/f");
+
+        for (ThrowingCallable change : List.<ThrowingCallable>of(
+                () -> Files.move(file, here.getPath("/g")),
+                () -> Files.setAttribute(file, "user:k", new byte[2]),
+                () -> Files.getFileAttributeView(file, UserDefinedFileAttributeView.class)
+                        .delete("k"),
+                () -> FileChannel.open(file, StandardOpenOption.DELETE_ON_CLOSE))) {
+            assertThatThrownBy(change).isInstanceOf(ReadOnlyFileSystemException.class);
+        }
+
+        assertThat(Files.readString(Files.copy(file, here.getPath("/g")))).isEqualTo("text");
+    }
+
+    @Test
+    void aFileStore_hasTheSpaceOfTheTightestQuota_alsoThroughALink() throws IOException {
+        Path file = Files.write(Files.createDirectories(here.getPath("/d/e")).resolve("f"), new byte[30]);
+        BlockingMetroonClient cluster = node.client().blocking();
+        cluster.quotas().set(new Quota.Directory(MetroonPath.of("/d")), Quota.NONE.withBytes(100));
+        cluster.quotas().set(new Quota.Directory(MetroonPath.of("/d/e")), Quota.NONE.withBytes(200));
+
+        FileStore store = Files.getFileStore(Files.createSymbolicLink(here.getPath("/link"), file));
+
+        assertThat(List.of(store.getTotalSpace(), store.getUsableSpace())).containsExactly(100L, 70L);
+        assertThat(Files.getFileStore(here.getPath("/")).getUsableSpace()).isGreaterThan(200);
     }
 
     @Test
