@@ -706,6 +706,7 @@
       <id>full</id>
       <modules>
         <module>testing/hadoop-tests</module>
+        <module>testing/nio-tests</module>
       </modules>
       <properties>
         <groups>full</groups>
