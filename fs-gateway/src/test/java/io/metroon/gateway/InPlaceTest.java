@@ -189,6 +189,36 @@ final class InPlaceTest {
     }
 
     @Test
+    void aSoleWriter_isNamedAndRecoveredInJson() {
+        long lease = metroon.send("POST", "/v1/leases").json().path("id").asLong();
+        String append = "{'op':'writeAt','path':'/sole','append':true,'content':'YWJj'";
+        String byWriter = append + ",'anchor':'handle:" + lease + ":1'}";
+        String byOther = append + "}";
+        String writer = "{'op':'writer','path':'/sole'}";
+
+        JsonNode results = batch(String.join(
+                        ",",
+                        "{'op':'open','lease':" + lease
+                                + ",'handle':1,'path':'/sole','access':'sole-write','create':{}}",
+                        byWriter,
+                        byOther,
+                        writer,
+                        "{'op':'recover','path':'/sole'}",
+                        writer,
+                        byWriter,
+                        byOther,
+                        "{'op':'end','lease':" + lease + "}"))
+                .json()
+                .path("results");
+
+        assertThat(results)
+                .extracting(result -> result.path("status").asInt())
+                .containsExactly(201, 200, 423, 200, 200, 204, 409, 200, 204);
+        assertThat(results.at("/3/lease/id").asLong()).isEqualTo(lease);
+        assertThat(results.at("/7/stat/size").asLong()).isEqualTo(6);
+    }
+
+    @Test
     void handlesAndLocks_workInJson() {
         long lease = metroon.send("POST", "/v1/leases").json().path("id").asLong();
         String handle = "'lease':" + lease + ",'handle':1";
