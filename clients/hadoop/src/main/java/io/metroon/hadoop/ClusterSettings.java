@@ -7,6 +7,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -49,6 +50,11 @@ record ClusterSettings(
         Function<String, String> name = setting -> name(uri, configuration, setting);
         String authorities = configuration.getTrimmed(name.apply("ca"));
         String scheme = configuration.getBoolean(name.apply("tls"), authorities != null) ? "https://" : "http://";
+        String certificate = configuration.getTrimmed(own + "certificate");
+        String key = configuration.getTrimmed(own + "key");
+        // A task still shows a certificate that it has, since nodes may demand one of every connection.
+        boolean elsewhere = delegated.isPresent()
+                && Stream.of(certificate, key).filter(Objects::nonNull).anyMatch(file -> !new File(file).canRead());
         return new ClusterSettings(
                 Stream.of(configuration.get(own + "endpoints", authority).split("[,+]", -1))
                         .map(String::strip)
@@ -58,8 +64,8 @@ record ClusterSettings(
                         .toList(),
                 delegated.isPresent() ? delegated.get() : token(configuration, own),
                 authorities,
-                configuration.getTrimmed(own + "certificate"),
-                configuration.getTrimmed(own + "key"),
+                elsewhere ? null : certificate,
+                key,
                 duration(uri, configuration, "timeout", Duration.ofMinutes(2)),
                 configuration.getLongBytes(name.apply("write.buffer"), 64 << 20),
                 configuration.getLongBytes(name.apply("read.buffer"), 64 << 20),

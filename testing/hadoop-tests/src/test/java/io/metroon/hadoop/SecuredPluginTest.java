@@ -29,12 +29,14 @@ class SecuredPluginTest {
     private static final Path HOME = new Path("/user/ada");
 
     private static Cluster cluster;
+    private static Configuration superuser;
     private static Configuration ada;
 
     @BeforeAll
     static void start() throws IOException {
         cluster = Cluster.start(1, "--tls");
-        try (FileSystem root = FileSystem.newInstance(cluster.uri(), cluster.addUser("root"))) {
+        superuser = cluster.addUser("root");
+        try (FileSystem root = FileSystem.newInstance(cluster.uri(), superuser)) {
             root.mkdirs(HOME);
             root.setOwner(HOME, "ada", "ada");
         }
@@ -80,16 +82,53 @@ class SecuredPluginTest {
     }
 
     @Test
-    void aTreeThatIsTooLargeToCheckAtOnce_isListedInPages_andDeletedInParts() throws Exception {
+    void aCertificate_logsIn_andTasksNeedNoCopyOfIt() throws Exception {
+        String certificates = cluster.data().resolve("certs").toString();
+        cluster.metroon("certs", "user", certificates, "ada");
+        String own = "fs.metroon." + cluster.uri().getAuthority();
+        Configuration settings = new Configuration();
+        settings.set(own + ".ca", certificates + "/ca.crt");
+        settings.set(own + ".certificate", certificates + "/user-ada.crt");
+        settings.set(own + ".key", certificates + "/user-ada.key");
+        Path file = new Path(HOME, "certified");
+        Credentials credentials = new Credentials();
+
+        try (FileSystem fs = FileSystem.newInstance(cluster.uri(), settings)) {
+            Trees.write(fs, file, "text");
+
+            assertThat(fs.getFileStatus(file).getOwner()).isEqualTo("ada");
+            assertThat(fs.addDelegationTokens("yarn", credentials)).hasSize(1);
+        }
+        assertThat(new File(certificates, "user-ada.key").delete()).isTrue();
+        UserGroupInformation task = UserGroupInformation.createRemoteUser("container");
+        task.addCredentials(credentials);
+        try (FileSystem fs = task.doAs(
+                (PrivilegedExceptionAction<FileSystem>) () -> FileSystem.newInstance(cluster.uri(), settings))) {
+            assertThat(Trees.read(fs, file)).isEqualTo("text");
+        }
+    }
+
+    @Test
+    void aTreeThatIsTooLargeToCheckAtOnce_isListedInPages_andDeletedInPartsAsFarAsTheUserMay() throws Exception {
         Path top = new Path(HOME, "large");
         ExecutorService threads = Executors.newFixedThreadPool(64);
-        try (FileSystem fs = FileSystem.newInstance(cluster.uri(), ada)) {
-            for (Future<Boolean> made : threads.invokeAll(IntStream.range(0, 10_100)
+        try (FileSystem fs = FileSystem.newInstance(cluster.uri(), ada);
+                FileSystem root = FileSystem.newInstance(cluster.uri(), superuser)) {
+            for (Future<Boolean> made : threads.invokeAll(IntStream.range(0, 13_100)
                     .<Callable<Boolean>>mapToObj(i -> () -> fs.mkdirs(new Path(top, "below/" + i)))
                     .toList())) {
                 assertThat(made.get()).isTrue();
             }
-            assertThat(fs.listStatus(new Path(top, "below"))).hasSize(10_100);
+            assertThat(fs.listStatus(new Path(top, "below"))).hasSize(13_100);
+            // By name it is on the second page.
+            Path foreign = new Path(top, "below/11500/of-root/file");
+            Trees.write(root, foreign, "kept");
+
+            assertThatThrownBy(() -> fs.delete(top, true)).isInstanceOf(AccessControlException.class);
+
+            assertThat(Trees.read(fs, foreign)).isEqualTo("kept");
+            assertThat(fs.listStatus(new Path(top, "below")).length).isGreaterThan(11_000);
+            root.setOwner(foreign.getParent(), "ada", null);
 
             assertThat(fs.delete(top, true)).isTrue();
 
