@@ -7,21 +7,26 @@ import io.metroon.client.MetroonPath;
 import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
 import java.io.IOException;
+import java.net.URI;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
+import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.RemoteIterator;
+import org.jspecify.annotations.Nullable;
 
 /** The entries of a directory by name, page by page, or a file itself. */
 final class DirectoryIterator implements RemoteIterator<MetroonFileStatus> {
     private final Iterator<Entry> entries;
-    private final Function<Stat, MetroonFileStatus> status;
+    private final Function<String, Path> qualified;
+    /** That of an earlier entry. */
+    private @Nullable URI sibling;
 
     /** Reads the first page, so that a missing directory is reported at once. */
-    DirectoryIterator(BlockingMetroonClient client, MetroonPath path, Function<Stat, MetroonFileStatus> status)
+    DirectoryIterator(BlockingMetroonClient client, MetroonPath path, Function<String, Path> qualified)
             throws IOException {
         this.entries = first(client, path);
-        this.status = status;
+        this.qualified = qualified;
     }
 
     private static Iterator<Entry> first(BlockingMetroonClient client, MetroonPath path) throws IOException {
@@ -45,6 +50,28 @@ final class DirectoryIterator implements RemoteIterator<MetroonFileStatus> {
 
     @Override
     public MetroonFileStatus next() throws IOException {
-        return status.apply(Failures.translated(entries::next).stat());
+        Entry entry = Failures.translated(entries::next);
+        return new MetroonFileStatus(path(entry), entry.stat());
+    }
+
+    /** Parsing a whole URI for each entry would take most of a listing's time, so only the name is parsed where that gives the same. */
+    private Path path(Entry entry) {
+        String name = entry.name().toString();
+        if (sibling != null && needsNoQuotes(name)) {
+            return new Path(sibling.resolve(name));
+        }
+        Path whole = qualified.apply(entry.stat().path().toString());
+        sibling = whole.toUri();
+        return whole;
+    }
+
+    private static boolean needsNoQuotes(String name) {
+        for (int i = 0; i < name.length(); i++) {
+            char c = name.charAt(i);
+            if (!Character.isLetterOrDigit(c) && "._-=".indexOf(c) < 0) {
+                return false;
+            }
+        }
+        return true;
     }
 }

@@ -88,6 +88,7 @@ public final class MetroonFileSystem extends FileSystem implements LeaseRecovera
     /** The output streams that {@link #close} closes. */
     private final Set<Closeable> streams = ConcurrentHashMap.newKeySet();
 
+    private final @Nullable URI chosen;
     private URI uri;
     private SharedClient shared;
     private Cleaner.Cleanable release;
@@ -103,13 +104,24 @@ public final class MetroonFileSystem extends FileSystem implements LeaseRecovera
         static final Cleaner CLEANER = Cleaner.create();
     }
 
+    /** For the service loader. */
+    public MetroonFileSystem() {
+        this(null);
+    }
+
+    /** For this URI, whichever {@link #initialize} gets. */
+    MetroonFileSystem(@Nullable URI chosen) {
+        this.chosen = chosen;
+    }
+
     @Override
     public String getScheme() {
         return SCHEME;
     }
 
     @Override
-    public void initialize(URI name, Configuration configuration) throws IOException {
+    public void initialize(URI given, Configuration configuration) throws IOException {
+        URI name = chosen == null ? given : chosen;
         super.initialize(name, configuration);
         setConf(configuration);
         ClusterSettings settings = ClusterSettings.of(name, configuration, DelegationTokens.secretFor(name));
@@ -187,13 +199,9 @@ public final class MetroonFileSystem extends FileSystem implements LeaseRecovera
         return new MetroonFileStatus(qualified(file.toString()), stat);
     }
 
-    private MetroonFileStatus status(Stat stat) {
-        return new MetroonFileStatus(qualified(stat.path().toString()), stat);
-    }
-
     private DirectoryIterator entries(Path path) throws IOException {
         MetroonPath directory = toRead(path);
-        return shared.read(() -> new DirectoryIterator(shared.client, directory, this::status));
+        return shared.read(() -> new DirectoryIterator(shared.client, directory, this::qualified));
     }
 
     @Override

@@ -3,7 +3,9 @@ package io.metroon.hadoop;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.apache.hadoop.conf.Configuration;
@@ -11,6 +13,7 @@ import org.apache.hadoop.fs.CreateFlag;
 import org.apache.hadoop.fs.DelegateToFileSystem;
 import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FileStatus;
+import org.apache.hadoop.fs.InvalidPathException;
 import org.apache.hadoop.fs.LocatedFileStatus;
 import org.apache.hadoop.fs.MultipartUploaderBuilder;
 import org.apache.hadoop.fs.Options;
@@ -30,7 +33,30 @@ import org.apache.hadoop.util.Progressable;
 public final class MetroonFs extends DelegateToFileSystem {
     /** Hadoop calls it by reflection. */
     public MetroonFs(URI uri, Configuration configuration) throws IOException, URISyntaxException {
-        super(uri, new MetroonFileSystem(), configuration, MetroonFileSystem.SCHEME, false);
+        super(withHost(uri), new MetroonFileSystem(uri), configuration, MetroonFileSystem.SCHEME, false);
+    }
+
+    /** The base class takes only a host as the authority. For a list of nodes it gets a name that is as unique, and that nobody resolves. */
+    private static URI withHost(URI uri) {
+        return uri.getHost() != null || uri.getAuthority() == null
+                ? uri
+                : URI.create(uri.getScheme() + "://nodes-"
+                        + HexFormat.of().formatHex(uri.getAuthority().getBytes(StandardCharsets.UTF_8)));
+    }
+
+    @Override
+    public URI getUri() {
+        return fsImpl.getUri();
+    }
+
+    /** The base class compares hosts, and would take any two lists of nodes for one cluster. */
+    @Override
+    public void checkPath(Path path) {
+        super.checkPath(path);
+        String authority = path.toUri().getAuthority();
+        if (authority != null && !authority.equalsIgnoreCase(getUri().getAuthority())) {
+            throw new InvalidPathException("Wrong FS: " + path + ", expected: " + getUri());
+        }
     }
 
     private MetroonFileSystem files() {

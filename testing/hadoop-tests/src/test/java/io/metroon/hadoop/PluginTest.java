@@ -7,6 +7,7 @@ import java.io.BufferedReader;
 import java.io.File;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -27,18 +28,25 @@ import java.util.stream.IntStream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.FSDataOutputStream;
+import org.apache.hadoop.fs.FileContext;
+import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.LeaseRecoverable;
+import org.apache.hadoop.fs.Options;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.permission.AclEntry;
 import org.apache.hadoop.hdfs.DistributedFileSystem;
 import org.apache.hadoop.hdfs.MiniDFSCluster;
+import org.apache.hadoop.hdfs.protocol.DSQuotaExceededException;
 import org.apache.hadoop.ipc.RemoteException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The plugin on three nodes: what the contract tests and the comparison with HDFS leave out. */
 class PluginTest {
@@ -159,6 +167,110 @@ class PluginTest {
         assertThatThrownBy(first::close).isInstanceOf(FileNotFoundException.class);
 
         assertThat(Trees.read(fs, file)).isEqualTo("second");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100, 1 << 20})
+    void aWriterAboveItsQuota_keepsWhatItFlushed_leavesNoGap_andFreesTheFile(int bytes) throws IOException {
+        Path file = new Path("/quota-" + bytes + "/file");
+        FSDataOutputStream out = fs.create(file);
+        fs.setQuota(file.getParent(), Long.MAX_VALUE, bytes);
+        out.writeBytes("kept");
+        out.hsync();
+        out.write(new byte[bytes]);
+
+        assertThatThrownBy(out::hsync).isInstanceOf(DSQuotaExceededException.class);
+
+        fs.setQuota(file.getParent(), Long.MAX_VALUE, 2L * bytes);
+        out.writeBytes("behind the gap");
+        assertThatThrownBy(out::close).isInstanceOf(DSQuotaExceededException.class);
+        assertThat(Trees.read(fs, file)).isEqualTo("kept");
+        fs.append(file).close();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aConcatWithoutAReply_happensOnce_andIsUnknownIfNobodyCanTell(Proxy.Loss loss) throws IOException {
+        Path target = new Path("/concat-" + loss + "/target");
+        Path[] sources = {new Path(target.getParent(), "source")};
+        Trees.write(fs, target, "a");
+        Trees.write(fs, sources[0], "b");
+        try (Proxy proxy = new Proxy(cluster.addresses().get(0));
+                FileSystem behind = FileSystem.newInstance(proxy.uri(), new Configuration())) {
+            proxy.lose("op=CONCAT", loss);
+
+            if (loss == Proxy.Loss.REPLY_AND_ACCESS) {
+                assertThatThrownBy(() -> behind.concat(target, sources))
+                        .isExactlyInstanceOf(IOException.class)
+                        .hasMessageContaining("may have taken effect");
+            } else {
+                behind.concat(target, sources);
+            }
+
+            assertThat(proxy.requestsWith("op=CONCAT")).isGreaterThan(1);
+        }
+        assertThat(Trees.read(fs, target)).isEqualTo("ab");
+    }
+
+    @Test
+    void theStatusCache_answersWithoutARequest() throws IOException {
+        Configuration caching = new Configuration();
+        caching.set("fs.metroon.status.cache.age", "1h");
+        Path file = new Path("/unasked");
+        Trees.write(fs, file, "x");
+        try (Proxy proxy = new Proxy(cluster.addresses().get(0));
+                FileSystem cached = FileSystem.newInstance(proxy.uri(), caching)) {
+            Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> {
+                long asked = proxy.requestsWith("/unasked");
+                return cached.getFileStatus(file).getLen() == 1 && asked > 0 && proxy.requestsWith("/unasked") == asked;
+            });
+
+            fs.truncate(file, 0);
+
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> cached.getFileStatus(file).getLen() == 0);
+        }
+    }
+
+    @Test
+    void aListing_hasThePathsThatHadoopWouldMake_whateverTheNames() throws IOException {
+        Path directory = fs.makeQualified(new Path("/listed/a b%20c#d"));
+        List<Path> paths = new ArrayList<>();
+        for (String name :
+                List.of("#", "%41", "...", ".crc", "?", "_SUCCESS", "a b", "a;b", "day=1", "part-0.gz", "ü")) {
+            paths.add(new Path(directory, name));
+            fs.create(new Path(directory, name)).close();
+        }
+
+        List<Path> listed =
+                Arrays.stream(fs.listStatus(directory)).map(FileStatus::getPath).toList();
+
+        assertThat(listed).isEqualTo(paths).hasSameHashCodeAs(paths).hasToString(paths.toString());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFileContext_worksWithSeveralNodes_inItsUriOrUnderAName(boolean named) throws IOException {
+        Configuration settings = new Configuration();
+        settings.set("fs.metroon.files.endpoints", String.join(",", cluster.addresses()));
+        URI uri = named ? URI.create("metroon://files") : cluster.uri();
+        String top = "/context-" + named;
+        Path committed = new Path(uri + top + "/committed");
+        Trees.write(fs, new Path(top, "part"), "text");
+        FileContext context = FileContext.getFileContext(uri, settings);
+
+        context.rename(new Path(top, "part"), committed, Options.Rename.NONE);
+
+        assertThat(context.makeQualified(new Path(top, "committed"))).isEqualTo(committed);
+        assertThat(context.listStatus(committed.getParent()).next().getPath()).isEqualTo(committed);
+        assertThat(FileContext.getLocalFSFileContext(settings)
+                        .getFileStatus(committed)
+                        .getLen())
+                .isEqualTo(4);
+        assertThatThrownBy(() ->
+                        context.getDefaultFileSystem().checkPath(new Path("metroon://127.0.0.1:1+127.0.0.1:2/other")))
+                .hasMessageContaining("Wrong FS");
     }
 
     @Test
