@@ -1,6 +1,8 @@
 package io.metroon.benchmarks.peers;
 
 import io.metroon.cli.bench.FileTree;
+import java.io.Closeable;
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
 /** A tree whose files have content. Its first call of each kind makes the files that it needs. */
@@ -12,4 +14,7 @@ interface ContentTree extends FileTree {
     CompletableFuture<?> sync();
 
     void close();
+
+    /** Gives stale stats an empty cache, if the system has one. Close it after them: its change feed would slow the other measures. */
+    Closeable openCache() throws IOException;
 }

@@ -8,6 +8,7 @@ import io.metroon.cli.bench.LoadGenerator;
 import io.metroon.cli.bench.LoadGenerator.Result;
 import io.metroon.cli.bench.Workload;
 import io.metroon.cli.bench.Workload.Kind;
+import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,6 +40,7 @@ final class Rounds {
 
     private static final Duration COLD = Duration.ofSeconds(10);
     private static final Duration SHORT = Duration.ofMillis(500);
+    private static final Duration FILLS_CACHE = Duration.ofSeconds(1);
 
     private final Settings settings;
     private final Figures figures;
@@ -120,7 +122,7 @@ final class Rounds {
         }
     }
 
-    private void round(String name, Figures results) throws InterruptedException {
+    private void round(String name, Figures results) throws IOException, InterruptedException {
         for (Measure measure : Measure.values()) {
             if (measure.kind != null && settings.measures.contains(measure)) {
                 progress.at(name + ": " + measure.title);
@@ -143,7 +145,7 @@ final class Rounds {
         return new Subject(name, ensemble, tree, workload, generator);
     }
 
-    private void loads(Measure measure, Kind kind, Figures results) throws InterruptedException {
+    private void loads(Measure measure, Kind kind, Figures results) throws IOException, InterruptedException {
         Load load = switch (measure.value) {
             case MEDIAN_ALONE -> new Load.InFlight(1);
             case P99_PACED -> new Load.Rate(settings.perSecond);
@@ -155,19 +157,29 @@ final class Rounds {
                 continue;
             }
             subject.workload.stock(STOCK);
-            double perSecond = generator.run(kind, load, Duration.ZERO, SHORT).perSecond();
-            if (kind == Kind.DELETE) {
-                subject.workload.stock((int) (perSecond * settings.each.toSeconds() * RESERVE));
+            if (kind == Kind.STALE && subject.tree instanceof ContentTree tree) {
+                Closeable cache = tree.openCache();
+                try (cache) {
+                    generator.run(kind, new Load.InFlight(settings.inFlight), FILLS_CACHE, Duration.ZERO);
+                    results.add(measure, subject.name, trial(subject, generator, kind, load, measure.value));
+                }
+            } else {
+                results.add(measure, subject.name, trial(subject, generator, kind, load, measure.value));
             }
-            ProcessorTimes before = ProcessorTimes.now(subject.ensemble);
-            Result result = generator.run(kind, load, Duration.ZERO, settings.each);
-            Map<String, Double> processor = ProcessorTimes.now(subject.ensemble)
-                    .since(before, (double) result.micros().getTotalCount());
-            results.add(
-                    measure,
-                    subject.name,
-                    new Trial(value(measure.value, result), result.micros(), processor, result.failures()));
         }
+    }
+
+    private Trial trial(Subject subject, LoadGenerator generator, Kind kind, Load load, Value value)
+            throws InterruptedException {
+        double perSecond = generator.run(kind, load, Duration.ZERO, SHORT).perSecond();
+        if (kind == Kind.DELETE) {
+            subject.workload.stock((int) (perSecond * settings.each.toSeconds() * RESERVE));
+        }
+        ProcessorTimes before = ProcessorTimes.now(subject.ensemble);
+        Result result = generator.run(kind, load, Duration.ZERO, settings.each);
+        Map<String, Double> processor = ProcessorTimes.now(subject.ensemble)
+                .since(before, (double) result.micros().getTotalCount());
+        return new Trial(value(value, result), result.micros(), processor, result.failures());
     }
 
     /** Null if the measure needs content, and the tree has none. */

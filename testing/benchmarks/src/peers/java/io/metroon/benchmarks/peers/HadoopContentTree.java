@@ -1,5 +1,6 @@
 package io.metroon.benchmarks.peers;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -8,8 +9,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.FSDataOutputStream;
+import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 
 /** The same with content, for which HDFS needs DataNodes. */
@@ -23,9 +26,23 @@ final class HadoopContentTree extends HadoopTree implements ContentTree {
     private final Deque<FSDataOutputStream> logs = new ConcurrentLinkedDeque<>();
 
     private final AtomicInteger logsMade = new AtomicInteger();
+    private volatile FileSystem caching = files;
 
     HadoopContentTree(String uri) {
         super(uri);
+    }
+
+    @Override
+    public Closeable openCache() throws IOException {
+        Configuration withCache = new Configuration(files.getConf());
+        withCache.set("fs.metroon.status.cache.age", "1h");
+        caching = FileSystem.newInstance(withCache);
+        return caching;
+    }
+
+    @Override
+    public CompletableFuture<?> staleStat(String path) {
+        return run(() -> caching.getFileStatus(new Path(path)));
     }
 
     @Override

@@ -18,17 +18,12 @@ class HadoopTree implements FileTree {
 
     private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
     final FileSystem files;
-    /** With a cache, where the file system has one. */
-    private final FileSystem caching;
 
     HadoopTree(String uri) {
         Configuration configuration = new Configuration();
         configuration.set("fs.defaultFS", uri);
-        Configuration withCache = new Configuration(configuration);
-        withCache.set("fs.metroon.status.cache.age", "1m");
         try {
             this.files = FileSystem.newInstance(configuration);
-            this.caching = FileSystem.newInstance(withCache);
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
@@ -77,7 +72,7 @@ class HadoopTree implements FileTree {
 
     @Override
     public CompletableFuture<?> staleStat(String path) {
-        return run(() -> caching.getFileStatus(new Path(path)));
+        return stat(path);
     }
 
     @Override
@@ -97,7 +92,7 @@ class HadoopTree implements FileTree {
 
     public void close() {
         threads.shutdown();
-        try (caching) {
+        try {
             files.close();
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
