@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** One client of a cluster, with all that is open through it. */
 final class NioFileSystem extends FileSystem {
@@ -111,7 +112,7 @@ final class NioFileSystem extends FileSystem {
             Octets name = ahead.remove();
             MetroonPath next =
                     name.equals(NioPath.DOT) ? at : name.equals(NioPath.DOT_DOT) ? at.parent() : at.resolve(name);
-            Octets target = cluster().stat(next, false).target();
+            Octets target = target(next, !ahead.isEmpty() && !NioPath.DOT_DOT.equals(ahead.peek()));
             if (target == null) {
                 at = next;
             } else if (++links > LINKS_MAX) {
@@ -123,6 +124,18 @@ final class NioFileSystem extends FileSystem {
             }
         }
         return at;
+    }
+
+    /** A token may be limited to a directory, and see none of those above it. Then the answer for a name further down decides. */
+    private @Nullable Octets target(MetroonPath path, boolean onTheWayDown) {
+        try {
+            return cluster().stat(path, false).target();
+        } catch (RefusedException refused) {
+            if (onTheWayDown && refused.isForbidden()) {
+                return null;
+            }
+            throw refused;
+        }
     }
 
     /** The attributes of an entry, with what this program has written and not yet sent. */

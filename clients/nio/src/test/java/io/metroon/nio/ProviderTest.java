@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.metroon.client.Accounts;
 import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
@@ -24,6 +25,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.NonWritableChannelException;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileStore;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -43,6 +45,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -324,5 +327,32 @@ class ProviderTest {
         }
         assertThatThrownBy(() -> Connection.open("", Map.of("tokn", "x"), variables))
                 .hasMessageContaining("unknown setting tokn");
+    }
+
+    @Test
+    void aTokenForOneDirectory_findsItsRealPathAndStore_andWatchesIt() throws Exception {
+        URI uri = Files.createDirectories(there.getPath("/home/ada")).toUri();
+        there.close();
+        node.client().blocking().accounts().addUser("root", List.of(), "a long password");
+        try (MetroonClient root =
+                Connection.open(uri.getAuthority(), Map.of("user", "root", "password", "a long password"), Map.of())) {
+            Accounts.TokenRequest limited =
+                    new Accounts.TokenRequest(MetroonPath.of("/home/ada"), false, Optional.empty(), "limited");
+            there = FileSystems.newFileSystem(
+                    uri,
+                    Map.of(
+                            "token",
+                            root.blocking().accounts().createToken(limited).secret()));
+        }
+        Path home = Path.of(uri);
+        WatchService watches = there.newWatchService();
+
+        WatchKey key = home.register(watches, StandardWatchEventKinds.ENTRY_CREATE);
+        Path made = Files.createDirectories(home.resolve("a/b"));
+
+        assertThat(watches.poll(SECONDS, TimeUnit.SECONDS)).isSameAs(key);
+        assertThat(made.toRealPath()).isEqualTo(made);
+        assertThat(Files.getFileStore(made).getUsableSpace()).isPositive();
+        assertThatThrownBy(() -> there.getPath("/home/other").toRealPath()).isInstanceOf(AccessDeniedException.class);
     }
 }
