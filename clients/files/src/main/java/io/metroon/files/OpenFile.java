@@ -400,6 +400,10 @@ public final class OpenFile implements AutoCloseable {
         }
     }
 
+    boolean writes() {
+        return options.writes();
+    }
+
     /** The handle, unless there is none or its lease has ended. */
     Optional<OpenHandle> liveHandle() {
         return Optional.ofNullable(handle).filter(held -> held.lease().fenced() == null);

@@ -15,6 +15,7 @@ import io.metroon.client.Stat;
 import io.metroon.client.UnavailableException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -299,10 +300,11 @@ public final class OpenFiles implements AutoCloseable {
         }
     }
 
-    /** A path through a handle of this file, which leads to it also without a name; empty if no open has a handle. */
+    /** A path through a handle of this file, a writer's if possible, which leads to it also without a name; empty if no open has a handle. */
     public Optional<MetroonPath> handlePath(long inode) {
         synchronized (calls.monitor) {
             return opensOf(inode).stream()
+                    .sorted(Comparator.comparing(open -> !open.writes()))
                     .flatMap(open -> open.liveHandle().stream())
                     .map(OpenHandle::path)
                     .findFirst();

@@ -254,6 +254,21 @@ class OpenFilesTest {
     }
 
     @Test
+    void anUnlinkedFile_isTruncatedThroughItsWriter_alsoIfAReaderCameFirst() {
+        direct.putContent("/a", "first");
+        try (OpenFile reader = files.open(A, OpenOptions.READ);
+                OpenFile writer = files.open(A, OpenOptions.WRITE)) {
+            long inode = writer.stat().inode();
+            files.keep(inode);
+            direct.delete(A);
+
+            files.setAttributes(inode, files.handlePath(inode).orElseThrow(), Attributes.NONE.size(3));
+
+            assertThat(read(reader)).isEqualTo("fir");
+        }
+    }
+
+    @Test
     void fileInASnapshot_sharesNothingWithTheLiveOne() {
         direct.createDirectory("/d");
         direct.putContent("/d/a", "old");
