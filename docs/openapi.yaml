@@ -2141,9 +2141,10 @@ components:
       maximum: 9007199254740991
     Anchor:
       type: string
-      pattern: "^(inode|handle):[0-9]+:[0-9]+$"
+      pattern: "^(inode(:[0-9]+)?|handle):[0-9]+:[0-9]+$"
       description: >-
         `inode:DEPTH:NUMBER`: the first DEPTH names of the path must lead to this inode, otherwise 410 `ESTALE`.
+        `inode:DEPTH:NUMBER:LEASE`: the same, and the path enters one's own delegation with this lease without recalling it.
         `handle:LEASE:ID`: the file of this handle, wherever it is; the path is only for messages
     Ranges:
       type: object
@@ -2179,6 +2180,14 @@ components:
         label: {type: string}
         handles: {type: integer, description: How many files are open}
         remainingMillis: {type: integer, description: 0 if its renewal is overdue}
+        delegation:
+          type: object
+          description: Only if a directory is delegated to the lease
+          required: [recalled, nextInode, endInode]
+          properties:
+            recalled: {type: boolean, description: Whether the holder is to send its changes and end the lease}
+            nextInode: {type: integer, description: The first of the numbers that it may give to new entries}
+            endInode: {type: integer, description: "The end of these, exclusive"}
     Leases:
       type: object
       required: [leases]
@@ -2442,11 +2451,12 @@ components:
         path, offset, length · `ranges`: path, offset · `writeAt`: path, offset or append, content, attributes, conditions ·
         `punch`: path, offset, length · `link`, `copy` (one entry, to a free name): from, to · `acquire`: label · `renew`, `end`: lease · `open`: lease, handle,
         path, access, create, exclusive, truncate · `close`: lease, handle · `lock`, `conflict`: lease, handle, type, owner,
-        flock, start, end, pid · `recover`, `writer`: path. Each may have a `key`, and each path an anchor; members of other operations are refused.
+        flock, start, end, pid · `recover`, `writer`: path · `delegate`: path, label · `stamp`: lease, inode, time · `lease`: lease.
+        Each may have a `key`, and each path an anchor; members of other operations are refused.
       properties:
         op:
           type: string
-          enum: [create, write, writeAt, punch, patch, delete, rename, link, copy, stat, list, read, ranges, acquire, renew, end, open, close, lock, conflict, recover, writer]
+          enum: [create, write, writeAt, punch, patch, delete, rename, link, copy, stat, list, read, ranges, acquire, renew, end, open, close, lock, conflict, recover, writer, delegate, stamp, lease]
         key: {type: string, description: Idempotency key of this operation}
         path: {type: string}
         pathBytes: {$ref: "#/components/schemas/EncodedOctets"}
@@ -2469,6 +2479,8 @@ components:
         label: {type: string}
         lease: {type: integer}
         handle: {type: integer, description: Chosen by the client}
+        inode: {type: integer, description: "Of the next new entry, from the numbers of the delegation"}
+        time: {type: string, format: date-time, description: When the holder of the delegation has answered the changes}
         access: {type: string, enum: [read, write, read-write, sole-write], default: read}
         create: {$ref: "#/components/schemas/Attributes"}
         exclusive: {type: boolean}

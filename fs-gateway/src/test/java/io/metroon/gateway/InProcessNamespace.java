@@ -11,6 +11,7 @@ import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.ServiceException;
 import io.metroon.namespace.batch.SplitBatch;
 import io.metroon.namespace.codec.CommandCodec;
+import io.metroon.namespace.delegation.Recalls;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Limits;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class InProcessNamespace implements NamespaceService, AutoCloseable {
     private final Namespace namespace = new Namespace(NamespaceStore.inMemory(), Limits.DEFAULT);
     private final ExecutorService applyThread = Executors.newSingleThreadExecutor();
+    private final Recalls recalls = new Recalls(this::append, namespace::state, applyThread);
     private final LongSupplier clockMillis;
     private final AtomicReference<ServiceException.@Nullable Kind> outage = new AtomicReference<>();
     private final AtomicReference<@Nullable Duration> timeout = new AtomicReference<>();
@@ -96,7 +98,7 @@ public final class InProcessNamespace implements NamespaceService, AutoCloseable
 
     @Override
     public CompletionStage<RevisionedReply> execute(Command command, @Nullable IdempotencyKey key, Duration wait) {
-        return SplitBatch.execute(this, this::append, command, key, wait);
+        return SplitBatch.execute(this, recalls::append, command, key, wait);
     }
 
     /** Executes a command as one log entry. */
@@ -135,14 +137,14 @@ public final class InProcessNamespace implements NamespaceService, AutoCloseable
             return CompletableFuture.runAsync(() -> {}, afterWaiting)
                     .thenCompose(waited -> answer(() -> namespace.query(query), mode, wait));
         }
-        return answer(() -> namespace.query(query), mode, wait);
+        return recalls.read(left -> answer(() -> namespace.query(query, mode), mode, left), wait);
     }
 
     @Override
     public CompletionStage<RevisionedReply> query(List<Query> several, ReadMode mode, Duration wait) {
         queries.incrementAndGet();
         freshness.set(mode);
-        return answer(() -> namespace.query(several), mode, wait);
+        return recalls.read(left -> answer(() -> namespace.query(several, mode), mode, left), wait);
     }
 
     /** From now on reads of a future revision wait for their full timeout. */

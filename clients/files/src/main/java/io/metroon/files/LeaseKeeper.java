@@ -216,13 +216,17 @@ final class LeaseKeeper {
 
     private void renew(Held lease, long now) {
         lease.renewing = true;
-        calls.start(() -> calls.client.execute(new LeaseOperation.Renew(lease.id.join())), (renewed, failure) -> {
-            lease.renewing = false;
-            lease.saw(failure);
-            if (failure == null || failure instanceof RefusedException) {
-                lease.renewedNanos = now;
-            }
-        });
+        // In a request of its own: one that it shared could wait for a dead mount's delegation until this lease is
+        // over.
+        List<Operation> renewal = List.of(new LeaseOperation.Renew(lease.id.join()));
+        calls.start(
+                () -> calls.client.batch(renewal).thenApply(all -> all.get(0).done()), (renewed, failure) -> {
+                    lease.renewing = false;
+                    lease.saw(failure);
+                    if (failure == null || failure instanceof RefusedException) {
+                        lease.renewedNanos = now;
+                    }
+                });
     }
 
     /** Ends the lease with all its handles. If the cluster doesn't hear of it, the lease expires. */

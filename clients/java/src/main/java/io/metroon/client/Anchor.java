@@ -7,8 +7,15 @@ public sealed interface Anchor {
      * last of them is not followed.
      *
      * @param depth how many names; 0 for the root
+     * @param delegation the lease of one's own {@linkplain LeaseOperation.Delegate delegation}, which the path enters without
+     *     recalling it; 0 for none
      */
-    record Inode(int depth, long number) implements Anchor {}
+    record Inode(int depth, long number, long delegation) implements Anchor {
+        /** An anchor without a delegation. */
+        public Inode(int depth, long number) {
+            this(depth, number, 0);
+        }
+    }
 
     /**
      * The file of a handle, wherever it is now, also without a name. The path is only for messages. Reads and writes have the

@@ -1,5 +1,6 @@
 package io.metroon.client;
 
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,29 @@ public sealed interface LeaseOperation extends Operation {
 
     /** Ends a lease of this user, or as a superuser any: its files are closed and its locks released. */
     record End(long lease) implements LeaseOperation {}
+
+    /** Asks for a lease of this user. Returns {@link Outcome.Done#lease()}. */
+    record Get(long lease) implements LeaseOperation {
+        @Override
+        public boolean changes() {
+            return false;
+        }
+    }
+
+    /**
+     * Begins a lease to which a directory is delegated: requests of others for anything in it wait until the lease has ended. Its holder
+     * must keep asking with {@link Get} whether it is recalled. Returns {@link Outcome.Done#lease()}; refused with {@code EBUSY} if the
+     * directory can't be delegated now.
+     */
+    record Delegate(MetroonPath path, String label) implements LeaseOperation {}
+
+    /**
+     * In a transaction that begins with one, precedes changes that the holder of a delegation has answered. These return no attributes.
+     *
+     * @param inode the number of the next new entry, above those that were used; 0 for none
+     * @param time when they were answered
+     */
+    record Stamp(long lease, long inode, Instant time) implements LeaseOperation {}
 
     /** What a handle may do. */
     enum Access {

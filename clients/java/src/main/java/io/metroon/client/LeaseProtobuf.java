@@ -2,6 +2,8 @@ package io.metroon.client;
 
 import io.metroon.client.wire.AcquireMessage;
 import io.metroon.client.wire.AttributesMessage;
+import io.metroon.client.wire.DelegateMessage;
+import io.metroon.client.wire.DelegationMessage;
 import io.metroon.client.wire.HandleMessage;
 import io.metroon.client.wire.LeaseIdMessage;
 import io.metroon.client.wire.LeaseMessage;
@@ -9,9 +11,11 @@ import io.metroon.client.wire.LockMessage;
 import io.metroon.client.wire.OpenMessage;
 import io.metroon.client.wire.OperationMessage;
 import io.metroon.client.wire.RangeLockMessage;
+import io.metroon.client.wire.StampMessage;
 import io.metroon.client.wire.WriterMessage;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 
 /** Leases, handles and locks as messages of {@code metroon.proto}. */
 final class LeaseProtobuf {
@@ -25,6 +29,17 @@ final class LeaseProtobuf {
             return message.setRenew(LeaseIdMessage.newBuilder().setLease(renew.lease()));
         } else if (operation instanceof LeaseOperation.End end) {
             return message.setEnd(LeaseIdMessage.newBuilder().setLease(end.lease()));
+        } else if (operation instanceof LeaseOperation.Get get) {
+            return message.setLease(LeaseIdMessage.newBuilder().setLease(get.lease()));
+        } else if (operation instanceof LeaseOperation.Delegate delegate) {
+            return message.setDelegate(DelegateMessage.newBuilder()
+                    .setPath(OperationProtobuf.bytes(delegate.path()))
+                    .setLabel(delegate.label()));
+        } else if (operation instanceof LeaseOperation.Stamp stamp) {
+            return message.setStamp(StampMessage.newBuilder()
+                    .setLease(stamp.lease())
+                    .setInode(stamp.inode())
+                    .setTime(OperationProtobuf.nanos(stamp.time())));
         } else if (operation instanceof LeaseOperation.Open open) {
             return message.setOpen(open(open));
         } else if (operation instanceof LeaseOperation.Close close) {
@@ -72,12 +87,16 @@ final class LeaseProtobuf {
     }
 
     static Lease lease(LeaseMessage message) {
+        DelegationMessage held = message.getDelegation();
         return new Lease(
                 message.getId(),
                 message.getUser(),
                 message.getLabel(),
                 message.getHandles(),
-                Duration.ofMillis(message.getRemainingMillis()));
+                Duration.ofMillis(message.getRemainingMillis()),
+                message.hasDelegation()
+                        ? Optional.of(new Lease.Delegation(held.getRecalled(), held.getNextInode(), held.getEndInode()))
+                        : Optional.empty());
     }
 
     static RangeLock lock(RangeLockMessage message) {

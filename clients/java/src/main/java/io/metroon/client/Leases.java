@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The leases of a cluster, for operators; a client changes its own with {@link LeaseOperation}. The methods wait for the result and
@@ -26,7 +27,12 @@ public final class Leases {
                         lease.path("user").asText(),
                         lease.path("label").asText(),
                         lease.path("handles").asInt(),
-                        Duration.ofMillis(lease.path("remainingMillis").asLong())));
+                        Duration.ofMillis(lease.path("remainingMillis").asLong()),
+                        Optional.ofNullable(lease.get("delegation"))
+                                .map(held -> new Lease.Delegation(
+                                        held.path("recalled").asBoolean(),
+                                        held.path("nextInode").asLong(),
+                                        held.path("endInode").asLong()))));
             }
         }
         return leases;

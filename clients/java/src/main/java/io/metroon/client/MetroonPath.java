@@ -141,8 +141,13 @@ public final class MetroonPath implements Comparable<MetroonPath> {
 
     /** The same names, which must lead to this inode. {@link #resolve(Octets)} then gives names in exactly this directory. */
     public MetroonPath ofInode(long inode) {
+        return ofInode(inode, anchor instanceof Anchor.Inode own ? own.delegation() : 0);
+    }
+
+    /** The same with the lease of another {@linkplain Anchor.Inode#delegation delegation} than this path has; 0 for none. */
+    public MetroonPath ofInode(long inode, long delegation) {
         int depth = isRoot() ? 0 : (int) encoded().chars().filter(c -> c == '/').count();
-        return anchored(new Anchor.Inode(depth, inode));
+        return anchored(new Anchor.Inode(depth, inode, delegation));
     }
 
     /** The file of a handle, with these names for messages. */

@@ -38,7 +38,8 @@ final class OperationHttp implements Operation.Handler<HttpCall> {
     /** The anchor of a path as a parameter of a query, after a separator; empty if it has none. */
     static String anchor(char separator, MetroonPath path) {
         if (path.anchor() instanceof Anchor.Inode inode) {
-            return separator + "anchor=inode:" + inode.depth() + ':' + inode.number();
+            return separator + "anchor=inode:" + inode.depth() + ':' + inode.number()
+                    + (inode.delegation() == 0 ? "" : ":" + inode.delegation());
         }
         return path.anchor() instanceof Anchor.Opened opened
                 ? separator + "anchor=handle:" + opened.handle().lease() + ':'

@@ -75,7 +75,10 @@ final class OperationProtobuf implements Operation.Handler<OperationMessage.Buil
 
     private static AnchorMessage.Builder anchor(Anchor anchor) {
         return anchor instanceof Anchor.Inode inode
-                ? AnchorMessage.newBuilder().setDepth(inode.depth()).setInode(inode.number())
+                ? AnchorMessage.newBuilder()
+                        .setDepth(inode.depth())
+                        .setInode(inode.number())
+                        .setDelegation(inode.delegation())
                 : AnchorMessage.newBuilder().setHandle(LeaseProtobuf.handle(((Anchor.Opened) anchor).handle()));
     }
 
@@ -264,7 +267,7 @@ final class OperationProtobuf implements Operation.Handler<OperationMessage.Buil
         };
     }
 
-    private static long nanos(Instant time) {
+    static long nanos(Instant time) {
         return time.equals(Attributes.NOW)
                 ? Long.MIN_VALUE
                 : Duration.ofSeconds(time.getEpochSecond(), time.getNano()).toNanos();

@@ -12,6 +12,7 @@ import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.ServiceException;
 import io.metroon.namespace.batch.SplitBatch;
 import io.metroon.namespace.codec.CommandCodec;
+import io.metroon.namespace.delegation.Recalls;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Limits;
@@ -39,6 +40,10 @@ final class UnreplicatedNamespace implements NamespaceService, AutoCloseable {
         thread.setDaemon(true);
         return thread;
     });
+    private final Recalls recalls = new Recalls(
+            (command, key, left) -> CompletableFuture.supplyAsync(() -> apply(command, key), applyThread),
+            namespace::state,
+            applyThread);
     private final ScheduledFuture<?> housekeeping;
 
     UnreplicatedNamespace() {
@@ -69,22 +74,17 @@ final class UnreplicatedNamespace implements NamespaceService, AutoCloseable {
 
     @Override
     public CompletionStage<RevisionedReply> execute(Command command, @Nullable IdempotencyKey key, Duration timeout) {
-        return SplitBatch.execute(
-                this,
-                (part, partKey, left) -> CompletableFuture.supplyAsync(() -> apply(part, partKey), applyThread),
-                command,
-                key,
-                timeout);
+        return SplitBatch.execute(this, recalls::append, command, key, timeout);
     }
 
     @Override
     public CompletionStage<RevisionedReply> query(Query query, ReadMode mode, Duration timeout) {
-        return read(() -> namespace.query(query), mode);
+        return recalls.read(left -> read(() -> namespace.query(query, mode), mode), timeout);
     }
 
     @Override
     public CompletionStage<RevisionedReply> query(List<Query> queries, ReadMode mode, Duration timeout) {
-        return read(() -> namespace.query(queries), mode);
+        return recalls.read(left -> read(() -> namespace.query(queries, mode), mode), timeout);
     }
 
     private CompletionStage<RevisionedReply> read(Supplier<RevisionedReply> read, ReadMode mode) {

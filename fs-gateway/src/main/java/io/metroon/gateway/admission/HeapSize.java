@@ -274,6 +274,9 @@ public final class HeapSize {
             return names(open.path()) + (open.create() == null ? 0 : of(open.create()));
         } else if (operation instanceof Command.Lease lease && lease.change() instanceof LeaseChange.Recover recover) {
             return names(recover.path());
+        } else if (operation instanceof Command.Lease lease
+                && lease.change() instanceof LeaseChange.Delegate delegate) {
+            return names(delegate.path());
         } else if (operation instanceof Query.GetWriter writer) {
             return names(writer.path());
         } else if (operation instanceof Query.GetRange range) {

@@ -107,10 +107,11 @@ public final class AuditLog {
         }
     }
 
-    /** Leaves out renewals of leases, which a client with open files sends every few seconds. */
+    /** Leaves out renewals of leases, which a client with open files sends every few seconds, and stamps, which change nothing. */
     private static void record(Sent by, Command command, Outcome outcome) {
-        boolean renews = command instanceof Command.Lease lease && lease.change() instanceof LeaseChange.Renew;
-        if (!renews || !outcome.error().isEmpty()) {
+        boolean routine = command instanceof Command.Lease lease
+                && (lease.change() instanceof LeaseChange.Renew || lease.change() instanceof LeaseChange.Stamp);
+        if (!routine || !outcome.error().isEmpty()) {
             write(by, ChangeSummary.of(command), outcome);
         }
     }

@@ -60,7 +60,7 @@ public final class TreeWalk {
         this.exchange = exchange;
         this.found = found;
         this.infinite = infinite;
-        this.freshness = new ReadMode.AtLeast(revision);
+        this.freshness = exchange.readMode().from(revision);
         levels.push(new Level(directory));
     }
 

@@ -6,10 +6,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Parses the anchor of a path: {@code inode:DEPTH:NUMBER} or {@code handle:LEASE:ID}. */
+/** Parses the anchor of a path: {@code inode:DEPTH:NUMBER}, {@code inode:DEPTH:NUMBER:LEASE} or {@code handle:LEASE:ID}. */
 public final class Anchors {
     private static final Pattern ANCHOR =
-            Pattern.compile("inode:(\\d{1,4}):(\\d{1,16})|handle:(\\d{1,16}):(\\d{1,16})");
+            Pattern.compile("inode:(\\d{1,4}):(\\d{1,16})(?::(\\d{1,16}))?|handle:(\\d{1,16}):(\\d{1,16})");
 
     private Anchors() {}
 
@@ -24,7 +24,10 @@ public final class Anchors {
         }
         return path.with(
                 parts.group(1) != null
-                        ? new Anchor.Inode(Integer.parseInt(parts.group(1)), Long.parseLong(parts.group(2)))
-                        : new Anchor.Handle(Long.parseLong(parts.group(3)), Long.parseLong(parts.group(4))));
+                        ? new Anchor.Inode(
+                                Integer.parseInt(parts.group(1)),
+                                Long.parseLong(parts.group(2)),
+                                parts.group(3) == null ? 0 : Long.parseLong(parts.group(3)))
+                        : new Anchor.Handle(Long.parseLong(parts.group(4)), Long.parseLong(parts.group(5))));
     }
 }

@@ -9,6 +9,7 @@ import io.metroon.gateway.wire.LockMessage;
 import io.metroon.gateway.wire.OpenMessage;
 import io.metroon.gateway.wire.OperationMessage;
 import io.metroon.gateway.wire.RangeLockMessage;
+import io.metroon.gateway.wire.StampMessage;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Operation;
@@ -23,6 +24,10 @@ final class LeaseProtobuf {
 
     /** Any of these operations that names no path. */
     static Operation withoutPath(OperationMessage message, int index) {
+        if (message.hasLease()) {
+            return new Query.GetLease(
+                    count("lease", known(message.getLease(), index).getLease()));
+        }
         if (message.hasConflict()) {
             LockMessage asked = known(message.getConflict(), index);
             return new Query.GetConflict(handle(asked.getHandle(), index), lock(asked.getLock(), index));
@@ -39,6 +44,10 @@ final class LeaseProtobuf {
         } else if (message.hasEnd()) {
             return new LeaseChange.End(
                     count("lease", known(message.getEnd(), index).getLease()));
+        } else if (message.hasStamp()) {
+            StampMessage stamp = known(message.getStamp(), index);
+            return new LeaseChange.Stamp(
+                    count("lease", stamp.getLease()), count("inode", stamp.getInode()), stamp.getTime());
         } else if (message.hasClose()) {
             return new LeaseChange.Close(handle(message.getClose(), index));
         }

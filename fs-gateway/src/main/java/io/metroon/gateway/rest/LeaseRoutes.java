@@ -124,6 +124,14 @@ final class LeaseRoutes {
         json.writeStringField("label", lease.label());
         json.writeNumberField("handles", lease.handles());
         json.writeNumberField("remainingMillis", lease.remainingMillis());
+        Lease.Delegation held = lease.delegation();
+        if (held != null) {
+            json.writeObjectFieldStart("delegation");
+            json.writeBooleanField("recalled", held.recalled());
+            json.writeNumberField("nextInode", held.nextInode());
+            json.writeNumberField("endInode", held.endInode());
+            json.writeEndObject();
+        }
         json.writeEndObject();
     }
 
@@ -142,6 +150,19 @@ final class LeaseRoutes {
 
     static Command.Lease acquire(StrictJsonObject members) {
         return new Command.Lease(new LeaseChange.Acquire(Objects.requireNonNullElse(members.text("label"), "")));
+    }
+
+    static Command.Lease delegate(StrictJsonObject members) {
+        return new Command.Lease(new LeaseChange.Delegate(
+                members.path("path", "anchor"), Objects.requireNonNullElse(members.text("label"), "")));
+    }
+
+    static Command.Lease stamp(StrictJsonObject members) {
+        String time = members.text("time");
+        return new Command.Lease(new LeaseChange.Stamp(
+                members.requiredCount("lease"),
+                members.count("inode", 0),
+                time == null ? 0 : Timestamps.parse("time", time)));
     }
 
     static Anchor.Handle handle(StrictJsonObject members) {

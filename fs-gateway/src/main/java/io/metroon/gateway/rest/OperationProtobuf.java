@@ -153,7 +153,11 @@ final class OperationProtobuf {
             case WRITER ->
                 new Query.GetWriter(
                         paths.first(known(message.getWriter(), index).getPath()));
-            case ACQUIRE, RENEW, END, CLOSE, LOCK, CONFLICT -> LeaseProtobuf.withoutPath(message, index);
+            case DELEGATE ->
+                new Command.Lease(new LeaseChange.Delegate(
+                        paths.first(known(message.getDelegate(), index).getPath()),
+                        message.getDelegate().getLabel()));
+            case ACQUIRE, RENEW, END, CLOSE, LOCK, CONFLICT, STAMP, LEASE -> LeaseProtobuf.withoutPath(message, index);
             case OPERATION_NOT_SET ->
                 throw HttpErrors.invalid("operation " + index
                         + " must have one of create, write, patch, delete and the other operations");
@@ -201,12 +205,15 @@ final class OperationProtobuf {
 
     private static Anchor anchor(AnchorMessage message, int index) {
         if (known(message, index).hasInode() == message.hasHandle()
-                || (message.hasHandle() && message.getDepth() != 0)) {
+                || (message.hasHandle() && (message.getDepth() != 0 || message.getDelegation() != 0))) {
             throw HttpErrors.invalid("an anchor must have either an inode and its depth, or a handle");
         }
         return message.hasHandle()
                 ? LeaseProtobuf.handle(message.getHandle(), index)
-                : new Anchor.Inode(message.getDepth(), count("inode", message.getInode()));
+                : new Anchor.Inode(
+                        message.getDepth(),
+                        count("inode", message.getInode()),
+                        count("delegation", message.getDelegation()));
     }
 
     private static Command.Write writeAt(WriteAtMessage message, Paths paths, int index) {

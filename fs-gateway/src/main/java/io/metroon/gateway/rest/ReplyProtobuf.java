@@ -6,6 +6,7 @@ import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.Problem;
 import io.metroon.gateway.http.ProtobufWriter;
 import io.metroon.gateway.http.Response;
+import io.metroon.gateway.wire.DelegationMessage;
 import io.metroon.gateway.wire.LeaseMessage;
 import io.metroon.gateway.wire.PageMessage;
 import io.metroon.gateway.wire.ProblemMessage;
@@ -271,8 +272,15 @@ final class ReplyProtobuf {
     }
 
     private static byte[] message(Lease lease) {
-        return LeaseMessage.newBuilder()
-                .setId(lease.id())
+        LeaseMessage.Builder message = LeaseMessage.newBuilder();
+        Lease.Delegation held = lease.delegation();
+        if (held != null) {
+            message.setDelegation(DelegationMessage.newBuilder()
+                    .setRecalled(held.recalled())
+                    .setNextInode(held.nextInode())
+                    .setEndInode(held.endInode()));
+        }
+        return message.setId(lease.id())
                 .setUser(lease.user())
                 .setLabel(lease.label())
                 .setHandles((int) lease.handles())

@@ -28,7 +28,7 @@ final class IfCheck {
 
     private IfCheck(Exchange call, long revision) {
         this.call = call;
-        freshness = new ReadMode.AtLeast(Math.max(0, revision));
+        freshness = call.readMode().from(Math.max(0, revision));
     }
 
     /** Answers a read with 412 if no list of its If header is true. */

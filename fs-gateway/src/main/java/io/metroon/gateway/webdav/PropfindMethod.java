@@ -223,7 +223,9 @@ final class PropfindMethod {
                 return Future.succeededFuture(Optional.of(met));
             }
             return call.query(
-                            new Query.GetStat(met.path(), true, false), new ReadMode.AtLeast(revision), call.timeout())
+                            new Query.GetStat(met.path(), true, false),
+                            call.readMode().from(revision),
+                            call.timeout())
                     .map(answer -> answer.reply() instanceof Reply.Stated stated
                             ? Optional.of(new TreeWalk.Entry(met.path(), stated.stat()))
                             : Optional.empty());

@@ -126,6 +126,12 @@ public record ChangeSummary(
                         .with("handle", lock.handle().id());
             } else if (change instanceof LeaseChange.Recover recover) {
                 return on("recover", recover.path());
+            } else if (change instanceof LeaseChange.Delegate delegate) {
+                return on("delegate", delegate.path());
+            } else if (change instanceof LeaseChange.Stamp stamp) {
+                return only("stamp").with("lease", stamp.lease());
+            } else if (change instanceof LeaseChange.Recall) {
+                return only("recall");
             } else if (change instanceof LeaseChange.End end) {
                 return only("end-lease").with("lease", end.id());
             }

@@ -57,6 +57,7 @@ public sealed interface Command {
                 || part instanceof Query.GetRange
                 || part instanceof Query.GetConflict
                 || part instanceof Query.GetWriter
+                || part instanceof Query.GetLease
                 || (part instanceof Operation.OnPath one && one.path().anchor() != null);
     }
 

@@ -33,7 +33,7 @@ public enum Feature {
     WALL_CLOCK_SCHEDULES(11),
     /** No restore, snapshot, refusal or new user gives anybody more rights or names. */
     STRICT_RIGHTS(11),
-    /** There are hard links, special files, writes in place, leases and anchors. Directories count their subdirectories. */
+    /** There are hard links, special files, writes in place, leases, delegations and anchors. Directories count their subdirectories. */
     POSIX(11),
     /** Directories, users and groups have sums of their usage, and may have quotas. */
     QUOTAS(11);

@@ -20,7 +20,10 @@ public sealed interface LeaseChange {
     /** Takes a new lease. The reply is {@link Reply.Leases} with it. */
     record Acquire(String label) implements LeaseChange {}
 
-    /** Restarts its life. The reply is {@link Reply.Leases} with it. */
+    /**
+     * Restarts its life, unless its delegation is recalled. A delegation that has used up its inode numbers gets more. The reply is
+     * {@link Reply.Leases} with it.
+     */
     record Renew(long id) implements LeaseChange {}
 
     /** Ends it: closes its handles and releases its locks. For its user, and for operators. */
@@ -52,4 +55,28 @@ public sealed interface LeaseChange {
 
     /** Takes, changes or releases a lock on the file of a handle. ELOCKED if another one conflicts. */
     record Lock(Anchor.Handle handle, RangeLock lock) implements LeaseChange {}
+
+    /**
+     * Takes a new lease, to which a directory and everything below it are delegated until it ends. The reply is {@link Reply.Leases}
+     * with it. EBUSY if the directory can't be delegated now.
+     */
+    record Delegate(FilePath path, String label) implements LeaseChange {}
+
+    /**
+     * In a transaction: the commands up to the next stamp are changes that the holder of a delegation has answered already. They may
+     * create, write whole files, set attributes, delete and rename in its directory. Their replies are {@link Reply.Done}.
+     *
+     * @param inode the number of the next new entry, above those that the holder has used; 0 for none
+     * @param timeNanos when they were answered. The time of the log entry counts instead if the two are more than a minute apart
+     */
+    record Stamp(long lease, long inode, long timeNanos) implements LeaseChange {}
+
+    /**
+     * Asks for the delegations at and below a directory, and grants none there for a moment. Only nodes send it.
+     *
+     * @param depth how far below: 0 for the directory itself, 1 with its entries, or {@link #ALL}
+     */
+    record Recall(long directory, int depth) implements LeaseChange {
+        public static final int ALL = Integer.MAX_VALUE;
+    }
 }

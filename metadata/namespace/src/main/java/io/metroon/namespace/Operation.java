@@ -19,6 +19,7 @@ public sealed interface Operation
                 Query.GetRange,
                 Query.GetConflict,
                 Query.GetWriter,
+                Query.GetLease,
                 Query.GetStat,
                 Query.GetPage,
                 Query.GetContent {

@@ -63,7 +63,7 @@ public sealed interface Query {
      *
      * @param length the part ends earlier if the file does
      */
-    record GetRange(FilePath path, long offset, long length) implements Query, Operation {}
+    record GetRange(FilePath path, long offset, long length) implements Query, Operation, Operation.OnPath {}
 
     /** The first lock that keeps a {@link LeaseChange.Lock} from being granted, as {@link Reply.Conflict}. */
     record GetConflict(Anchor.Handle handle, RangeLock lock) implements Query, Operation {}
@@ -78,13 +78,16 @@ public sealed interface Query {
      */
     record GetLeases(long after) implements Query {}
 
+    /** One lease of the caller, as {@link Reply.Leases}. That is how the holder of a delegation learns of a recall. */
+    record GetLease(long id) implements Query, Operation {}
+
     /**
      * The attributes of an entry if the caller has these rights on it, EACCES otherwise.
      *
      * @param path the entry; symlinks are followed
      * @param rights the sum of 4 to read, 2 to write, and 1 to execute a file or search a directory
      */
-    record CheckAccess(FilePath path, int rights) implements Query {}
+    record CheckAccess(FilePath path, int rights) implements Query, Operation.OnPath {}
 
     /**
      * A page of the locks that cover an entry, and of those below it.
@@ -92,7 +95,7 @@ public sealed interface Query {
      * @param path the entry; symlinks are followed
      * @param after from the previous page; 0 for the first
      */
-    record GetLocks(FilePath path, long after) implements Query {
+    record GetLocks(FilePath path, long after) implements Query, Operation.OnPath {
         /** The first page. */
         public GetLocks(FilePath path) {
             this(path, 0);
@@ -104,7 +107,7 @@ public sealed interface Query {
      *
      * @param path its directory; symlinks are followed
      */
-    record GetSnapshotCost(FilePath path, Name name) implements Query {}
+    record GetSnapshotCost(FilePath path, Name name) implements Query, Operation.OnPath {}
 
     /**
      * A page of the caller's trash, oldest first; for superusers that of all users.
@@ -139,14 +142,14 @@ public sealed interface Query {
      * The usage below a directory that the caller may list, in constant time. {@link Reply.Standings} has the directory first, and then
      * those above it that have a quota, the nearest first. ENODATA in a snapshot and below {@link Feature#QUOTAS}, where there are no sums.
      */
-    record GetDirectoryUsage(FilePath path) implements Query {}
+    record GetDirectoryUsage(FilePath path) implements Query, Operation.OnPath {}
 
     /**
      * The same for the subdirectories of a directory that the caller may list, as a page of {@link Reply.Standings} by name.
      *
      * @param cursor from the previous page; absent for the first
      */
-    record GetSubdirectoryUsage(FilePath path, @Nullable String cursor) implements Query {}
+    record GetSubdirectoryUsage(FilePath path, @Nullable String cursor) implements Query, Operation.OnPath {}
 
     /**
      * A page of the usage of users or of groups by name, as {@link Reply.Standings}: all for operators, else the caller's own.
@@ -164,7 +167,7 @@ public sealed interface Query {
      *
      * @param size that the file would have
      */
-    record CheckQuota(FilePath path, long size) implements Query {}
+    record CheckQuota(FilePath path, long size) implements Query, Operation.OnPath {}
 
     /**
      * A page of the entries at and below a path that match, as {@link Reply.Found}. A directory comes before its entries, and these in
@@ -202,7 +205,7 @@ public sealed interface Query {
      *
      * @param path the directory; symlinks are followed
      */
-    record GetSnapshots(FilePath path) implements Query {}
+    record GetSnapshots(FilePath path) implements Query, Operation.OnPath {}
 
     /**
      * A page of what differs between two states of a directory. It takes time in proportion to the directories that have changed. All

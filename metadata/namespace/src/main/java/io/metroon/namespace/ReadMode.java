@@ -4,6 +4,16 @@ import java.time.Duration;
 
 /** How fresh the reply to a read must be. Fresher reads need more of the cluster. */
 public sealed interface ReadMode {
+    /** Whether the read sees what the holders of delegations have answered, and waits for them. */
+    default boolean recalls() {
+        return !(this instanceof Stale || this instanceof Bounded);
+    }
+
+    /** For a later read of the same request, which has read this revision. */
+    default ReadMode from(long revision) {
+        return new AtLeast(revision, recalls());
+    }
+
     /** Sees every write acknowledged before the read began. Needs a majority and its leader. */
     record Linearizable() implements ReadMode {}
 
@@ -29,7 +39,11 @@ public sealed interface ReadMode {
      *
      * @param revision the lowest revision to answer from
      */
-    record AtLeast(long revision) implements ReadMode {}
+    record AtLeast(long revision, boolean recalls) implements ReadMode {
+        public AtLeast(long revision) {
+            this(revision, false);
+        }
+    }
 
     /** Answers from what this node has applied. Needs no other node. */
     record Stale() implements ReadMode {}

@@ -38,6 +38,7 @@ public sealed interface Reply
                 Reply.Range,
                 Reply.Leases,
                 Reply.Conflict,
+                Reply.Delegated,
                 Reply.Staged,
                 Reply.Accounts,
                 Reply.Snapshots,
@@ -57,6 +58,9 @@ public sealed interface Reply
 
     /** Success without a result: a delete, or housekeeping. */
     record Done() implements Reply {}
+
+    /** The command was not executed, and must be sent again after this recall. It is never stored, and no client gets it. */
+    record Delegated(LeaseChange.Recall recall) implements Reply {}
 
     /**
      * A page of a listing. It may have fewer entries than the limit, even none, without being the last: only the last

@@ -14,12 +14,15 @@ import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.Refusal;
+import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.ServiceException;
 import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.TrashChange;
 import io.metroon.namespace.batch.SplitBatch;
 import io.metroon.namespace.codec.CommandCodec;
+import io.metroon.namespace.delegation.DelegationHandler;
+import io.metroon.namespace.delegation.Recalls;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
@@ -61,6 +64,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicatedNamespace implements NamespaceService, StateMachine<RevisionedReply> {
     private final Namespace namespace;
     private final Executor readers;
+    private final Recalls recalls;
     private final LongConsumer onCommitted;
     private final LongAdder withoutEntries = new LongAdder();
     private final FailedCommands failures = new FailedCommands(System.getProperty(FailedCommands.REFUSE, ""));
@@ -89,6 +93,7 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
         this.namespace = namespace;
         this.readers = readers;
         this.onCommitted = onCommitted;
+        recalls = new Recalls(this::append, namespace::state, readers);
     }
 
     /** Sets the listener; call it before the replica is opened. */
@@ -116,7 +121,7 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
 
     @Override
     public CompletionStage<RevisionedReply> execute(Command command, @Nullable IdempotencyKey key, Duration timeout) {
-        return SplitBatch.execute(this, this::append, command, key, timeout);
+        return SplitBatch.execute(this, recalls::append, command, key, timeout);
     }
 
     private CompletionStage<RevisionedReply> append(Command command, @Nullable IdempotencyKey key, Duration timeout) {
@@ -166,9 +171,16 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
                 || (command instanceof Command.Trash trash && !(trash.change() instanceof TrashChange.Undelete))
                 || command instanceof Command.Reclaim
                 || command instanceof Command.SetQuota
+                || (command instanceof Command.Transaction all && isStampedRemoval(all.commands()))
                 || (command instanceof Command.Batch batch
                         && batch.items().stream().allMatch(item -> isHarmless(item.operation())));
         return shrinks ? SpaceEffect.SHRINKS : SpaceEffect.GROWS;
+    }
+
+    private static boolean isStampedRemoval(List<Command> commands) {
+        return !commands.isEmpty()
+                && DelegationHandler.stamp(commands.get(0)) != null
+                && commands.stream().allMatch(one -> one instanceof Operation operation && isHarmless(operation));
     }
 
     private static boolean revokes(AccountChange change) {
@@ -179,17 +191,21 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
         return operation instanceof Query
                 || operation instanceof Command.Delete
                 || (operation instanceof Command.Lease lease
+                        && !(lease.change() instanceof LeaseChange.Delegate)
                         && !(lease.change() instanceof LeaseChange.Open open && open.create() != null));
     }
 
     @Override
     public CompletionStage<RevisionedReply> query(Query query, ReadMode mode, Duration timeout) {
-        return read(() -> CompletableFuture.supplyAsync(() -> namespace.query(query), readers), mode, timeout);
+        return recalls.read(
+                left -> read(
+                        () -> CompletableFuture.supplyAsync(() -> namespace.query(query, mode), readers), mode, left),
+                timeout);
     }
 
     @Override
     public CompletionStage<RevisionedReply> query(List<Query> queries, ReadMode mode, Duration timeout) {
-        return read(() -> namespace.query(queries, readers), mode, timeout);
+        return recalls.read(left -> read(() -> namespace.query(queries, mode, readers), mode, left), timeout);
     }
 
     private CompletionStage<RevisionedReply> read(
@@ -400,7 +416,11 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
             return new RevisionedReply(slot, new Refusal(ErrorCode.EIO, detail, null), false);
         }
         if (listener != null) {
-            listener.applied(stampMillis, command, !reply.replayed() && !(reply.reply() instanceof Refusal));
+            listener.applied(
+                    stampMillis,
+                    command,
+                    !reply.replayed()
+                            && !(reply.reply() instanceof Refusal || reply.reply() instanceof Reply.Delegated));
         }
         namespace.changes().tell(readers);
         return reply;

@@ -3,6 +3,7 @@ package io.metroon.namespace.account;
 import io.metroon.namespace.AccountChange;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Feature;
+import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.TrashChange;
 import io.metroon.namespace.model.Caller;
@@ -63,6 +64,7 @@ public final class AccountHandler implements AccountChange.Handler<Reply> {
         Caller caller = command instanceof Command.As as ? as.caller() : null;
         boolean housekeeping = command instanceof Command.Reclaim
                 || command instanceof Command.RaiseLevel
+                || (command instanceof Command.Lease lease && lease.change() instanceof LeaseChange.Recall)
                 || (command instanceof Command.Trash of && of.change() instanceof TrashChange.MakeRoom);
         return !any || housekeeping ? new Principal(caller, null) : accounts.admit(caller, true, tree.clockMillis());
     }

@@ -154,7 +154,8 @@ public final class SplitBatch {
                 .toList();
         if (!reads.isEmpty()) {
             NamespaceService reader = caller == null ? service : service.as(caller);
-            return reader.query(reads, new ReadMode.AtLeast(revision), left).thenCompose(this::read);
+            return reader.query(reads, new ReadMode.AtLeast(revision, true), left)
+                    .thenCompose(this::read);
         }
         Command part = guard.around(new Command.Batch(List.copyOf(rest)));
         return log.append(caller == null ? part : new Command.As(caller, part), keyOfPart(), left)

@@ -170,6 +170,8 @@ public final class CommandCodec {
             message.setGetRange(OperationMessages.getRange(range));
         } else if (operation instanceof Query.GetConflict conflict) {
             message.setGetConflict(LeaseMessages.lock(conflict.handle(), conflict.lock()));
+        } else if (operation instanceof Query.GetLease lease) {
+            message.setGetLease(lease.id());
         } else if (operation instanceof Query.GetWriter writer) {
             message.setGetWriter(OperationMessages.path(writer.path()));
         } else if (operation instanceof Query.GetStat getStat) {
@@ -195,6 +197,7 @@ public final class CommandCodec {
             case LEASE -> new Command.Lease(LeaseMessages.change(item.getLease()));
             case GET_RANGE -> OperationMessages.getRange(item.getGetRange());
             case GET_CONFLICT -> LeaseMessages.getConflict(item.getGetConflict());
+            case GET_LEASE -> new Query.GetLease(item.getGetLease());
             case GET_WRITER -> new Query.GetWriter(OperationMessages.path(item.getGetWriter()));
             case GET_STAT -> OperationMessages.getStat(item.getGetStat());
             case GET_PAGE -> OperationMessages.getPage(item.getGetPage());

@@ -4,9 +4,12 @@ import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.RangeLock;
+import io.metroon.namespace.wire.DelegateMessage;
 import io.metroon.namespace.wire.LeaseMessage;
 import io.metroon.namespace.wire.OpenMessage;
 import io.metroon.namespace.wire.RangeLockMessage;
+import io.metroon.namespace.wire.RecallMessage;
+import io.metroon.namespace.wire.StampMessage;
 
 /** Converts the requests about leases to protobuf messages and back. */
 final class LeaseMessages {
@@ -24,6 +27,18 @@ final class LeaseMessages {
             message.setOpen(open(open));
         } else if (change instanceof LeaseChange.Recover recover) {
             message.setRecover(OperationMessages.path(recover.path()));
+        } else if (change instanceof LeaseChange.Delegate delegate) {
+            message.setDelegate(DelegateMessage.newBuilder()
+                    .setPath(OperationMessages.path(delegate.path()))
+                    .setLabel(delegate.label()));
+        } else if (change instanceof LeaseChange.Stamp stamp) {
+            message.setStamp(StampMessage.newBuilder()
+                    .setLease(stamp.lease())
+                    .setInode(stamp.inode())
+                    .setTimeNanos(stamp.timeNanos()));
+        } else if (change instanceof LeaseChange.Recall recall) {
+            message.setRecall(
+                    RecallMessage.newBuilder().setDirectory(recall.directory()).setDepth(recall.depth()));
         } else if (change instanceof LeaseChange.Lock lock) {
             message.setLock(lock(lock.handle(), lock.lock()));
         } else {
@@ -42,6 +57,18 @@ final class LeaseMessages {
             case CLOSE -> new LeaseChange.Close(OperationMessages.handle(message.getClose()));
             case LOCK ->
                 new LeaseChange.Lock(OperationMessages.handle(message.getLock().getHandle()), lock(message.getLock()));
+            case DELEGATE ->
+                new LeaseChange.Delegate(
+                        OperationMessages.path(message.getDelegate().getPath()),
+                        message.getDelegate().getLabel());
+            case STAMP ->
+                new LeaseChange.Stamp(
+                        message.getStamp().getLease(),
+                        message.getStamp().getInode(),
+                        message.getStamp().getTimeNanos());
+            case RECALL ->
+                new LeaseChange.Recall(
+                        message.getRecall().getDirectory(), message.getRecall().getDepth());
             case CHANGE_NOT_SET -> throw new IllegalArgumentException("unknown change of a lease");
         };
     }

@@ -359,8 +359,10 @@ final class OperationMessages {
         PathMessage.Builder message = PathMessage.newBuilder();
         path.names().forEach(name -> message.addNames(UnsafeByteOperations.unsafeWrap(name.bytes())));
         if (path.anchor() instanceof Anchor.Inode inode) {
-            message.setInode(
-                    InodeAnchorMessage.newBuilder().setDepth(inode.depth()).setNumber(inode.number()));
+            message.setInode(InodeAnchorMessage.newBuilder()
+                    .setDepth(inode.depth())
+                    .setNumber(inode.number())
+                    .setDelegation(inode.delegation()));
         } else if (path.anchor() instanceof Anchor.Handle handle) {
             message.setHandle(handle(handle));
         }
@@ -374,7 +376,9 @@ final class OperationMessages {
             return new FilePath(
                     names,
                     new Anchor.Inode(
-                            message.getInode().getDepth(), message.getInode().getNumber()));
+                            message.getInode().getDepth(),
+                            message.getInode().getNumber(),
+                            message.getInode().getDelegation()));
         }
         return new FilePath(names, message.hasHandle() ? handle(message.getHandle()) : null);
     }

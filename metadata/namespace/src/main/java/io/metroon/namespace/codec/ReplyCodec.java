@@ -52,6 +52,7 @@ public final class ReplyCodec {
     private static final int RANGE = 54;
     private static final int LEASE = 55;
     private static final int CONFLICT = 56;
+    private static final int DELEGATION = 57;
 
     /** Added to the code of the type in a stat with a device number or holes. */
     private static final int EXTENDED = 0x80;
@@ -151,12 +152,16 @@ public final class ReplyCodec {
         } else if (reply instanceof Reply.Leases leases) {
             // Only commands and the operations of batches have stored replies, and theirs have one lease.
             Lease lease = leases.leases().get(0);
-            bytes.int8(LEASE)
+            Lease.Delegation held = lease.delegation();
+            bytes.int8(held == null ? LEASE : DELEGATION)
                     .int64(lease.id())
                     .string(lease.user())
                     .string(lease.label())
                     .int64(lease.handles())
                     .int64(lease.remainingMillis());
+            if (held != null) {
+                bytes.bool(held.recalled()).int64(held.nextInode()).int64(held.endInode());
+            }
         } else if (reply instanceof Reply.Conflict conflict) {
             bytes.int8(CONFLICT).bool(conflict.lock() != null);
             if (conflict.lock() != null) {
@@ -191,9 +196,16 @@ public final class ReplyCodec {
             }
             case STAGED -> new Reply.Staged(new UploadId(in.int64(), in.int64()));
             case RANGE -> new Reply.Range(readStat(in), readExtent(in));
-            case LEASE ->
+            case LEASE, DELEGATION ->
                 new Reply.Leases(
-                        List.of(new Lease(in.int64(), in.string(), in.string(), in.int64(), in.int64())), false);
+                        List.of(new Lease(
+                                in.int64(),
+                                in.string(),
+                                in.string(),
+                                in.int64(),
+                                in.int64(),
+                                kind == LEASE ? null : new Lease.Delegation(in.bool(), in.int64(), in.int64()))),
+                        false);
             case CONFLICT -> new Reply.Conflict(in.bool() ? RangeLock.read(in) : null);
             case SNAPSHOTS -> readSnapshots(in);
             case RESTORING -> readSnapshots(in).pending();

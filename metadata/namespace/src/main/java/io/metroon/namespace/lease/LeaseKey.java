@@ -5,13 +5,18 @@ import io.metroon.namespace.store.Table;
 
 /** The rows of leases. The first byte of a key tells its kind. */
 public interface LeaseKey {
+    char BELOW = 'B';
     char COUNT = 'C';
+    char DELEGATION = 'D';
     char ENDED = 'E';
     char HANDLE = 'H';
     char LEASE = 'L';
+    char DELEGATIONS = 'N';
     char OPENED = 'O';
     char OPENED_BY = 'P';
+    char PAUSES = 'Q';
     char LOCKS = 'R';
+    char DELEGATED = 'T';
     char WRITER = 'W';
     char EXPIRY = 'X';
 
@@ -87,6 +92,46 @@ public interface LeaseKey {
         @Override
         public Encoded encode() {
             return Table.LEASE.tagged(LOCKS, inode);
+        }
+    }
+
+    /** The {@code DelegationRow} of a lease. */
+    record Delegation(long lease) implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.LEASE.tagged(DELEGATION, lease);
+        }
+    }
+
+    /** How many delegations there are. */
+    record DelegationCount() implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.LEASE.tagged(DELEGATIONS);
+        }
+    }
+
+    /** A delegated directory → its lease. */
+    record Delegated(long directory) implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.LEASE.tagged(DELEGATED, directory);
+        }
+    }
+
+    /** Marks a delegation so many names below a directory, from 0 on. */
+    record Below(long directory, long depth, long lease) implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.LEASE.tagged(BELOW, directory, depth, lease);
+        }
+    }
+
+    /** The recent recalls, where nothing is delegated for a moment. */
+    record Pauses() implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.LEASE.tagged(PAUSES);
         }
     }
 }

@@ -7,6 +7,8 @@ import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.batch.SplitBatch;
 import io.metroon.namespace.codec.ReplyCodec;
+import io.metroon.namespace.delegation.DelegatedException;
+import io.metroon.namespace.delegation.DelegationHandler;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.RefusedException;
@@ -25,8 +27,9 @@ import java.util.List;
  * Idempotency keys of queries are ignored.
  *
  * <p>Once the entry has used up {@link Budget#STEP}, the results end with one EAGAIN, and {@link SplitBatch} takes care of the rest.
+ * So they do at an operation that must wait for a delegation. If that is the first, the whole batch waits.
  */
-record BatchHandler(Tree tree, CommandHandler commands) {
+record BatchHandler(Tree tree, CommandHandler commands, DelegationHandler delegations) {
     private static final Refusal NOT_YET = new Refusal(ErrorCode.EAGAIN, ErrorCode.EAGAIN.sentence(null), null);
 
     Reply handle(Command.Batch batch) {
@@ -34,7 +37,15 @@ record BatchHandler(Tree tree, CommandHandler commands) {
         List<Reply.Result> results = new ArrayList<>(batch.items().size());
         long replyBytes = 0;
         for (Command.Keyed item : batch.items()) {
-            Reply.Result result = decide(item, replyBytes);
+            Reply.Result result;
+            try {
+                result = decide(item, replyBytes);
+            } catch (DelegatedException stopped) {
+                if (results.isEmpty()) {
+                    throw stopped;
+                }
+                result = new Reply.Result(NOT_YET, false);
+            }
             replyBytes += ReplyCodec.bytes(result.reply(), tree.level());
             results.add(result);
             if (SplitBatch.isPostponed(result)) {
@@ -56,6 +67,7 @@ record BatchHandler(Tree tree, CommandHandler commands) {
             RevisionedReply answer = commands.decide(command, item.key());
             return new Reply.Result(answer.reply(), answer.replayed());
         }
+        delegations.check((Query) item.operation());
         try {
             return new Reply.Result(
                     rows.within(

@@ -12,6 +12,8 @@ import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.account.AccountHandler;
 import io.metroon.namespace.batch.SplitBatch;
 import io.metroon.namespace.codec.ReplyCodec;
+import io.metroon.namespace.delegation.DelegatedException;
+import io.metroon.namespace.delegation.DelegationHandler;
 import io.metroon.namespace.idempotency.IdempotencyTable;
 import io.metroon.namespace.lock.LockHandler;
 import io.metroon.namespace.lock.LockRules;
@@ -41,6 +43,7 @@ import io.metroon.namespace.tree.TreeView;
 import io.metroon.namespace.usage.QuotaHandler;
 import io.metroon.namespace.usage.SumKeeper;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -61,8 +64,11 @@ final class CommandHandler implements Command.Handler<Reply> {
     private final CopyOnWrite copyOnWrite;
     private final LeaseHandler leases;
     private final SumKeeper sums;
+    private final DelegationHandler delegations;
 
-    CommandHandler(Tree tree, CopyOnWrite copyOnWrite, SumKeeper sums, IdempotencyTable keys) {
+    CommandHandler(
+            Tree tree, CopyOnWrite copyOnWrite, SumKeeper sums, IdempotencyTable keys, DelegationHandler delegations) {
+        this.delegations = delegations;
         this.sums = sums;
         this.tree = tree;
         this.copyOnWrite = copyOnWrite;
@@ -75,7 +81,7 @@ final class CommandHandler implements Command.Handler<Reply> {
         restores = new RestoreHandler(tree, snapshots, copyOnWrite, lockRules, new QuotaHandler(tree, sums));
         trash = new TrashHandler(tree, lockRules, sums);
         lock = new LockHandler(tree, locks, new CreateHandler(tree, lockRules)::makeFile);
-        leases = new LeaseHandler(tree, lockRules);
+        leases = new LeaseHandler(tree, lockRules, delegations);
         reclaim = new ReclaimHandler(
                 tree,
                 keys,
@@ -95,6 +101,8 @@ final class CommandHandler implements Command.Handler<Reply> {
             return decide(command instanceof Command.As as ? as.command() : command, key);
         } catch (RefusedException notAdmitted) {
             return new RevisionedReply(rows.revision(), Refusal.of(notAdmitted), false);
+        } catch (DelegatedException stopped) {
+            return new RevisionedReply(rows.revision(), new Reply.Delegated(stopped.recall()), false);
         } finally {
             tree.serve(Principal.SYSTEM);
         }
@@ -130,9 +138,9 @@ final class CommandHandler implements Command.Handler<Reply> {
         tree.savepoint();
         try {
             return endsByItself(command)
-                    ? rows.counted(true, () -> command.dispatch(this))
+                    ? rows.counted(true, () -> delegations.execute(command, this))
                     : rows.within(Budget.COMMAND, () -> {
-                        Reply reply = command.dispatch(this);
+                        Reply reply = delegations.execute(command, this);
                         sums.requireWithinQuotas();
                         return reply;
                     });
@@ -142,6 +150,10 @@ final class CommandHandler implements Command.Handler<Reply> {
         } catch (OverBudgetException e) {
             tree.rollback();
             return overBudget();
+        } catch (DelegatedException e) {
+            // It passes the table of keys, which must not store it.
+            tree.rollback();
+            throw e;
         }
     }
 
@@ -178,7 +190,7 @@ final class CommandHandler implements Command.Handler<Reply> {
 
     @Override
     public Reply handle(Command.Batch command) {
-        return new BatchHandler(tree, this).handle(command);
+        return new BatchHandler(tree, this, delegations).handle(command);
     }
 
     @Override
@@ -233,7 +245,7 @@ final class CommandHandler implements Command.Handler<Reply> {
             return command;
         });
         try {
-            return command.command().dispatch(this);
+            return delegations.execute(command.command(), this);
         } finally {
             lockRules.release();
         }
@@ -243,10 +255,15 @@ final class CommandHandler implements Command.Handler<Reply> {
     @Override
     public Reply handle(Command.Transaction transaction) {
         requireTransaction(transaction, tree.limits());
+        if (DelegationHandler.stamp(transaction.commands().get(0)) != null) {
+            delegations.executeStamped(transaction.commands(), this);
+            return new Reply.Results(
+                    Collections.nCopies(transaction.commands().size(), new Reply.Result(new Reply.Done(), false)));
+        }
         List<Reply.Result> results = new ArrayList<>(transaction.commands().size());
         long replyBytes = 0;
         for (Command command : transaction.commands()) {
-            Reply reply = command.dispatch(this);
+            Reply reply = delegations.execute(command, this);
             replyBytes += ReplyCodec.bytes(reply, tree.level());
             requireReplyFits(replyBytes);
             results.add(new Reply.Result(reply, false));

@@ -78,6 +78,9 @@ final class LeaseCheck implements SnapshotReader.RowCheck {
                 unmatched -= writing(row.keyNumber(1), writer.lease(), writer.id());
             }
             case LeaseKey.EXPIRY -> unmatched -= tree.hash(Table.LEASE, row);
+            case LeaseKey.BELOW, LeaseKey.DELEGATION, LeaseKey.DELEGATIONS, LeaseKey.DELEGATED, LeaseKey.PAUSES -> {
+                // DelegationCheck reads these.
+            }
             default -> throw new IllegalArgumentException("unknown kind of lease row");
         }
     }

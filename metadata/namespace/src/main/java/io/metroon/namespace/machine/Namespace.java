@@ -4,11 +4,13 @@ import io.metroon.namespace.Command;
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.Query;
+import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.account.Accounts;
 import io.metroon.namespace.bytes.UnknownFormatException;
 import io.metroon.namespace.codec.CommandCodec;
+import io.metroon.namespace.delegation.DelegationHandler;
 import io.metroon.namespace.dump.DamagedSnapshotException;
 import io.metroon.namespace.dump.SnapshotReader;
 import io.metroon.namespace.dump.SnapshotWriter;
@@ -87,6 +89,7 @@ public final class Namespace implements AutoCloseable {
     private final Tree tree;
     private final CopyOnWrite copyOnWrite;
     private final SumKeeper sums;
+    private final DelegationHandler delegations;
     private final IdempotencyTable keys;
     private final CommandHandler commands;
     private final LogClock clock;
@@ -112,7 +115,8 @@ public final class Namespace implements AutoCloseable {
         copyOnWrite = new CopyOnWrite(tree);
         keys = new IdempotencyTable(rows, limits, tree::clockMillis);
         sums = new SumKeeper(tree);
-        commands = new CommandHandler(tree, copyOnWrite, sums, keys);
+        delegations = new DelegationHandler(tree);
+        commands = new CommandHandler(tree, copyOnWrite, sums, keys, delegations);
         clock = new LogClock(nanoTime);
         changes = new ChangeFeed(tree);
         tree.observe(
@@ -121,6 +125,7 @@ public final class Namespace implements AutoCloseable {
                 new PathBoundsKeeper(tree),
                 new UsageCounter(rows),
                 sums,
+                delegations,
                 changes.observer());
         reads = new Queries(limits, changes, this::clockMillis, nanoTime);
         state = store.publish(store.reopened().map(this::resume).orElseGet(this::format));
@@ -240,10 +245,24 @@ public final class Namespace implements AutoCloseable {
         return query(query, state);
     }
 
+    /**
+     * The same for a read at a level.
+     *
+     * @throws DelegatedException if it must wait for delegations
+     */
+    public RevisionedReply query(Query query, ReadMode mode) {
+        return query(query, mode.recalls(), state);
+    }
+
     /** Answers several queries from the current state, on the caller's thread. */
     public RevisionedReply query(List<Query> queries) {
+        return query(queries, new ReadMode.Stale());
+    }
+
+    /** The same for a read at a level. */
+    public RevisionedReply query(List<Query> queries, ReadMode mode) {
         Deque<Runnable> turns = new ArrayDeque<>();
-        CompletableFuture<RevisionedReply> done = query(queries, turns::add);
+        CompletableFuture<RevisionedReply> done = query(queries, mode, turns::add);
         while (!turns.isEmpty()) {
             turns.remove().run();
         }
@@ -255,21 +274,32 @@ public final class Namespace implements AutoCloseable {
      *
      * @throws RejectedExecutionException if the executor rejects the first turn
      */
-    public CompletableFuture<RevisionedReply> query(List<Query> queries, Executor executor) {
+    public CompletableFuture<RevisionedReply> query(List<Query> queries, ReadMode mode, Executor executor) {
         NamespaceState now = state;
-        QueryBatch batch = new QueryBatch(queries, query -> query(query, now).reply(), now.revision(), executor);
+        QueryBatch batch = new QueryBatch(
+                queries, query -> query(query, mode.recalls(), now).reply(), now.revision(), executor);
         executor.execute(batch);
         return batch.done();
     }
 
     /** Answers a query from a state. With a cursor, that of the listing counts instead. */
     public RevisionedReply query(Query query, NamespaceState at) {
-        return query instanceof Query.As as ? query(as.query(), as.caller(), at) : query(query, null, at);
+        return query(query, false, at);
     }
 
-    private RevisionedReply query(Query query, @Nullable Caller caller, NamespaceState at) {
+    private RevisionedReply query(Query query, boolean recalls, NamespaceState at) {
+        return query instanceof Query.As as
+                ? query(as.query(), as.caller(), recalls, at)
+                : query(query, null, recalls, at);
+    }
+
+    private RevisionedReply query(Query query, @Nullable Caller caller, boolean recalls, NamespaceState at) {
         try {
-            return reads.answer(query, admit(query, caller, at), at);
+            Principal principal = admit(query, caller, at);
+            if (recalls && delegations.mayExistAt(at.revision())) {
+                reads.checkDelegations(query, principal, at);
+            }
+            return reads.answer(query, principal, at);
         } catch (RefusedException e) {
             return new RevisionedReply(at.revision(), Refusal.of(e), false);
         }

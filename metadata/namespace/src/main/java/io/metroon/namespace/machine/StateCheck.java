@@ -1,6 +1,7 @@
 package io.metroon.namespace.machine;
 
 import io.metroon.namespace.account.AccountCheck;
+import io.metroon.namespace.delegation.DelegationCheck;
 import io.metroon.namespace.dump.SnapshotReader;
 import io.metroon.namespace.idempotency.IdempotencyCheck;
 import io.metroon.namespace.lock.LockCheck;
@@ -29,6 +30,7 @@ final class StateCheck implements SnapshotReader.RowCheck {
             new IdempotencyCheck(tree),
             new LockCheck(tree),
             new LeaseCheck(tree),
+            new DelegationCheck(tree),
             new UsageCheck(tree));
 
     @Override

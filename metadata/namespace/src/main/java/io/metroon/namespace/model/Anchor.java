@@ -7,8 +7,13 @@ public sealed interface Anchor {
      *
      * @param depth how many names the beginning has
      * @param number as in {@link Stat#inode}
+     * @param delegation the lease of a delegation of the caller, which the path enters without recalling it; 0 for none
      */
-    record Inode(int depth, long number) implements Anchor {}
+    record Inode(int depth, long number, long delegation) implements Anchor {
+        public Inode(int depth, long number) {
+            this(depth, number, 0);
+        }
+    }
 
     /**
      * An open file, wherever it is now: also in the trash, or without a name. The names of the path only appear in the reply. For

@@ -1,5 +1,7 @@
 package io.metroon.namespace.model;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * What a running client holds its open files and advisory locks by.
  *
@@ -8,8 +10,15 @@ package io.metroon.namespace.model;
  * @param label how the client describes itself to operators
  * @param handles how many files it has open
  * @param remainingMillis until it must be renewed, by the log clock; 0 if it is overdue
+ * @param delegation absent unless the lease is that of a delegation
  */
-public record Lease(long id, String user, String label, long handles, long remainingMillis) {
+public record Lease(
+        long id,
+        String user,
+        String label,
+        long handles,
+        long remainingMillis,
+        @Nullable Delegation delegation) {
     /** How long it lasts after a renewal. */
     public static final long LIFE_MILLIS = 20_000;
 
@@ -17,4 +26,22 @@ public record Lease(long id, String user, String label, long handles, long remai
     public static final long GRACE_MILLIS = 10_000;
 
     public static final int LABEL_BYTES_MAX = 255;
+
+    /**
+     * What the holder of a delegation must know.
+     *
+     * @param recalled whether it is to send its changes and end the lease
+     * @param nextInode the first of the numbers that it may give to new entries
+     * @param endInode the end of these, exclusive
+     */
+    public record Delegation(boolean recalled, long nextInode, long endInode) {}
+
+    /** A lease without a delegation. */
+    public Lease(long id, String user, String label, long handles, long remainingMillis) {
+        this(id, user, label, handles, remainingMillis, null);
+    }
+
+    public Lease with(@Nullable Delegation held) {
+        return new Lease(id, user, label, handles, remainingMillis, held);
+    }
 }

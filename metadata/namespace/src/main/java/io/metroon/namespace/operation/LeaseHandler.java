@@ -2,7 +2,8 @@ package io.metroon.namespace.operation;
 
 import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Reply;
-import io.metroon.namespace.dump.RevisionJump;
+import io.metroon.namespace.delegation.DelegationHandler;
+import io.metroon.namespace.delegation.Delegations;
 import io.metroon.namespace.lease.FileLocks;
 import io.metroon.namespace.lease.LeaseKey;
 import io.metroon.namespace.lease.LeaseRow;
@@ -41,8 +42,10 @@ public final class LeaseHandler {
     private final Tree tree;
     private final LockRules locks;
     private final Leases leases;
+    private final DelegationHandler delegations;
 
-    public LeaseHandler(Tree tree, LockRules locks) {
+    public LeaseHandler(Tree tree, LockRules locks, DelegationHandler delegations) {
+        this.delegations = delegations;
         rows = tree.rows();
         this.tree = tree;
         this.locks = locks;
@@ -51,9 +54,18 @@ public final class LeaseHandler {
 
     public Reply handle(LeaseChange change) {
         if (change instanceof LeaseChange.Acquire acquire) {
-            return acquire(acquire.label());
+            return reply(acquire(acquire.label()));
+        } else if (change instanceof LeaseChange.Delegate delegate) {
+            LeaseRow lease = acquire(delegate.label());
+            delegations.grant(lease.id(), delegate.path(), locks);
+            return reply(lease);
+        } else if (change instanceof LeaseChange.Recall recall) {
+            delegations.recall(recall);
+        } else if (change instanceof LeaseChange.Stamp) {
+            throw Checks.invalid("stamps belong in a transaction that begins with one");
         } else if (change instanceof LeaseChange.Renew renew) {
-            return reply(extend(own(renew.id()), Lease.LIFE_MILLIS, false));
+            LeaseRow lease = own(renew.id());
+            return reply(delegations.renew(lease.id()) ? extend(lease, Lease.LIFE_MILLIS, false) : lease);
         } else if (change instanceof LeaseChange.Open open) {
             return open(open);
         } else if (change instanceof LeaseChange.Recover recover) {
@@ -77,7 +89,7 @@ public final class LeaseHandler {
         return leases.require(id, tree.permissions().user(), tree.permissions().scope());
     }
 
-    private Reply acquire(String label) {
+    private LeaseRow acquire(String label) {
         if (label.getBytes(StandardCharsets.UTF_8).length > Lease.LABEL_BYTES_MAX
                 || label.chars().anyMatch(Character::isISOControl)) {
             throw Checks.invalid(
@@ -86,19 +98,19 @@ public final class LeaseHandler {
         if (rows.number(new LeaseKey.Count()) >= LEASES_MAX) {
             throw new RefusedException(ErrorCode.ENOSPC, "all " + LEASES_MAX + " leases are in use");
         }
-        long id = RevisionJump.nextNumber(rows.counters(), rows.revision());
-        rows.count(rows.counters().withNextInode(id + 1));
+        long id = tree.reserve(1);
         Permissions caller = tree.permissions();
         LeaseRow lease = new LeaseRow(
                 id, caller.user(), caller.scope(), label, tree.clockMillis() + Lease.LIFE_MILLIS, false, 0);
         save(lease);
         rows.mark(lease.expiryKey());
         rows.add(new LeaseKey.Count(), 1);
-        return reply(lease);
+        return lease;
     }
 
     private Reply reply(LeaseRow lease) {
-        return new Reply.Leases(List.of(lease.at(tree.clockMillis())), false);
+        return new Reply.Leases(
+                List.of(new Delegations(rows).shownToHolder(lease.at(tree.clockMillis()), tree)), false);
     }
 
     private LeaseRow extend(LeaseRow lease, long millis, boolean overdue) {
@@ -210,6 +222,7 @@ public final class LeaseHandler {
     }
 
     private void end(LeaseRow lease) {
+        delegations.end(lease.id());
         rows.remove(new LeaseKey.Held(lease.id()));
         rows.remove(lease.expiryKey());
         rows.add(new LeaseKey.Count(), -1);

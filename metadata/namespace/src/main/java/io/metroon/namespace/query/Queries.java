@@ -4,14 +4,18 @@ import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.account.Accounts;
+import io.metroon.namespace.delegation.Barrier;
+import io.metroon.namespace.delegation.Delegations;
 import io.metroon.namespace.extent.ExtentReader;
 import io.metroon.namespace.lease.Leases;
+import io.metroon.namespace.model.Lease;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.snapshot.VisibleTree;
 import io.metroon.namespace.store.NamespaceState;
 import io.metroon.namespace.tree.Permissions;
 import io.metroon.namespace.tree.Principal;
 import io.metroon.namespace.watch.ChangeFeed;
+import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
@@ -68,12 +72,15 @@ public final class Queries {
         if (query instanceof Query.GetLeases page) {
             Permissions caller = newest.permissions();
             boolean all = caller.isOperator();
-            Reply leases = new Leases(at.view())
+            Reply.Leases leases = new Leases(at.view())
                     .page(
                             page.after(),
                             lease -> all || (lease.user().equals(caller.user()) && lease.scope() == caller.scope()),
                             clockMillis.applyAsLong(at));
-            return new RevisionedReply(at.revision(), leases, false);
+            List<Lease> shown = leases.leases().stream()
+                    .map(new Delegations(at.view())::shown)
+                    .toList();
+            return new RevisionedReply(at.revision(), new Reply.Leases(shown, leases.more()), false);
         }
         if (query instanceof Query.GetChanges wanted) {
             return new RevisionedReply(at.revision(), changes.answer(wanted, newest, at.revision()), false);
@@ -83,6 +90,11 @@ public final class Queries {
             pinned.pin(at);
         }
         return new RevisionedReply(at.revision(), reply, false);
+    }
+
+    /** Stops a query that must wait for delegations, as {@link Barrier#check} does. */
+    public void checkDelegations(Query query, Principal principal, NamespaceState at) {
+        Barrier.check(query, RevisionReads.tree(at, limits, principal));
     }
 
     /** How many earlier states are pinned. */

@@ -4,6 +4,7 @@ import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.batch.SplitBatch;
+import io.metroon.namespace.delegation.Delegations;
 import io.metroon.namespace.extent.ExtentReader;
 import io.metroon.namespace.lease.FileLocks;
 import io.metroon.namespace.lease.LeaseRow;
@@ -56,6 +57,14 @@ public record QueryHandler(VisibleTree tree, long revision, long clockMillis) {
             long inode = tree.permissions().requireHandle(wanted.handle()).inode();
             return new Reply.Conflict(FileLocks.of(tree.view(), inode)
                     .conflict(new FileLocks.Held(wanted.handle().lease(), wanted.lock())));
+        } else if (query instanceof Query.GetLease asked) {
+            LeaseRow lease = new Leases(tree.view())
+                    .require(
+                            asked.id(),
+                            tree.permissions().user(),
+                            tree.permissions().scope());
+            return new Reply.Leases(
+                    List.of(new Delegations(tree.view()).shownToHolder(lease.at(clockMillis), tree)), false);
         } else if (query instanceof Query.GetWriter writer) {
             return handle(writer);
         } else if (query instanceof Query.GetPage page) {

@@ -129,6 +129,7 @@ final class RevisionReads {
         return UsageQueries.answers(query)
                 || query instanceof Query.GetTrash
                 || query instanceof Query.GetLeases
+                || query instanceof Query.GetLease
                 || query instanceof Query.GetSnapshots
                 || query instanceof Query.GetSnapshotCost
                 || query instanceof Query.GetDifferences;

@@ -44,7 +44,7 @@ public record Snapshots(View view) {
     }
 
     /** Whether a directory has any. */
-    boolean existIn(long directory) {
+    public boolean existIn(long directory) {
         return view.contains(new SnapshotKey.Changed(directory));
     }
 

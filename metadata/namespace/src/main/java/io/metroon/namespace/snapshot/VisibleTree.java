@@ -5,6 +5,7 @@ import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.store.View;
 import io.metroon.namespace.tree.Checks;
 import io.metroon.namespace.tree.Overlay;
+import io.metroon.namespace.tree.PathGuard;
 import io.metroon.namespace.tree.PathWalk;
 import io.metroon.namespace.tree.Principal;
 import io.metroon.namespace.tree.Tree;
@@ -40,6 +41,11 @@ public final class VisibleTree extends TreeView {
     /** As {@link PathWalk#find}. */
     public PathWalk.Found find(FilePath path, boolean follow) {
         return PathWalk.find(this, path, follow, limits.linksFollowedMax());
+    }
+
+    /** The same under a guard. */
+    public PathWalk.Found find(FilePath path, boolean follow, PathGuard guard) {
+        return PathWalk.find(this, path, follow, limits.linksFollowedMax(), guard);
     }
 
     /** As {@link PathWalk#findFile}. */

@@ -38,6 +38,7 @@ public final class PathWalk {
     private final int linksMax;
     private final BeforeLookup beforeLookup;
     private final UnaryOperator<LookupResult> missing;
+    private PathGuard guard = PathGuard.NONE;
     private int linksFollowed;
     private int linkNesting;
     private int depth;
@@ -98,6 +99,12 @@ public final class PathWalk {
         return new PathWalk(tree, path, linksMax, (directory, name) -> {}, UnaryOperator.identity()).walk(follow);
     }
 
+    /** The same under a guard. */
+    public static Found find(TreeView tree, FilePath path, boolean follow, int linksMax, PathGuard guard) {
+        return new PathWalk(tree, path, linksMax, (directory, name) -> {}, UnaryOperator.identity())
+                .walk(follow, guard);
+    }
+
     /** The same, or the file of a handle. */
     public static Found findFile(TreeView tree, FilePath path, boolean follow, int linksMax) {
         if (!(path.anchor() instanceof Anchor.Handle handle)) {
@@ -124,6 +131,15 @@ public final class PathWalk {
         TreeView stored = new TreeView(tree.view());
         stored.serve(tree.principal());
         return new Found(stored, place);
+    }
+
+    Found walk(boolean follow, PathGuard told) {
+        guard = told;
+        Found found = walk(follow);
+        if (!found.isInSnapshot()) {
+            guard.ended(found.place());
+        }
+        return found;
     }
 
     /** Outside the caller's scope nothing tells whether a name exists. */
@@ -190,6 +206,9 @@ public final class PathWalk {
             return Arrays.equals(name, SNAPSHOTS) ? enterSnapshots(place) : place;
         }
         enter(tree.below(name));
+        if (place.dentry().isDirectory() && tree == tree.today()) {
+            guard.reached(path, place.dentry().inode());
+        }
         return follow && place.isSymlink() ? followLink(place) : place;
     }
 

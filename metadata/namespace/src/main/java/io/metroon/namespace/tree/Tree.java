@@ -37,6 +37,8 @@ public final class Tree extends TreeView {
     private final Supplier<Overlay> overlay;
     private List<TreeObserver> observers = List.of();
     private Cause cause = Cause.REQUEST;
+    private PathGuard guard = PathGuard.NONE;
+    private long reservedNumber;
     private long nowNanos;
     private long clockMillis;
 
@@ -195,13 +197,25 @@ public final class Tree extends TreeView {
     /** The same in another view of this tree; {@code missing} may create missing parents. */
     public PathWalk.Found open(TreeView shown, FilePath path, boolean follow, UnaryOperator<LookupResult> missing) {
         PathWalk.BeforeLookup copyUp = (directory, name) -> overlay().copyUp(this, directory, name);
-        return new PathWalk(shown, path, limits.linksFollowedMax(), copyUp, missing).walk(follow);
+        return new PathWalk(shown, path, limits.linksFollowedMax(), copyUp, missing).walk(follow, guard);
+    }
+
+    /** Sets so many inode numbers aside, and returns the first. */
+    public long reserve(int count) {
+        long first = RevisionJump.nextNumber(rows.counters(), rows.revision());
+        rows.count(rows.counters().withNextInode(first + count));
+        return first;
     }
 
     /** A draft of a new inode, for {@link #link}. */
     public Inode.Draft create(EntryType type) {
-        long number = RevisionJump.nextNumber(rows.counters(), rows.revision());
-        rows.count(rows.counters().withNextInode(number + 1));
+        long number;
+        if (reservedNumber != 0 && cause == Cause.REQUEST) {
+            number = reservedNumber;
+            reservedNumber = 0;
+        } else {
+            number = reserve(1);
+        }
         Inode.Draft draft = Inode.create(number, type, rows.revision(), nowNanos);
         draft.nlink = type == EntryType.DIRECTORY && has(Feature.POSIX) ? 2 : 1;
         return draft;
@@ -496,6 +510,30 @@ public final class Tree extends TreeView {
             return changes.get();
         } finally {
             cause = outer;
+        }
+    }
+
+    /** Makes changes whose paths are opened under a guard. */
+    public <T> T guarded(PathGuard inner, Supplier<T> changes) {
+        PathGuard outer = guard;
+        guard = inner;
+        try {
+            return changes.get();
+        } finally {
+            guard = outer;
+        }
+    }
+
+    /** Makes changes at another time than that of the log entry. The first new entry gets a reserved number, unless that is 0. */
+    public void stamped(long number, long nanos, Runnable changes) {
+        long entryNanos = nowNanos;
+        nowNanos = nanos;
+        reservedNumber = number;
+        try {
+            changes.run();
+        } finally {
+            nowNanos = entryNanos;
+            reservedNumber = 0;
         }
     }
 

@@ -244,4 +244,32 @@ public record Standings(TreeView tree) {
                 ? Checks.refused(ErrorCode.EDQUOT, path, "the quota of this directory " + excess)
                 : new RefusedException(ErrorCode.EDQUOT, "the quota of a directory " + excess);
     }
+
+    /** Whether a directory has a quota of its own. */
+    public boolean isLimited(long directory) {
+        return sum(new UsageKey.OfDirectory(directory)).isLimited();
+    }
+
+    /** Whether the caller could add so much below these directories, the nearest first, under any owner and group that it can name. */
+    public boolean hasRoom(List<Long> directories, Usage growth) {
+        if (!tree.view().contains(new UsageKey.Quotas())) {
+            return true;
+        }
+        List<RowKey> keys = new ArrayList<>();
+        directories.forEach(directory -> keys.add(new UsageKey.OfDirectory(directory)));
+        Caller caller = tree.permissions().caller();
+        if (caller == null || tree.permissions().isSuperuser()) {
+            for (boolean group : List.of(false, true)) {
+                tree.view()
+                        .scan(new UsageKey.Limited(new UsageKey.OfOwner(group, "")), 2)
+                        .forEachRemaining(row -> keys.add(UsageKey.ofSum(row.key(), 1)));
+            }
+        } else {
+            keys.add(new UsageKey.OfOwner(false, caller.user()));
+            keys.add(new UsageKey.OfOwner(
+                    true, tree.directory(directories.get(0)).group()));
+            caller.groups().forEach(group -> keys.add(new UsageKey.OfOwner(true, group)));
+        }
+        return keys.stream().allMatch(key -> sum(key).plus(growth).excess(growth, tree.overlay()) == null);
+    }
 }

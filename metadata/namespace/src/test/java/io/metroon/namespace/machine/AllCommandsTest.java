@@ -42,10 +42,13 @@ import io.metroon.namespace.store.MemoryRunFiles;
 import io.metroon.namespace.store.NamespaceStore;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -112,6 +115,134 @@ class AllCommandsTest {
         }
         tester.reclaim();
         replica.load(tester.snapshot());
+    }
+
+    static LongStream delegationSeeds() {
+        return seeds().limit(Integer.getInteger("namespace.seeds", 2));
+    }
+
+    /**
+     * Whatever others do, they change nothing in a delegated tree, and don't make the cluster refuse its holder. A read that doesn't wait has
+     * the same answer before and after the holder's changes.
+     */
+    @ParameterizedTest
+    @MethodSource("delegationSeeds")
+    void aDelegatedTree_isItsHoldersAlone(long seed) throws IOException {
+        random = new Random(seed);
+        commands = new RandomCommands(random, "/d");
+        tester.must(chmod("/", 0777), directory("/d"), chmod("/d", 0777), take("/d", "first"));
+        for (String user : List.of("root", "ada", "bob")) {
+            tester.run(by("root", account(new AccountChange.PutUser(user, true, List.of(user, "dev"), new byte[1]))));
+        }
+        Map<Long, FilePath> held = new HashMap<>();
+        int waits = 0;
+        for (int step = 0; step < STEPS / 2 || waits < 5; step++) {
+            assertThat(step).isLessThan(20 * STEPS);
+            tester.stampMillis += random.nextInt(2_000);
+            look();
+            String user = pick(List.of("root", "ada"));
+            String wanted = random.nextBoolean() ? existing() : free();
+            if (delegations().size() < 2) {
+                apply(by(user, directory(wanted)), null);
+                if (apply(by(user, Tester.delegate(wanted)), null) instanceof Reply.Leases granted) {
+                    held.put(granted.leases().get(0).id(), realPath(wanted));
+                }
+                look();
+            }
+            Map<FilePath, List<String>> before = new HashMap<>();
+            delegations().forEach(lease -> before.computeIfAbsent(held.get(lease.id()), this::versions));
+            Command command = by(pick(USERS), withAmpleQuota(command()));
+            IdempotencyKey key = random.nextInt(4) == 0 ? Tester.key("k" + step) : null;
+            Reply reply = apply(command, key);
+            assertThat(apply(new Command.Reclaim(1 + random.nextInt(8), 0, random.nextBoolean()), null))
+                    .isInstanceOf(Reply.Done.class);
+            before.forEach((top, versions) ->
+                    assertThat(versions(top)).as("%s", command).isEqualTo(versions));
+            for (Lease lease : delegations()) {
+                changeUnseen(lease, Objects.requireNonNull(held.get(lease.id())));
+            }
+            for (; reply instanceof Reply.Delegated stopped; waits++) {
+                assertThat(apply(new Command.Lease(stopped.recall()), null)).isInstanceOf(Reply.Done.class);
+                delegations().stream()
+                        .filter(lease ->
+                                Objects.requireNonNull(lease.delegation()).recalled())
+                        .forEach(lease ->
+                                tester.run(by(lease.user(), new Command.Lease(new LeaseChange.End(lease.id())))));
+                reply = apply(command, key);
+                assertThat(reply).isNotEqualTo(stopped);
+            }
+        }
+    }
+
+    /** Near a quota nothing is delegated. */
+    private static Command withAmpleQuota(Command command) {
+        return command instanceof Command.SetQuota set
+                ? new Command.SetQuota(set.subject(), new Quota(1L << 30, Quota.UNLIMITED))
+                : command;
+    }
+
+    private FilePath realPath(String path) {
+        long inode = ((Reply.Stated) ask(new Query.GetStat(path(path), false, false)))
+                .stat()
+                .inode();
+        return below(FilePath.ROOT).stream()
+                .filter(entry -> entry.inode() == inode)
+                .findAny()
+                .orElseThrow()
+                .path();
+    }
+
+    private List<Lease> delegations() {
+        return ((Reply.Leases) ask(new Query.GetLeases(0)))
+                .leases().stream().filter(lease -> lease.delegation() != null).toList();
+    }
+
+    private List<String> versions(FilePath top) {
+        return below(top).stream()
+                .map(entry -> entry.path() + " " + entry.inode() + " " + entry.version())
+                .toList();
+    }
+
+    private void changeUnseen(Lease lease, FilePath top) throws IOException {
+        List<Query> queries = Stream.generate(this::query)
+                .filter(query -> !(query instanceof Query.At
+                        || query instanceof Query.GetChanges
+                        || query instanceof Query.GetUsage))
+                .limit(6)
+                // The rights to a snapshot follow the stored directories.
+                .<Query>map(query -> new Query.As(
+                        new Caller(query.toString().contains(".snapshot") ? "root" : pick(USERS), List.of()), query))
+                .toList();
+        List<Reply> before = queries.stream().map(tester::askFresh).toList();
+        long revision = tester.namespace.revision();
+        String file = top + "/own";
+        boolean exists = ask(new Query.GetStat(path(file), false, false)) instanceof Reply.Stated;
+        long inode = Objects.requireNonNull(lease.delegation()).nextInode();
+        for (Command change : List.of(
+                Tester.stamped(lease.id(), 0, 0, chmod(top.toString(), 0700 | random.nextInt(0100))),
+                Tester.stamped(
+                        lease.id(),
+                        inode,
+                        0,
+                        exists ? Tester.rename(file, file + revision, RenameMode.NOREPLACE) : content(file, "text")))) {
+            assertThat(apply(by(lease.user(), change), null)).as("%s", change).isInstanceOf(Reply.Results.class);
+        }
+        assertThat(((Reply.Changes) ask(new Query.GetChanges(top, revision))).revisions())
+                .hasSize(2);
+        for (int i = 0; i < queries.size(); i++) {
+            assertThat(shown(queries.get(i), tester.askFresh(queries.get(i))))
+                    .as("%s", queries.get(i))
+                    .isEqualTo(shown(queries.get(i), before.get(i)));
+        }
+    }
+
+    /** Without what differs between any two replies: revisions, and the identities of arrays. */
+    private static String shown(Query query, Reply reply) {
+        if (((Query.As) query).query() instanceof Query.GetDirectoryUsage && reply instanceof Reply.Standings sums) {
+            // The quotas above come along as they are stored.
+            return sums.standings().get(0).toString();
+        }
+        return reply.toString().replaceAll("(revision|cursor)=[^,]*|@\\p{XDigit}+", "");
     }
 
     private Reply apply(Command command, @Nullable IdempotencyKey key) throws IOException {

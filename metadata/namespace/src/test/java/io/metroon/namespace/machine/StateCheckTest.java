@@ -49,7 +49,7 @@ class StateCheckTest {
     private static final long E = 3;
     private static final long F = 4;
     private static final long G = 6;
-    private static final long UNUSED = 99;
+    private static final long UNUSED = 999;
 
     private static void name(Rows rows, long directory, byte[] name, long inode, EntryType type) {
         rows.put(
@@ -125,7 +125,7 @@ class StateCheckTest {
                         "two inodes have the same number",
                         rows -> embed(rows, "f", Inode.create(D, EntryType.FILE, 1, 0))),
                 forged(
-                        "directory 99 is embedded",
+                        "directory 999 is embedded",
                         rows -> embed(rows, "x", Inode.create(UNUSED, EntryType.DIRECTORY, 1, 0))),
                 forged(
                         "embedded at feature level 1",
@@ -153,6 +153,11 @@ class StateCheckTest {
                     Token token = new Token(7, "ada", new byte[32], new Token.Scope(1, path("/"), true), 0, "", 0);
                     rows.put(Table.TOKEN, ByteWriter.key(7), Accounts.encode(token, rows.revision()));
                 }),
+                forged("rows of delegations", rows -> rows.remove(new LeaseKey.DelegationCount())),
+                forged("rows of delegations", rows -> rows.mark(new LeaseKey.Below(E, 1, UNUSED))),
+                forged(
+                        "match its lease or the tree",
+                        rows -> rows.putNumber(new LeaseKey.Delegated(TreeView.ROOT), UNUSED)),
                 forged("lock rows", rows -> rows.remove(Table.LOCK, new byte[] {'C'})),
                 forged(
                         "lock rows",
@@ -177,6 +182,7 @@ class StateCheckTest {
         tester.apply(file("/k"), key("key", "client"));
         tester.must(new Command.Lock(path("/d/e/f"), "urn:uuid:1", true, false, bytes(""), 60_000));
         tester.must(new Command.RaiseLevel(FeatureLevel.NEWEST), content("/d/e/g", "content"));
+        tester.must(directory("/m"), Tester.delegate("/m"));
         StateHeader head = tester.namespace.state().head();
         Rows rows = new Rows(store);
         rows.reset(head);

@@ -9,8 +9,10 @@ import io.metroon.namespace.Command.RenameMode;
 import io.metroon.namespace.Condition;
 import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.IdempotencyKey;
+import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Quota;
+import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
@@ -18,6 +20,7 @@ import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.TrashChange;
 import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.codec.CommandCodec;
+import io.metroon.namespace.delegation.DelegatedException;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.Chunk;
@@ -102,6 +105,15 @@ public final class Tester {
         return namespace.query(query).reply();
     }
 
+    /** The reply to a linearizable read; {@link Reply.Delegated} if it must wait. */
+    public Reply askFresh(Query query) {
+        try {
+            return namespace.query(query, new ReadMode.Linearizable()).reply();
+        } catch (DelegatedException waits) {
+            return new Reply.Delegated(waits.recall());
+        }
+    }
+
     /** The chunks in use. */
     public List<Chunk> held() {
         return namespace.held(new Chunk(new byte[Chunk.HASH_BYTES], 1, 0), 1_000);
@@ -147,6 +159,16 @@ public final class Tester {
 
     public static Command.Link hardLink(String from, String to) {
         return new Command.Link(path(from), path(to));
+    }
+
+    public static Command.Lease delegate(String directory) {
+        return new Command.Lease(new LeaseChange.Delegate(path(directory), "mount"));
+    }
+
+    /** A change that the holder of a delegation has answered. */
+    public static Command stamped(long lease, long inode, long timeNanos, Command change) {
+        return new Command.Transaction(
+                List.of(new Command.Lease(new LeaseChange.Stamp(lease, inode, timeNanos)), change));
     }
 
     public static Command quota(String directory, long entriesMax, long bytesMax) {

@@ -1,0 +1,260 @@
+package io.metroon.namespace.delegation;
+
+import io.metroon.namespace.Command;
+import io.metroon.namespace.LeaseChange;
+import io.metroon.namespace.Operation;
+import io.metroon.namespace.Query;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.lease.LeaseKey;
+import io.metroon.namespace.lease.Leases;
+import io.metroon.namespace.lock.LockRules;
+import io.metroon.namespace.model.Anchor;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.run.Row;
+import io.metroon.namespace.snapshot.Schedules;
+import io.metroon.namespace.snapshot.Snapshots;
+import io.metroon.namespace.snapshot.VisibleTree;
+import io.metroon.namespace.store.Rows;
+import io.metroon.namespace.tree.Checks;
+import io.metroon.namespace.tree.Dentry;
+import io.metroon.namespace.tree.Inode;
+import io.metroon.namespace.tree.LookupResult;
+import io.metroon.namespace.tree.Tree;
+import io.metroon.namespace.tree.TreeObserver;
+import io.metroon.namespace.tree.TreeView;
+import io.metroon.namespace.usage.Standings;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Grants, recalls and ends delegations, and executes commands behind their {@link Barrier}. Apply thread only, except where it says so. */
+public final class DelegationHandler implements TreeObserver {
+    private static final int DELEGATIONS_MAX = 1_000;
+    /** Each directory above a delegation has a row for it. */
+    private static final int DEPTH_MAX = 64;
+    /** A grant reads every entry that is there already. */
+    private static final int ENTRIES_MAX = 10_000;
+    /** Unused numbers are lost, so a delegation begins with few. */
+    private static final int FIRST_NUMBERS = 256;
+
+    private static final int NUMBERS_MAX = 16_384;
+    private static final int NUMBERS_GROWTH = 8;
+    private static final long SKEW_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
+
+    private final Tree tree;
+    private final Rows rows;
+    private final Delegations delegations;
+    /** No state from this revision on has a delegation. So a cluster without any reads no row for them. */
+    private volatile long noneFrom = Long.MAX_VALUE;
+
+    public DelegationHandler(Tree tree) {
+        this.tree = tree;
+        rows = tree.rows();
+        delegations = new Delegations(rows);
+    }
+
+    @Override
+    public void on(Step step) {
+        if (step == Step.RESET) {
+            noneFrom = Long.MAX_VALUE;
+        } else if (step == Step.BEGIN
+                && noneFrom == Long.MAX_VALUE
+                && !rows.uncounted().contains(new LeaseKey.DelegationCount())) {
+            noneFrom = rows.revision();
+        }
+    }
+
+    /** False only if the state of this revision has no delegation. Thread-safe. */
+    public boolean mayExistAt(long revision) {
+        return revision < noneFrom;
+    }
+
+    /** Executes a command, unless it must wait: {@link DelegatedException}. */
+    public Reply execute(Command command, Command.Handler<Reply> handler) {
+        return mayExistAt(rows.revision())
+                ? tree.guarded(Barrier.of(command, tree, null), () -> command.dispatch(handler))
+                : command.dispatch(handler);
+    }
+
+    /** Stops a query of a batch that must wait. */
+    public void check(Query query) {
+        if (mayExistAt(rows.revision())) {
+            rows.counted(false, () -> {
+                Barrier.check(query, VisibleTree.of(tree));
+                return query;
+            });
+        }
+    }
+
+    /** The stamp that a command is; null for another command. */
+    public static LeaseChange.@Nullable Stamp stamp(Command command) {
+        return command instanceof Command.Lease lease && lease.change() instanceof LeaseChange.Stamp stamp
+                ? stamp
+                : null;
+    }
+
+    /** Executes the commands of a transaction that begins with a stamp. */
+    public void executeStamped(List<Command> commands, Command.Handler<Reply> handler) {
+        Map<Long, DelegationRow> used = new LinkedHashMap<>();
+        long now = tree.nowNanos();
+        for (int at = 0; at < commands.size(); ) {
+            LeaseChange.Stamp stamp = Objects.requireNonNull(stamp(commands.get(at)));
+            int first = ++at;
+            while (at < commands.size() && stamp(commands.get(at)) == null) {
+                at++;
+            }
+            List<Command> changes = commands.subList(first, at);
+            DelegationRow held = use(used.computeIfAbsent(stamp.lease(), this::requireOwn), stamp.inode());
+            used.put(held.lease(), held);
+            boolean plausible = stamp.timeNanos() >= now - SKEW_NANOS_MAX && stamp.timeNanos() <= now + SKEW_NANOS_MAX;
+            tree.stamped(stamp.inode(), plausible ? stamp.timeNanos() : now, () -> {
+                for (Command change : changes) {
+                    requireStampable(change);
+                    tree.guarded(Barrier.of(change, tree, held), () -> change.dispatch(handler));
+                }
+            });
+        }
+        used.values().forEach(this::save);
+    }
+
+    private DelegationRow requireOwn(long lease) {
+        new Leases(rows)
+                .require(lease, tree.permissions().user(), tree.permissions().scope());
+        DelegationRow held = delegations.of(lease);
+        if (held == null) {
+            throw Checks.invalid("lease " + lease + " has no delegation");
+        }
+        return held;
+    }
+
+    private static DelegationRow use(DelegationRow held, long inode) {
+        if (inode != 0 && (inode < held.nextInode() || inode >= held.endInode())) {
+            throw Checks.invalid("lease " + held.lease() + " has no unused inode number " + inode);
+        }
+        return inode == 0 ? held : held.afterUseOf(inode);
+    }
+
+    private static void requireStampable(Command change) {
+        boolean plain = (change instanceof Command.Create create && !create.parents())
+                || change instanceof Command.PutContent
+                || change instanceof Command.SetAttributes
+                || change instanceof Command.Delete
+                || change instanceof Command.Rename;
+        if (!plain || (change instanceof Operation.OnPath one && one.path().anchor() instanceof Anchor.Handle)) {
+            throw Checks.invalid(
+                    "a stamp covers create, write, patch, delete and rename, without handles and missing parents");
+        }
+    }
+
+    /** Delegates a directory to a new lease. */
+    public void grant(long lease, FilePath path, LockRules locks) {
+        LookupResult place = tree.open(path, false);
+        Checks.requireName(place);
+        Inode directory = tree.inode(Checks.requireDirectory(place));
+        tree.permissions().requireOwner(path, directory);
+        require(!tree.overlay().isPending(), path, "a large restore is being written");
+        require(rows.number(new LeaseKey.DelegationCount()) < DELEGATIONS_MAX, path, "there are too many delegations");
+        List<Long> directories = new ArrayList<>();
+        for (long at = directory.number(); at != TreeView.ROOT; at = tree.parent(at)) {
+            require(directories.size() < DEPTH_MAX, path, "it lies too deep");
+            require(!rows.contains(new LeaseKey.Delegated(at)), path, "it is delegated already");
+            directories.add(at);
+        }
+        directories.add(TreeView.ROOT);
+        require(
+                !delegations.holdUp(new LeaseChange.Recall(directory.number(), LeaseChange.Recall.ALL)),
+                path,
+                "a part is delegated already");
+        require(!new Pauses(rows, tree.clockMillis()).cover(directories), path, "another client is using it");
+        require(new Standings(tree).hasRoom(directories, Delegations.QUOTA_MARGIN), path, "a quota is nearly used up");
+        locks.requireRemovable(place, directory);
+        requirePlainTree(path, directory);
+
+        long first = tree.reserve(FIRST_NUMBERS);
+        DelegationRow held = new DelegationRow(lease, directories, false, first, first + FIRST_NUMBERS, FIRST_NUMBERS);
+        noneFrom = Long.MAX_VALUE;
+        save(held);
+        held.marks().forEach(rows::mark);
+        rows.putNumber(new LeaseKey.Delegated(held.directory()), lease);
+        rows.add(new LeaseKey.DelegationCount(), 1);
+    }
+
+    /** Requires that only paths lead into a tree, and that nothing in it would refuse a change for a reason that the holder can't see. */
+    private void requirePlainTree(FilePath path, Inode top) {
+        Deque<Inode> directories = new ArrayDeque<>(List.of(top));
+        int entries = 0;
+        while (!directories.isEmpty()) {
+            tree.permissions().requireListable(path, directories.element());
+            long directory = directories.remove().number();
+            require(
+                    !new Snapshots(rows).existIn(directory)
+                            && new Schedules(rows).of(directory).isEmpty()
+                            && !new Standings(tree).isLimited(directory),
+                    path,
+                    "it has snapshots or quotas");
+            for (Iterator<Row> children = tree.children(directory, new byte[0]); children.hasNext(); ) {
+                Inode child = tree.inode(Dentry.decode(children.next().value()));
+                require(++entries <= ENTRIES_MAX, path, "it has too many entries");
+                require(tree.permissions().isOwner(child), path, "it has entries of others");
+                if (child.isDirectory()) {
+                    directories.add(child);
+                } else {
+                    require(
+                            child.nlink() == 1 && !new Leases(rows).isOpen(child.number()),
+                            path,
+                            "it has open files or hard links");
+                }
+            }
+        }
+    }
+
+    private static void require(boolean condition, FilePath path, String otherwise) {
+        if (!condition) {
+            throw Checks.refused(ErrorCode.EBUSY, path, "not delegated: " + otherwise);
+        }
+    }
+
+    /** Whether a lease may be renewed. Gives its delegation more inode numbers if it has none left. */
+    public boolean renew(long lease) {
+        DelegationRow held = delegations.of(lease);
+        if (held != null && !held.recalled() && held.nextInode() == held.endInode()) {
+            int count = Math.min(NUMBERS_MAX, NUMBERS_GROWTH * held.reserved());
+            save(held.withNumbers(tree.reserve(count), count));
+        }
+        return held == null || !held.recalled();
+    }
+
+    public void recall(LeaseChange.Recall recall) {
+        tree.permissions().requireOperator();
+        for (long lease : delegations.leases(recall, 0).toList()) {
+            DelegationRow held = Objects.requireNonNull(delegations.of(lease));
+            if (!held.recalled()) {
+                save(held.afterRecall());
+            }
+        }
+        new Pauses(rows, tree.clockMillis()).add(recall);
+    }
+
+    /** Ends the delegation of a lease, if it has one. */
+    public void end(long lease) {
+        DelegationRow held = delegations.of(lease);
+        if (held != null) {
+            rows.remove(new LeaseKey.Delegation(lease));
+            held.marks().forEach(rows::remove);
+            rows.remove(new LeaseKey.Delegated(held.directory()));
+            rows.add(new LeaseKey.DelegationCount(), -1);
+        }
+    }
+
+    private void save(DelegationRow held) {
+        rows.put(new LeaseKey.Delegation(held.lease()), held.encode(rows.revision()));
+    }
+}

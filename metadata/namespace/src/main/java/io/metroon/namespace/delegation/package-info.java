@@ -1,0 +1,18 @@
+/**
+ * Delegations: a lease may hold a directory with everything below it. Its client answers changes there itself, and sends them later. The
+ * rows are in {@code LeaseKey}.
+ *
+ * <p>So the rows of a delegated tree may be behind, and nobody else may act on them. Every path into the tree passes its directory, where a
+ * {@link Barrier} stops the walk. So it does at a directory above, if the request concerns what is below that. The request is then neither
+ * executed nor refused: its node sends a recall, waits until the lease has ended, and tries again ({@link Recalls}). A recalled lease can't be
+ * renewed, which bounds the wait.
+ *
+ * <p>The holder passes by naming its lease: in a stamp for the changes that it has answered, and in an anchor for any other request.
+ *
+ * <p>Invariants: delegations don't nest; a delegated directory and those above it keep their places and attributes, apart from what the holder
+ * sets; at the grant no handle or hard link leads into the tree past its directory. The holder must not add such a way for others.
+ */
+@NullMarked
+package io.metroon.namespace.delegation;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,219 @@
+package io.metroon.namespace.delegation;
+
+import static io.metroon.namespace.machine.Tester.by;
+import static io.metroon.namespace.machine.Tester.chmod;
+import static io.metroon.namespace.machine.Tester.content;
+import static io.metroon.namespace.machine.Tester.delegate;
+import static io.metroon.namespace.machine.Tester.deleteAll;
+import static io.metroon.namespace.machine.Tester.directory;
+import static io.metroon.namespace.machine.Tester.file;
+import static io.metroon.namespace.machine.Tester.hardLink;
+import static io.metroon.namespace.machine.Tester.link;
+import static io.metroon.namespace.machine.Tester.path;
+import static io.metroon.namespace.machine.Tester.quota;
+import static io.metroon.namespace.machine.Tester.rename;
+import static io.metroon.namespace.machine.Tester.stamped;
+import static io.metroon.namespace.machine.Tester.take;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.metroon.namespace.Command;
+import io.metroon.namespace.LeaseChange;
+import io.metroon.namespace.Query;
+import io.metroon.namespace.Quota;
+import io.metroon.namespace.Refusal;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.Search;
+import io.metroon.namespace.SnapshotChange;
+import io.metroon.namespace.machine.Tester;
+import io.metroon.namespace.model.Anchor;
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Lease;
+import io.metroon.namespace.model.Name;
+import io.metroon.namespace.store.Digest;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class DelegationTest {
+    private final Tester tester = new Tester();
+    private long lease;
+    private long inode;
+
+    @BeforeEach
+    void grant() {
+        tester.must(
+                directory("/a"),
+                directory("/a/b"),
+                directory("/a/b/d"),
+                directory("/other"),
+                link("/way", "a/b/d"),
+                take("/a", "s"));
+        Lease granted = lease(tester.run(delegate("/a/b/d")));
+        lease = granted.id();
+        inode = state(granted).nextInode();
+    }
+
+    private static Lease lease(Reply reply) {
+        return ((Reply.Leases) reply).leases().get(0);
+    }
+
+    private static Lease.Delegation state(Lease lease) {
+        return Objects.requireNonNull(lease.delegation());
+    }
+
+    private Lease renew() {
+        return lease(tester.run(new Command.Lease(new LeaseChange.Renew(lease))));
+    }
+
+    private void end() {
+        tester.must(new Command.Lease(new LeaseChange.End(lease)));
+    }
+
+    @Test
+    void changesInsideAndAbove_wait_andThoseBesideDoNot() {
+        Digest before = tester.rowsDigest();
+        for (Command command : List.of(
+                file("/way/f"),
+                chmod("/a", 0),
+                deleteAll("/a/b"),
+                rename("/a", "/z", Command.RenameMode.REPLACE),
+                take("/", "s"),
+                quota("/a", 1, 1),
+                new Command.SetQuota(new Quota.Owner(false, "ada"), new Quota(1, 1)),
+                new Command.Lock(path("/a"), "t", true, true, new byte[0], 5_000),
+                new Command.Snapshot(new SnapshotChange.Rollback(path("/a"), Name.of("s"), Name.of("kept"))),
+                new Command.Transaction(List.of(file("/f"), file("/a/b/d/f"))))) {
+            assertThat(tester.apply(command, Tester.key("k")).reply())
+                    .as("%s", command)
+                    .isInstanceOf(Reply.Delegated.class);
+        }
+        assertThat(tester.rowsDigest()).isEqualTo(before);
+
+        tester.must(file("/a/b/f"), deleteAll("/other"), Tester.delete("/way"));
+    }
+
+    @Test
+    void reads_waitOnlyIfTheyCouldMissAChange() {
+        assertThat(List.of(
+                        new Query.GetStat(path("/way"), true, false),
+                        new Query.GetContent(path("/a/b/d/f")),
+                        new Query.GetPage(path("/a/b"), 9, null, null),
+                        new Query.GetDirectoryUsage(path("/")),
+                        new Query.Find(path("/a"), Search.ALL, 9, null),
+                        new Query.At(Query.At.NOW, new Query.GetStat(path("/"), false, false))))
+                .allMatch(query -> tester.askFresh(query) instanceof Reply.Delegated);
+        assertThat(List.<Query>of(
+                        new Query.GetStat(path("/a/b"), true, false),
+                        new Query.GetPage(path("/a"), 9, null, null),
+                        new Query.GetPage(path("/a/.snapshot/s/b/d"), 9, null, null),
+                        new Query.GetUsage()))
+                .map(tester::askFresh)
+                .doesNotHaveAnyElementsOfTypes(Reply.Delegated.class, Refusal.class);
+    }
+
+    @Test
+    void aStamp_givesNumberAndTime_withinItsBounds() {
+        long time = (Tester.STAMP - 40) * 1_000_000;
+        tester.must(
+                stamped(lease, inode, time, content("/a/b/d/f", "text")),
+                stamped(lease, inode + 1, 1, link("/a/b/d/out", "/other")));
+
+        assertThat(tester.stat("/a/b/d/f").inode()).isEqualTo(inode);
+        assertThat(tester.stat("/a/b/d/f").ctimeNanos()).isEqualTo(time);
+        assertThat(tester.linkStat("/a/b/d/out").ctimeNanos()).isEqualTo(Tester.STAMP * 1_000_000);
+        assertThat(List.of(
+                        stamped(lease, inode, time, file("/a/b/d/g")),
+                        stamped(lease, state(renew()).endInode(), time, file("/a/b/d/g")),
+                        stamped(lease, 0, time, file("/a/b/d/out/g")),
+                        stamped(lease, 0, time, hardLink("/a/b/d/f", "/a/b/d/g")),
+                        new Command.Lease(new LeaseChange.Stamp(lease, 0, time))))
+                .allMatch(command -> tester.refused(command).code() == ErrorCode.EINVAL);
+        assertThat(tester.refused(by("ada", stamped(lease, 0, time, file("/a/b/d/g"))))
+                        .code())
+                .isEqualTo(ErrorCode.EPERM);
+    }
+
+    @Test
+    void anAnchor_letsOnlyTheHolderPass_andNotEvenThatOneMoveTheDirectory() {
+        FilePath own = path("/a/b/d").with(new Anchor.Inode(0, 1, lease));
+        Query stat = new Query.GetStat(own, false, false);
+
+        assertThat(tester.askFresh(stat)).isInstanceOf(Reply.Stated.class);
+        assertThat(tester.askFresh(new Query.As(new Caller("ada", List.of()), stat)))
+                .isInstanceOf(Reply.Delegated.class);
+        assertThat(tester.run(new Command.Rename(own, path("/z"), Command.RenameMode.REPLACE, null, null)))
+                .isInstanceOf(Reply.Delegated.class);
+    }
+
+    @Test
+    void aRenewal_bringsNumbersWhenTheyAreUsedUp() {
+        long end = state(renew()).endInode();
+        assertThat(tester.must(stamped(lease, end - 1, 0, file("/a/b/d/f")), file("/g"))
+                        .inode())
+                .isEqualTo(end);
+
+        Command renewal = new Command.Lease(new LeaseChange.Renew(lease));
+        Lease renewed = lease(tester.apply(renewal, Tester.key("k")).reply());
+        assertThat(state(renewed).nextInode())
+                .isGreaterThan(end)
+                .isLessThan(state(renewed).endInode());
+        assertThat(lease(tester.apply(renewal, Tester.key("k")).reply())).isEqualTo(renewed);
+    }
+
+    @Test
+    void aRecalledLease_endsAlthoughItIsRenewed() {
+        tester.must(new Command.Lease(((Reply.Delegated) tester.run(file("/a/b/d/f"))).recall()));
+        tester.pass(Lease.LIFE_MILLIS);
+        assertThat(state(renew()).recalled()).isTrue();
+        tester.must(stamped(lease, inode, 0, file("/a/b/d/last")));
+        tester.pass(Lease.GRACE_MILLIS);
+
+        tester.must(file("/a/b/d/f"));
+        assertThat(tester.refused(stamped(lease, 0, 0, file("/a/b/d/late"))).code())
+                .isEqualTo(ErrorCode.EFENCED);
+    }
+
+    @Test
+    void afterARecall_nothingIsDelegatedThereForAMoment() {
+        tester.must(new Command.Lease(((Reply.Delegated) tester.run(take("/a", "t"))).recall()));
+        end();
+
+        assertThat(tester.refused(delegate("/a/b/d")).code()).isEqualTo(ErrorCode.EBUSY);
+        tester.must(delegate("/other"));
+        tester.pass(2_000);
+        tester.must(delegate("/a/b/d"));
+    }
+
+    @Test
+    void aTreeThatOthersReachPastItsDirectory_isNotDelegated() {
+        assertThat(tester.refused(delegate("/a/b")).detail()).contains("delegated already");
+        assertThat(tester.refused(by("ada", delegate("/other"))).code()).isEqualTo(ErrorCode.EPERM);
+        tester.must(file("/f"), hardLink("/f", "/other/f"));
+        assertThat(tester.refused(delegate("/other")).detail()).contains("hard links");
+        tester.must(
+                Tester.delete("/f"),
+                new Command.Lease(new LeaseChange.Open(
+                        new Anchor.Handle(lease, 1), path("/other/f"), LeaseChange.Access.WRITE, null, false, false)));
+        assertThat(tester.refused(delegate("/other")).detail()).contains("open files");
+        end();
+        tester.must(delegate("/other"));
+    }
+
+    @Test
+    void nearAQuota_aDelegationIsRecalled_andNoneIsGranted() {
+        end();
+        tester.must(quota("/a", Quota.UNLIMITED, 100 << 20));
+        lease = lease(tester.run(delegate("/a/b/d"))).id();
+        tester.must(file("/a/large"), Tester.truncate(path("/a/large"), 50 << 20));
+
+        assertThat(state(lease(tester.ask(new Query.GetLease(lease)))).recalled())
+                .isTrue();
+        end();
+        assertThat(tester.refused(delegate("/a/b/d")).detail()).contains("quota");
+        tester.must(new Command.SetQuota(new Quota.Owner(true, "dev"), new Quota(5, 5)));
+        assertThat(tester.refused(delegate("/other")).detail()).contains("quota");
+    }
+}
