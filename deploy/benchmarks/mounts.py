@@ -1,8 +1,9 @@
 """Measures Metroon's mount beside SeaweedFS and bindfs, on this machine's loopback interface.
 
-Metroon has three nodes and syncs every change. SeaweedFS has one master, one filer and three volume servers with a copy each, and
+Metroon has three nodes and syncs every change. It is mounted twice, once with --delegate.
+SeaweedFS has one master, one filer and three volume servers with a copy each, and
 otherwise its defaults, which sync nothing. bindfs passes calls to the local disk. The systems take turns in each round, and ratios
-are taken within a round.
+are taken within a round: of the mount with --delegate, if it takes part.
 """
 import argparse
 import contextlib
@@ -177,6 +178,7 @@ class Machine(contextlib.ExitStack):
     def __init__(self, work: Path) -> None:
         super().__init__()
         self.work = work
+        self.has_cluster = False
 
     def directory(self, name: str) -> Path:
         (self.work / name).mkdir(parents=True, exist_ok=True)
@@ -240,12 +242,19 @@ def require_free(port: int) -> int:
     return port
 
 
-def metroon(machine: Machine, port: int) -> Path:
+def metroon(machine: Machine, port: int, name: str = "metroon", *more: str) -> Path:
     launcher = Path(os.environ["METROON"]).absolute()
     data = machine.work / "metroon"
-    machine.callback(lambda: subprocess.run([launcher, "down", "--data", data], capture_output=True, check=False))
-    run(launcher, "up", "--nodes", "3", "--data", data, "--http-port", str(port))
-    return machine.mount("metroon", lambda point: [launcher, "mount", "--foreground", "--data", data, "/", point])
+    if not machine.has_cluster:
+        machine.callback(lambda: subprocess.run([launcher, "down", "--data", data], capture_output=True, check=False))
+        run(launcher, "up", "--nodes", "3", "--data", data, "--http-port", str(port))
+        machine.has_cluster = True
+    run(launcher, "mkdir", "--data", data, f"/{name}")
+    return machine.mount(name, lambda point: [launcher, "mount", "--foreground", *more, "--data", data, f"/{name}", point])
+
+
+def delegated(machine: Machine, port: int) -> Path:
+    return metroon(machine, port, "delegated", "--delegate")
 
 
 def seaweedfs(machine: Machine, port: int) -> Path:
@@ -282,9 +291,11 @@ class System:
 
 SYSTEMS = {
     "metroon": System("Metroon", "java", metroon),
+    "delegated": System("with `--delegate`", "java", delegated),
     "seaweedfs": System("SeaweedFS", "weed", seaweedfs),
     "bindfs": System("bindfs", "bindfs", bindfs),
 }
+OWN = ("metroon", "delegated")
 # The seconds of each round, by job and system.
 Times = dict[str, dict[str, list[float]]]
 
@@ -292,9 +303,13 @@ Times = dict[str, dict[str, list[float]]]
 def timed(job: str, directory: Path, inputs: Inputs) -> float:
     signal.alarm(JOB_SECONDS)
     run("sync", "-f", inputs.archive)  # or this job would pay for what the last left unwritten
+    # Ends the delegations at and below the directory, so that no job gains by those of an earlier one.
+    os.utime(directory.parent)
     began = time.perf_counter()
     JOBS[job].work(directory, inputs)
     took = time.perf_counter() - began
+    with opened(directory, os.O_RDONLY) as handle:
+        os.fsync(handle)  # or the next system would pay for what this one has not sent
     signal.alarm(0)
     return took
 
@@ -327,11 +342,12 @@ def measure(points: dict[str, Path], jobs: list[str], inputs: Inputs, rounds: in
 
 def table(times: Times, inputs: Inputs) -> str:
     systems = list(next(iter(times.values())))
-    others = [system for system in systems if system != "metroon"] if "metroon" in systems else []
+    compared = next((system for system in reversed(OWN) if system in systems), "")
+    others = [system for system in systems if system not in OWN] if compared else []
     rows = [["Seconds"] + [SYSTEMS[system].title for system in systems] + [f"÷ {SYSTEMS[other].title}" for other in others]]
     files = len(inputs.names)
     for job, of in times.items():
-        ratios = ([own / theirs for own, theirs in zip(of["metroon"], of[other], strict=True)] for other in others)
+        ratios = ([own / theirs for own, theirs in zip(of[compared], of[other], strict=True)] for other in others)
         title = JOBS[job].title.format(files=files, stats=files * STATS_PER_FILE, mebibytes=inputs.mebibytes)
         rows.append([title] + [f"{statistics.median(figures):.2f}" for figures in (*of.values(), *ratios)])
     lines = ["| " + " | ".join(row) + " |" for row in rows]
@@ -380,7 +396,7 @@ def main() -> None:
         inputs = prepare(machine.work, chosen.files, chosen.mebibytes)
         points = {}
         for name in chosen.systems:
-            if name == "metroon" or shutil.which(SYSTEMS[name].program):
+            if name in OWN or shutil.which(SYSTEMS[name].program):
                 points[name] = SYSTEMS[name].start(machine, chosen.port)
             else:
                 print(f"{SYSTEMS[name].title} is left out: {SYSTEMS[name].program} is not on the PATH", file=sys.stderr)
@@ -389,7 +405,7 @@ def main() -> None:
         small = prepare(machine.directory("warm-up"), min(chosen.files, 200), min(chosen.mebibytes, 16))
         for name, point in points.items():
             print(f"warming up {name}", file=sys.stderr, flush=True)
-            warm_up(point, jobs, small, chosen.warm_up if name == "metroon" else 0)
+            warm_up(point, jobs, small, chosen.warm_up if name in OWN else 0)
         times = measure(points, jobs, inputs, chosen.rounds)
         print(table(times, inputs), flush=True)
         if chosen.json:

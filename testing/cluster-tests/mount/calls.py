@@ -4,7 +4,8 @@
   calls.py SEED STEPS MOUNTED LOCAL OTHER [UNTIL]
 
 OTHER is the same directory in another mount, which must show the same tree whenever the calls pause. With UNTIL, the calls
-go on until that file exists. Needs root.
+go on until that file exists. With NEW_DIRECTORIES in the environment, each round is in a new directory, which a mount with
+--delegate holds until OTHER looks at it; most of its calls are then of the kinds that such a mount answers itself. Needs root.
 """
 
 import ctypes
@@ -25,7 +26,8 @@ NAMES = [b"a", b"b", b"c", b"d", b"\xff %"]
 XATTRS = ["user.a", "user.b", "trusted.a", "other.a"]
 ACLS = ["system.posix_acl_access", "system.posix_acl_default"]
 SLOTS = 6
-ROUND = 400
+NEW_DIRECTORIES = "NEW_DIRECTORIES" in os.environ
+ROUND = 200 if NEW_DIRECTORIES else 400
 # Earlier times were set by a call, later ones by a clock.
 SET_BEFORE_NS = 1_500_000_000 * 10**9
 LIBC = ctypes.CDLL(None, use_errno=True)
@@ -37,6 +39,10 @@ class Side:
     def __init__(self, path: str) -> None:
         self.root = os.open(path, os.O_RDONLY)
         self.files: dict[int, int] = {}
+
+    def enter(self, path: str) -> None:
+        os.close(self.root)
+        self.root = os.open(path, os.O_RDONLY)
 
     def file(self, slot: int) -> int:
         return self.files.get(slot, 999)
@@ -95,6 +101,8 @@ def choose(dice: random.Random, local: Side) -> tuple[str, str, Call]:
         flags |= flag if dice.random() < chance else 0
     size = dice.choice([0, 1, 100, 4096, 5000, 70_000])
     data = dice.randbytes(dice.choice([1, 30, 5000, 70_000]))
+    if NEW_DIRECTORIES and dice.random() < 0.8:
+        mode, size, data = mode & 0o777, size % 60_000, data[:5000]
     uid, gid, how = dice.choice(UIDS), dice.choice(GIDS), dice.choice([0, 0, 1, 2])
     times = dice.randrange(-(10**18), 10**18), dice.randrange(-(10**18), 10**18)
     kind = dice.choice([stat.S_IFIFO, stat.S_IFSOCK, stat.S_IFREG, stat.S_IFCHR, stat.S_IFBLK])
@@ -191,13 +199,14 @@ def differences(side: Side, expected: dict[bytes, object]) -> list[str]:
     return [f"{p!r}: {found.get(p)}, not {expected.get(p)}" for p in paths if found.get(p) != expected.get(p)]
 
 
-def compare_trees(mounted: Side, local: Side, other: Side) -> list[str]:
+def compare_trees(mounted: Side, local: Side, other: Side, other_path: str) -> list[str]:
     for slot in range(SLOTS):
         mounted.close(slot)
         local.close(slot)
     expected = tree(local)
     if wrong := differences(mounted, expected):
         return wrong
+    other.enter(other_path)
     deadline = time.monotonic() + 30
     while (wrong := differences(other, expected)) and time.monotonic() < deadline:
         time.sleep(0.05)
@@ -208,13 +217,20 @@ def main() -> None:
     seed, steps = int(sys.argv[1]), int(sys.argv[2])
     for path in sys.argv[3:5]:
         os.chmod(path, 0o777)
-    mounted, local, other = (Side(path) for path in sys.argv[3:6])
+    tops = [os.path.abspath(path) for path in sys.argv[3:6]]
+    mounted, local, other = (Side(path) for path in tops)
     until = os.path.abspath(sys.argv[6] if len(sys.argv) > 6 else "/")
     dice = random.Random(seed)
     history: deque[str] = deque(maxlen=ROUND)
     outcomes: Counter[str] = Counter()
     step = 0
     while step < steps or not os.path.exists(until):
+        below = f"/{step}" if NEW_DIRECTORIES else ""
+        if below:
+            os.umask(0)
+            for side, top in (mounted, tops[0]), (local, tops[1]):
+                os.mkdir(top + below)
+                side.enter(top + below)
         for _ in range(ROUND):
             step += 1
             user = dice.choice(USERS)
@@ -226,7 +242,7 @@ def main() -> None:
             outcomes[expected[0]] += 1
             if got != expected:
                 sys.exit("\n".join([*history, f"seed {seed}: got {got!r:.300}, not {expected!r:.300}"]))
-        if wrong := compare_trees(mounted, local, other):
+        if wrong := compare_trees(mounted, local, other, tops[2] + below):
             sys.exit("\n".join([*history, f"seed {seed}:", *wrong]))
         print(f"{step} calls", flush=True)
     print(f"equal: {dict(outcomes.most_common())}")

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,9 @@ final class Cache {
     /** How often each is still to come. */
     private final Map<Echo, Integer> echoes = new LinkedHashMap<>();
 
+    /** By the inode of their directory. */
+    private final Map<Long, Delegation> delegations = new HashMap<>();
+
     private final long bytesMax;
     private final Predicate<Stat> watchable;
     private final Outdated outdated;
@@ -66,11 +70,11 @@ final class Cache {
         void crowded();
     }
 
-    /** When a request was sent, and how far the feed had come then. */
-    record Ticket(long time, long revision) {
+    /** When a request was sent, and how far the feed had come then. A local change has no echo. */
+    record Ticket(long time, long revision, boolean local) {
         /** For an answer of this revision. At a weak read level it can be from before what the feed has told. */
         Ticket answeredAt(long answer) {
-            return answer >= 0 && answer < revision ? new Ticket(-1, revision) : this;
+            return answer >= 0 && answer < revision ? new Ticket(-1, revision, local) : this;
         }
     }
 
@@ -99,7 +103,7 @@ final class Cache {
     // What is known
 
     synchronized Ticket ticket() {
-        return new Ticket(recent.now(), feedRevision);
+        return new Ticket(recent.now(), feedRevision, false);
     }
 
     synchronized Node node(long id) {
@@ -110,9 +114,10 @@ final class Cache {
         return node;
     }
 
-    /** The path of a node, anchored at its inode. */
+    /** The path of a node, anchored at its inode. It enters a delegation of this mount without a recall. */
     synchronized MetroonPath path(Node node) {
-        return table.path(node).ofInode(node.inode);
+        Delegation held = delegationOf(node);
+        return table.path(node).ofInode(node.inode, held == null ? 0 : held.lease);
     }
 
     synchronized boolean isFresh(Node node) {
@@ -156,7 +161,12 @@ final class Cache {
 
     /** All names of a directory; null if they are not known, or the directory has changed since it was listed. */
     synchronized @Nullable List<Item> items(Node directory) {
-        if (!directory.complete || directory.listedVersion != directory.stat.version()) {
+        return directory.listedVersion == directory.stat.version() ? knownItems(directory) : null;
+    }
+
+    /** The same for a directory that only this mount can have changed. */
+    synchronized @Nullable List<Item> knownItems(Node directory) {
+        if (!directory.complete) {
             return null;
         }
         return directory.childLinks().stream()
@@ -430,12 +440,92 @@ final class Cache {
 
     private void expect(boolean got, long inode, Octets name, Ticket ticket) {
         // Otherwise the echo may have been here already.
-        if (!recent.wasTold(inode, ticket.time())) {
+        if (!ticket.local() && !recent.wasTold(inode, ticket.time())) {
             echoes.merge(new Echo(got, inode, name), 1, Integer::sum);
             if (echoes.size() > ECHOES_MAX) {
                 echoes.remove(echoes.keySet().iterator().next());
             }
         }
+    }
+
+    // Delegations
+
+    synchronized void add(Delegation held) {
+        delegations.put(held.inode, held);
+        notifyAll();
+    }
+
+    synchronized void remove(Delegation held) {
+        delegations.remove(held.inode, held);
+    }
+
+    synchronized List<Delegation> delegations() {
+        return List.copyOf(delegations.values());
+    }
+
+    synchronized void awaitDelegation() throws InterruptedException {
+        while (delegations.isEmpty()) {
+            wait();
+        }
+    }
+
+    /** The delegation at or above a node, as far as the links tell. */
+    synchronized @Nullable Delegation delegationOf(Node node) {
+        if (delegations.isEmpty() || !node.isLive()) {
+            return null;
+        }
+        for (Link link : table.above(node)) {
+            Delegation held = delegations.get(link.directory.inode);
+            if (held != null) {
+                return held;
+            }
+        }
+        return delegations.get(node.inode);
+    }
+
+    synchronized boolean hasFollowedTo(long revision) {
+        return following && feedRevision >= revision;
+    }
+
+    /** Trusts a directory that was delegated when it was made, also if the feed has told of it before the answer. */
+    synchronized Found trustNew(Found found) {
+        Node node = found.node();
+        if (!following || !isWatched(node) || !watchable.test(node.stat)) {
+            return found;
+        }
+        node.links.forEach(link -> link.trusted = true);
+        node.fresh = true;
+        node.complete = true;
+        return new Found(node, node.stat, true, true);
+    }
+
+    /**
+     * The highest directory below the mounted one from which programs have listed their way down to this one since a time; null if there is
+     * none. Each is returned once, so that the next call tries a smaller tree.
+     */
+    synchronized @Nullable Node takeListedTop(Node directory, long sinceNanos) {
+        Node top = null;
+        for (Link link : table.above(directory)) {
+            if (link.node.listedNanos == 0 || link.node.listedNanos - sinceNanos < 0) {
+                break;
+            }
+            top = link.node;
+        }
+        if (top != null) {
+            top.listedNanos = 0;
+        }
+        return top;
+    }
+
+    /** For a change that the mount answers itself, and whose revision {@link #told} never gets. */
+    synchronized Ticket localTicket() {
+        return new Ticket(recent.now(), feedRevision, true);
+    }
+
+    /** Takes the attributes after such a change. */
+    synchronized void setLocal(Node node, Stat stat) {
+        recent.note(node.inode);
+        table.setStat(node, stat);
     }
 
     // The feed

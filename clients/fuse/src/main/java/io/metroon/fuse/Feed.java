@@ -111,6 +111,10 @@ final class Feed implements Runnable {
     private void take(Event next) throws InterruptedException {
         revision = next.event.revision();
         if (next.event instanceof WatchEvent.Changes changes) {
+            if (remote.delegations.journal.isOwn(revision)) {
+                cache.told(revision, List.of());
+                return;
+            }
             if (remote.mayBeChanging()) {
                 TimeUnit.NANOSECONDS.sleep(next.nanos + HOLD.toNanos() - System.nanoTime());
             }

@@ -38,8 +38,8 @@ import java.util.function.Function;
 final class FileHandles implements Operations.Files {
     private static final int O_ACCMODE = 3;
     private static final int O_EXCL = 0200;
-    private static final int O_TRUNC = 01000;
-    private static final int O_APPEND = 02000;
+    static final int O_TRUNC = 01000;
+    static final int O_APPEND = 02000;
     /** The kernel's flag for the open of execve(2). */
     private static final int O_EXEC = 040;
 
@@ -99,7 +99,7 @@ final class FileHandles implements Operations.Files {
                     if (stat.version() != before.version()) {
                         kernel.dropAttributes(node.id);
                     }
-                    return add(node, file, flags, !hasOtherContent(node, stat));
+                    return add(nextHandle(), node, file, flags, !hasOtherContent(node, stat));
                 }));
     }
 
@@ -121,7 +121,7 @@ final class FileHandles implements Operations.Files {
                 Ticket ticket = cache.ticket();
                 OpenFile file = remote.at(parent, path -> remote.files.open(path.resolve(name), options));
                 Found found = cache.created(parent, name, file.stat(), ticket);
-                return new Created(inodes.entry(found), add(found.node(), file, flags, false));
+                return new Created(inodes.entry(found), add(nextHandle(), found.node(), file, flags, false));
             });
         } catch (ErrnoException failed) {
             // Another machine was faster. The kernel has not checked the rights to that file, so it must begin again.
@@ -137,14 +137,55 @@ final class FileHandles implements Operations.Files {
         };
     }
 
-    private Opened add(Node node, OpenFile file, int flags, boolean keepsPages) {
+    /** What an open needs, as bits of a mode. */
+    static int rights(int flags) {
+        OpenOptions options = options(flags);
+        return (options.reads() ? 4 : 0) | (options.writes() ? 2 : 0) | ((flags & O_EXEC) != 0 ? 1 : 0);
+    }
+
+    long nextHandle() {
+        return handles.incrementAndGet();
+    }
+
+    Node node(long handle) {
+        return handle(handle).node;
+    }
+
+    /** Opens a file in the cluster that the kernel has open already, under a delegation. */
+    void adopt(long number, Node node, MetroonPath path, int flags) {
+        int access = flags & O_ACCMODE;
+        int mode = node.stat.mode();
+        OpenFile file = remote.call(() -> {
+            if (inodes.owners().allows(node.stat, rights(access))) {
+                return remote.files.open(path, options(access));
+            }
+            // An open keeps its rights whatever the mode is now. The file is the user's, and nobody else sees it
+            // meanwhile.
+            remote.files.setAttributes(node.inode, path, Attributes.NONE.mode(mode | 0600));
+            try {
+                OpenFile granted = remote.files.open(path, options(access));
+                remote.files.keep(node.inode);
+                return granted;
+            } finally {
+                remote.files.setAttributes(node.inode, path, Attributes.NONE.mode(mode));
+            }
+        });
+        cache.learnOwn(node, file.stat());
+        Opened unused = add(number, node, file, flags, true);
+    }
+
+    private Opened add(long number, Node node, OpenFile file, int flags, boolean keepsPages) {
         Handle handle = new Handle(node, file, (flags & O_ACCMODE) != 0, ConcurrentHashMap.newKeySet());
         file.follow(() -> cache.path(node));
         count(handle, 1);
-        long number = handles.incrementAndGet();
+
         open.put(number, handle);
+        return opened(number, flags, keepsPages);
+    }
+
+    static Opened opened(long number, int flags, boolean keepsPages) {
         // Through its pages, the kernel would split an append at their borders, and cache it at the wrong offset.
-        return new Opened(number, keepsPages, handle.writes && (flags & O_APPEND) != 0);
+        return new Opened(number, keepsPages, (flags & O_ACCMODE) != 0 && (flags & O_APPEND) != 0);
     }
 
     private void count(Handle handle, int more) {

@@ -1,6 +1,7 @@
 package io.metroon.fuse;
 
 import io.metroon.client.Attributes;
+import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.EntryType;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
@@ -8,6 +9,7 @@ import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
 import io.metroon.client.Precondition;
 import io.metroon.client.Quota;
+import io.metroon.client.ReadMode;
 import io.metroon.client.RenameMode;
 import io.metroon.client.Stat;
 import io.metroon.client.Usage;
@@ -18,12 +20,16 @@ import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.Operations;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The kernel's requests about names. Each change is one request to the cluster, and is durable when it is answered. */
+/**
+ * The kernel's requests about names. Each change is one request to the cluster, and is durable when it is answered, unless
+ * {@link LocalChanges} takes it.
+ */
 record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Directories directories, Xattrs xattrs)
         implements Operations {
     private static final int NAME_BYTES_MAX = 255;
@@ -52,9 +58,13 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
         if (known != null) {
             return inodes.entry(known);
         }
-        if (cache.lacks(parent, name) && !caller.mayNeedToOpen()) {
+        if (cache.lacks(parent, name) && (remote.delegations.cover(parent) || !caller.mayNeedToOpen())) {
             throw Errno.ENOENT.exception();
         }
+        return remote.delegations.asking(parent, () -> fetch(parent, name));
+    }
+
+    private Entry fetch(Node parent, Octets name) {
         Ticket ticket = cache.ticket();
         try {
             Outcome.Done done =
@@ -106,7 +116,7 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
     public Entry make(Caller caller, NewName name, int device) {
         EntryType type = Stats.type(name.mode());
         boolean isDevice = type == EntryType.BLOCK_DEVICE || type == EntryType.CHARACTER_DEVICE;
-        return create(caller, name, path -> switch (type) {
+        return create(caller, name, null, path -> switch (type) {
             case FILE -> Operation.Create.file(path);
             case DIRECTORY -> Operation.Create.directory(path);
             default -> Operation.Create.special(path, type, isDevice ? Stats.device(device) : 0);
@@ -116,17 +126,40 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
     @Override
     public Entry symlink(Caller caller, long directory, byte[] name, byte[] target) {
         NewName link = new NewName(directory, name, Stats.typeBits(EntryType.SYMLINK), 0);
-        return create(caller, link, path -> Operation.Create.symlink(path, Octets.of(target)));
+        return create(caller, link, Octets.of(target), path -> Operation.Create.symlink(path, Octets.of(target)));
     }
 
-    private Entry create(Caller caller, NewName wanted, Function<MetroonPath, Operation.Create> operation) {
+    private Entry create(
+            Caller caller, NewName wanted, @Nullable Octets target, Function<MetroonPath, Operation.Create> operation) {
         Node parent = inodes.writable(wanted.directory());
         Octets name = name(wanted.name());
         Attributes attributes = inodes.owners().ofNew(caller, remote.stat(parent), wanted);
-        return add(
-                List.of(parent),
-                name,
-                paths -> operation.apply(paths.get(0).resolve(name)).with(attributes));
+        boolean isDirectory = Stats.type(wanted.mode()) == EntryType.DIRECTORY;
+        Optional<Found> local = isDirectory || target != null
+                ? inodes.local().make(parent, name, attributes, target)
+                : Optional.empty();
+        if (local.isPresent()) {
+            return inodes.entry(local.get());
+        }
+        Function<MetroonPath, Operation.Create> create =
+                path -> operation.apply(path.resolve(name)).with(attributes);
+        boolean delegates = isDirectory && remote.delegations.wantIn(parent);
+        return remote.delegations.changing(
+                parent,
+                false,
+                () -> delegates
+                        ? addDelegated(parent, name, create)
+                        : add(List.of(parent), name, paths -> create.apply(paths.get(0))));
+    }
+
+    private Entry addDelegated(Node parent, Octets name, Function<MetroonPath, Operation.Create> create) {
+        return inodes.entry(remote.changingName(parent, name, () -> {
+            Ticket ticket = cache.ticket();
+            return remote.at(
+                    parent,
+                    path -> remote.delegations.makeDirectory(
+                            create.apply(path), stat -> cache.created(parent, name, stat, ticket)));
+        }));
     }
 
     @Override
@@ -137,10 +170,14 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
             throw Errno.EXDEV.exception();
         }
         Octets name = name(bytes);
-        return add(
-                List.of(parent, node),
-                name,
-                paths -> new Operation.Link(paths.get(1), paths.get(0).resolve(name)));
+        remote.delegations.giveBackBetween(parent, node);
+        return remote.delegations.changing(
+                node,
+                false,
+                () -> add(
+                        List.of(parent, node),
+                        name,
+                        paths -> new Operation.Link(paths.get(1), paths.get(0).resolve(name))));
     }
 
     /** Adds a name to the first of the nodes. */
@@ -158,6 +195,11 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
     public void remove(long directory, byte[] bytes, boolean isDirectory) {
         Node parent = inodes.writable(directory);
         Octets name = name(bytes);
+        if (inodes.local().remove(parent, name)) {
+            return;
+        }
+        remote.delegations.giveBackAt(cache.child(parent, name));
+        remote.delegations.beforeRemoval(parent);
         removing(cache.child(parent, name), parent, name, () -> {
             Ticket ticket = cache.ticket();
             Outcome after = remote.at(parent, path -> {
@@ -174,6 +216,10 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
 
     /** Changes a name that a node may lose by it. The programs that have the node open can go on using it. */
     private <T> T removing(@Nullable Node node, Node directory, Octets name, Supplier<T> change) {
+        return remote.delegations.changing(directory, true, () -> keepingOpens(node, directory, name, change));
+    }
+
+    private <T> T keepingOpens(@Nullable Node node, Node directory, Octets name, Supplier<T> change) {
         if (node == null) {
             return remote.changingName(directory, name, change);
         }
@@ -203,6 +249,12 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
         Node to = inodes.writable(toDirectory);
         Octets source = name(name);
         Octets target = name(toName);
+        if (inodes.local().rename(from, source, to, target, mode)) {
+            return;
+        }
+        remote.delegations.giveBackBetween(from, to);
+        remote.delegations.giveBackAt(cache.child(from, source));
+        remote.delegations.giveBackAt(cache.child(to, target));
         removing(
                 mode == RenameMode.REPLACE ? cache.child(to, target) : null,
                 to,
@@ -233,12 +285,13 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
     }
 
     private List<Quota.Standing> quotas(Node node) {
+        // Programs ask in passing, rm and find among them. An exact sum would recall the mount's own delegations.
+        BlockingMetroonClient client =
+                cache.delegations().isEmpty() ? remote.client : remote.client.reading(ReadMode.OWN_WRITES);
         try {
             return remote.at(
                     node,
-                    path -> remote.client
-                            .quotas()
-                            .limiting(node.stat.type() == EntryType.DIRECTORY ? path : path.parent()));
+                    path -> client.quotas().limiting(node.stat.type() == EntryType.DIRECTORY ? path : path.parent()));
         } catch (ErrnoException failed) {
             if (failed.errno() == Errno.EIO || failed.errno() == Errno.EINTR) {
                 throw failed;

@@ -37,7 +37,8 @@ final class Gates {
         return locks[Math.floorMod(node.id, locks.length)];
     }
 
-    private static <T> T holding(Lock lock, Supplier<T> call) {
+    /** EINTR if the program gives up before it has the lock. */
+    static <T> T holding(Lock lock, Supplier<T> call) {
         try {
             lock.lockInterruptibly();
         } catch (InterruptedException gaveUp) {

@@ -16,7 +16,7 @@ import io.metroon.fuse.kernel.Operations.Status;
 import java.time.Instant;
 
 /** Shows the attributes of nodes to the kernel, and changes them. */
-record Inodes(Cache cache, Remote remote, Owners owners) {
+record Inodes(Cache cache, Remote remote, Owners owners, LocalChanges local) {
     static final long SIZE_MAX = (1L << 53) - 1;
 
     /** The feed ends what the kernel caches. This limit is for the rare reply that overtakes it. */
@@ -129,6 +129,13 @@ record Inodes(Cache cache, Remote remote, Owners owners) {
 
     /** Changes attributes, and returns all. */
     Stat set(Node node, Attributes wanted) {
+        return local.set(node, wanted).orElseGet(() -> {
+            remote.delegations.giveBackBelow(node);
+            return remote.delegations.changing(node, node.stat.isDirectory(), () -> send(node, wanted));
+        });
+    }
+
+    private Stat send(Node node, Attributes wanted) {
         return remote.changing(() -> {
             Ticket ticket = cache.ticket();
             Stat stat = remote.atFile(node, path -> {

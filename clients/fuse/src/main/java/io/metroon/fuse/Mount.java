@@ -18,11 +18,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,8 @@ public final class Mount {
 
     private static final double WRITES_SHARE = 0.2;
     private static final double READS_SHARE = 0.15;
+    /** With delegations: for changes to send, and as much for the content of small files. */
+    private static final double DELEGATED_SHARE = 0.05;
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(15);
     private static final String TOO_OLD =
@@ -43,11 +47,10 @@ public final class Mount {
     private final Settings settings;
     private final Owners owners;
     private final OpenFiles files;
-    private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(Invalidator.THREADS + 1, task -> {
-        Thread thread = new Thread(task, "fuse-cache");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService threads =
+            Executors.newScheduledThreadPool(Invalidator.THREADS + 1, daemons("fuse-cache"));
+    private volatile @Nullable Delegations delegations;
+    private @Nullable LostChangesException loss;
     private CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
 
     /**
@@ -55,7 +58,9 @@ public final class Mount {
      *
      * @param directory absolute, without symlinks
      * @param label what operators see of this mount in the list of leases
-     * @param heapBytes the heap that the mount has; its caches and buffers take 60 % of it at most
+     * @param heapBytes the heap that the mount has; its caches and buffers take 60 % of it at most, with delegations 70 %
+     * @param delegates whether to take delegations. The client must then send each call in a request of its own: a call that waits for
+     *     a recall must not hold up those that answer it
      * @param failures is told why a program has got EIO, and of other trouble
      */
     public record Settings(
@@ -64,6 +69,7 @@ public final class Mount {
             Set<Flag> flags,
             String label,
             long heapBytes,
+            boolean delegates,
             BiConsumer<String, Throwable> failures) {}
 
     private Mount(MetroonClient client, Settings settings) {
@@ -72,6 +78,14 @@ public final class Mount {
         owners = new Owners(client.blocking().accounts().caller(), LocalIds.geteuid(), LocalIds.getegid());
         files = OpenFiles.over(
                 client, new OpenFiles.Settings(settings.label(), share(WRITES_SHARE), share(READS_SHARE)));
+    }
+
+    private static ThreadFactory daemons(String name) {
+        return task -> {
+            Thread thread = new Thread(task, name);
+            thread.setDaemon(true);
+            return thread;
+        };
     }
 
     private long share(double part) {
@@ -142,16 +156,23 @@ public final class Mount {
         Cache cache = new Cache(
                 path, root.entry(), root.revision(), share(NODES_SHARE), stat -> owners.allows(stat, 5), invalidator);
         made.set(cache);
-        Remote remote = new Remote(client.blocking(), files, cache, settings.failures());
+        Delegations held = new Delegations(
+                client.blocking(), cache, settings.label(), share(DELEGATED_SHARE), settings.failures());
+        delegations = held;
+        if (settings.delegates()) {
+            held.start(daemons("fuse-delegations"));
+        }
+        Remote remote = new Remote(client.blocking(), files, cache, held, settings.failures());
         if (cache.node(Operations.ROOT).isLive()) {
             threads.execute(new Feed(client, path, root.revision(), cache, remote, settings.failures()));
         }
-        Inodes inodes = new Inodes(cache, remote, owners);
+        Inodes inodes = new Inodes(cache, remote, owners, new LocalChanges(cache, held, owners));
+        FileHandles handles = new FileHandles(cache, remote, inodes, kernel, invalidator);
         return new FileSystem(
                 cache,
                 remote,
                 inodes,
-                new FileHandles(cache, remote, inodes, kernel, invalidator),
+                settings.delegates() ? new DelegatedFiles(cache, inodes, held, handles, invalidator) : handles,
                 new OpenDirectories(cache, remote, inodes),
                 new ExtendedAttributes(cache, remote, inodes));
     }
@@ -172,8 +193,16 @@ public final class Mount {
         }
     }
 
-    /** Sends what is buffered and ends the lease. Programs that still have files open get errors. Idempotent. */
-    public synchronized void close() {
+    /**
+     * Sends what is buffered and ends the leases. Programs that still have files open get errors. Idempotent.
+     *
+     * @throws LostChangesException for a loss that no fsync has reported
+     */
+    public synchronized void close() throws LostChangesException {
+        Optional.ofNullable(delegations).flatMap(Delegations::close).ifPresent(found -> loss = found);
         files.close();
+        if (loss != null) {
+            throw loss;
+        }
     }
 }

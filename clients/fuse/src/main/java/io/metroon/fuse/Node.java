@@ -57,6 +57,8 @@ final class Node {
 
     /** A version that the directory had no later than when it was listed; -1 if this mount has changed it since. */
     long listedVersion;
+    /** When a program last began to list it; 0 for never. */
+    volatile long listedNanos;
 
     enum Fate {
         EXISTS,

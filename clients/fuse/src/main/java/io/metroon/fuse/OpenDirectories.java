@@ -58,6 +58,11 @@ final class OpenDirectories implements Operations.Directories {
     }
 
     @Override
+    public void sync(long handle) {
+        remote.delegations.sync();
+    }
+
+    @Override
     public void release(long handle) {
         open.remove(handle);
     }
@@ -111,8 +116,9 @@ final class OpenDirectories implements Operations.Directories {
             first = Long.MAX_VALUE;
             cursor = null;
             lastName = null;
-            List<Item> items = null;
-            if (cache.isListed(directory)) {
+            directory.listedNanos = System.nanoTime();
+            List<Item> items = remote.delegations.cover(directory) ? cache.knownItems(directory) : null;
+            if (items == null && cache.isListed(directory)) {
                 remote.refresh(directory);
                 items = cache.items(directory);
             }
@@ -125,6 +131,11 @@ final class OpenDirectories implements Operations.Directories {
         }
 
         private List<Item> next() {
+            remote.delegations.giveBackIn(directory);
+            return remote.delegations.asking(directory, this::fetch);
+        }
+
+        private List<Item> fetch() {
             return remote.at(directory, path -> {
                 Page answer = null;
                 if (cursor != null) {

@@ -54,6 +54,10 @@ final class Owners {
         groups = given.isEmpty() ? List.of(userName) : given;
     }
 
+    boolean isSuperuser() {
+        return superuser;
+    }
+
     boolean servesManyUsers() {
         return many;
     }
@@ -79,7 +83,8 @@ final class Owners {
         return names.computeIfAbsent(new Numbered(user, id), unknown -> LocalIds.name(user, id));
     }
 
-    private String own(boolean user) {
+    /** The user or first group of a mount of one user. */
+    String own(boolean user) {
         return user ? userName : groups.get(0);
     }
 

@@ -1,5 +1,6 @@
 package io.metroon.fuse;
 
+import io.metroon.client.Anchor;
 import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -39,14 +41,21 @@ final class Remote {
 
     final BlockingMetroonClient client;
     final OpenFiles files;
+    final Delegations delegations;
     final Gates gates = new Gates();
     private final Cache cache;
     private final BiConsumer<String, Throwable> failures;
     private final AtomicInteger changing = new AtomicInteger();
 
-    Remote(BlockingMetroonClient client, OpenFiles files, Cache cache, BiConsumer<String, Throwable> failures) {
+    Remote(
+            BlockingMetroonClient client,
+            OpenFiles files,
+            Cache cache,
+            Delegations delegations,
+            BiConsumer<String, Throwable> failures) {
         this.client = client;
         this.files = files;
+        this.delegations = delegations;
         this.cache = cache;
         this.failures = failures;
     }
@@ -63,6 +72,12 @@ final class Remote {
             List<MetroonPath> paths = new ArrayList<>();
             Supplier<T> attempt = () -> {
                 nodes.forEach(node -> paths.add(cache.path(node)));
+                if (paths.size() > 1
+                        && anchor(paths.get(0)).delegation()
+                                != anchor(paths.get(1)).delegation()) {
+                    // It has been granted just now. An entry crosses its border only after a recall.
+                    paths.replaceAll(path -> path.ofInode(anchor(path).number(), 0));
+                }
                 return call.apply(paths);
             };
             try {
@@ -78,6 +93,10 @@ final class Remote {
                 }
             }
         }
+    }
+
+    private static Anchor.Inode anchor(MetroonPath path) {
+        return (Anchor.Inode) Objects.requireNonNull(path.anchor());
     }
 
     /** As {@link #at}, but a file that is open is reached through its handle if it has no name. */
@@ -157,10 +176,12 @@ final class Remote {
 
     /** The same, from the cluster. */
     Stat refresh(Node node) {
-        Ticket ticket = cache.ticket();
-        Outcome.Done done = atFile(node, path -> client.execute(new Operation.GetStat(path, false)));
-        cache.read(node, done.entry(), ticket.answeredAt(done.revision()));
-        return merged(node, done.entry());
+        return delegations.asking(node, () -> {
+            Ticket ticket = cache.ticket();
+            Outcome.Done done = atFile(node, path -> client.execute(new Operation.GetStat(path, false)));
+            cache.read(node, done.entry(), ticket.answeredAt(done.revision()));
+            return merged(node, done.entry());
+        });
     }
 
     Stat merged(Node node, Stat stat) {

@@ -1,5 +1,6 @@
 package io.metroon.fuse;
 
+import io.metroon.client.Attributes;
 import io.metroon.client.EntryType;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
@@ -7,6 +8,7 @@ import io.metroon.client.Stat;
 import io.metroon.fuse.kernel.Errno;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Objects;
 
 /** Attributes as the cache keeps them, and their types and device numbers as Linux writes them. */
 final class Stats {
@@ -42,6 +44,30 @@ final class Stats {
                 stat.contentAbsent(),
                 stat.target(),
                 stat.xattrs().isEmpty() ? Map.of() : stat.xattrs(),
+                null,
+                stat.device(),
+                stat.holeBytes());
+    }
+
+    /** After a change at a time, of anything but extended attributes. */
+    static Stat changed(Stat stat, Attributes set, long size, Instant time) {
+        return new Stat(
+                MetroonPath.ROOT,
+                stat.inode(),
+                stat.type(),
+                size,
+                Objects.requireNonNullElse(set.mode(), stat.mode()),
+                Objects.requireNonNullElse(set.owner(), stat.owner()),
+                Objects.requireNonNullElse(set.group(), stat.group()),
+                Attributes.NOW.equals(set.atime()) ? time : Objects.requireNonNullElse(set.atime(), stat.atime()),
+                Attributes.NOW.equals(set.mtime()) ? time : Objects.requireNonNullElse(set.mtime(), stat.mtime()),
+                time,
+                stat.version(),
+                stat.contentVersion(),
+                stat.nlink(),
+                stat.contentAbsent(),
+                stat.target(),
+                stat.xattrs(),
                 null,
                 stat.device(),
                 stat.holeBytes());

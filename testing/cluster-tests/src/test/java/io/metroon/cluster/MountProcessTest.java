@@ -133,6 +133,14 @@ class MountProcessTest {
                 cat <&3
                 exec 3<&-
                 dist/bin/metroon unmount m
+
+                dist/bin/metroon mount --delegate --endpoints "$1" --ca ca.crt --token-file token /homes m
+                mkdir -p m/ada/new/shut
+                (umask 222; { echo small; sync m/ada/new; echo file; } > m/ada/new/small; seq 30000 > m/ada/new/large)
+                ! tee m/ada/new/small < /dev/null
+                chmod 500 m/ada/new/shut
+                ! touch m/ada/new/shut/file
+                dist/bin/metroon unmount m
                 """);
 
         String said = mounts.sh("cp -RL " + Launcher.home() + " home/dist; cp " + cluster.directory()
@@ -146,8 +154,14 @@ class MountProcessTest {
                         "'m/new': Permission denied",
                         "m/ada/file: Permission denied",
                         "private\n",
+                        "is unmounted",
+                        "new/small: Permission denied",
+                        "shut/file': Permission denied",
                         "is unmounted");
         assertThat(cluster.run("ls", "-l", "/homes/ada").out()).containsPattern("ada +staff");
+        assertThat(cluster.run("ls", "-l", "/homes/ada/new").out())
+                .containsPattern("-r--r--r--.* ada +staff +168894 .*large")
+                .containsPattern("-r--r--r--.* ada +staff +11 .*small");
     }
 
     @Test

@@ -42,6 +42,12 @@ final class FuseOptions {
     private boolean foreground;
 
     @Option(
+            names = "--delegate",
+            description =
+                    "Answer changes in new directories at once, and store them in batches. Only fsync then means durable.")
+    private boolean delegate;
+
+    @Option(
             names = "--read",
             paramLabel = "LEVEL",
             description =
@@ -62,7 +68,11 @@ final class FuseOptions {
     private List<KernelOption> options = List.of();
 
     boolean areGiven() {
-        return readOnly || foreground || allowOther || read != Read.LINEARIZABLE || !options.isEmpty();
+        return readOnly || foreground || delegate || allowOther || read != Read.LINEARIZABLE || !options.isEmpty();
+    }
+
+    boolean delegates() {
+        return delegate;
     }
 
     boolean isForeground() {

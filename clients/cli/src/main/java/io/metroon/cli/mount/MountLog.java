@@ -1,6 +1,7 @@
 package io.metroon.cli.mount;
 
 import io.metroon.client.MetroonException;
+import io.metroon.fuse.LostChangesException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -10,7 +11,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.function.BiConsumer;
 
-/** Says on standard error why programs get EIO, once a second at most. */
+/** Says on standard error why programs get EIO, once a second at most, and each loss of changes. */
 final class MountLog implements BiConsumer<String, Throwable> {
     private static final Duration PAUSE = Duration.ofSeconds(1);
     private static final long BYTES_MAX = 1 << 20;
@@ -28,7 +29,8 @@ final class MountLog implements BiConsumer<String, Throwable> {
 
     @Override
     public synchronized void accept(String what, Throwable failure) {
-        if (System.nanoTime() - lastNanos < PAUSE.toNanos()) {
+        boolean loss = failure instanceof LostChangesException;
+        if (!loss && System.nanoTime() - lastNanos < PAUSE.toNanos()) {
             skipped++;
             return;
         }
@@ -43,7 +45,7 @@ final class MountLog implements BiConsumer<String, Throwable> {
         err.println(Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + what + " failed: " + failure.getMessage()
                 + (skipped == 0 ? "" : " (after " + skipped + " failures that are not shown)"));
         skipped = 0;
-        if (!(failure instanceof MetroonException)) {
+        if (!((loss ? failure.getCause() : failure) instanceof MetroonException)) {
             failure.printStackTrace(err);
         }
     }

@@ -2,10 +2,12 @@ package io.metroon.cli.mount;
 
 import io.metroon.cli.console.ExitCode;
 import io.metroon.cli.console.Terminal;
+import io.metroon.fuse.LostChangesException;
 import io.metroon.fuse.Mount;
 import io.metroon.fuse.kernel.MountPoint;
 import java.io.File;
 import java.io.IOException;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,7 +21,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The process that serves a mount. Its state directory has the file {@code pid}, which it writes when the mount is ready
- * and holds locked until it has sent everything, and in the background its output in {@code log}.
+ * and holds locked until it has sent everything, and in the background its output in {@code log}. If changes are lost, it adds a line to
+ * {@code pid} for the command that unmounts.
  *
  * @param state see {@link MountState}
  */
@@ -84,7 +87,13 @@ record MountProcess(MountPoint point, Path state) {
             MountPoint.leaveWorkingDirectory();
             file.write(StandardCharsets.US_ASCII.encode(ProcessHandle.current().pid() + "\n"));
             ready.run();
-            mount.awaitEnd();
+            try {
+                mount.awaitEnd();
+            } catch (LostChangesException lost) {
+                ended.set(true);
+                file.write(StandardCharsets.UTF_8.encode(lost.getMessage() + "\n"));
+                throw lost;
+            }
             ended.set(true);
             tidyIfLast();
         }
@@ -123,16 +132,22 @@ record MountProcess(MountPoint point, Path state) {
     void unmount() throws IOException {
         FileChannel file;
         try {
-            file = FileChannel.open(pid(), StandardOpenOption.WRITE);
+            file = FileChannel.open(pid(), StandardOpenOption.READ, StandardOpenOption.WRITE);
         } catch (NoSuchFileException ofAnother) {
             point.unmount(false);
             return;
         }
+        String said;
         try (file) {
             // Nothing can work in a mount whose process is dead, so programs that are still in it don't count.
             point.unmount(file.tryLock(0, 1, false) != null);
             var unused = file.lock(1, 1, false);
+            said = new String(Channels.newInputStream(file).readAllBytes(), StandardCharsets.UTF_8);
         }
         tidyIfLast();
+        String loss = said.substring(said.indexOf('\n') + 1).strip();
+        if (!loss.isEmpty()) {
+            throw new IOException(point.directory() + " is unmounted, but " + loss);
+        }
     }
 }

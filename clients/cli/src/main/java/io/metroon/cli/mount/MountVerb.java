@@ -96,7 +96,7 @@ public final class MountVerb implements Callable<Integer> {
         if (throughWebDav && fuse.areGiven()) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--webdav takes none of --read-only, --foreground, --read, --allow-other and --options");
+                    "--webdav takes none of --read-only, --foreground, --delegate, --read, --allow-other and --options");
         }
         if (cluster.hasPassword()) {
             throw new IOException("a mount needs a token instead of a password: \"metroon token create --path " + path
@@ -130,16 +130,16 @@ public final class MountVerb implements Callable<Integer> {
         }
         String node = cluster.listener();
         // Nothing that the mount does when a future completes can block, so the answer goes straight to its thread.
-        try (MetroonClient client = cluster.builder(WAIT_SECONDS)
-                .readMode(fuse.readMode())
-                .executor(Runnable::run)
-                .build()) {
+        MetroonClient.Builder builder =
+                cluster.builder(WAIT_SECONDS).readMode(fuse.readMode()).executor(Runnable::run);
+        try (MetroonClient client = (fuse.delegates() ? builder.batchedRequestsMax(0) : builder).build()) {
             Mount.Settings settings = new Mount.Settings(
                     path,
                     target,
                     fuse.flags(),
                     label(target),
                     Runtime.getRuntime().maxMemory(),
+                    fuse.delegates(),
                     new MountLog(terminal.err(), process.log()));
             process.serve(Mount.start(client, settings), terminal, () -> tell(target, "fuse", node, ""));
         }

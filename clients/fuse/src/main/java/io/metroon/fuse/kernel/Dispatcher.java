@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Decodes a request, calls the file system, and writes the reply over the request. The layouts are the structures of
  * {@code linux/fuse.h}, in which each request's fixed part is followed by its names or bytes.
  *
- * <p>ENOSYS makes the kernel stop sending a request and do without: it copies for copy_file_range(2) itself, takes the
- * fsync of a directory as done, and answers O_TMPFILE with EOPNOTSUPP.
+ * <p>ENOSYS makes the kernel stop sending a request and do without: it copies for copy_file_range(2) itself, and answers
+ * O_TMPFILE with EOPNOTSUPP.
  */
 record Dispatcher(Operations operations, Handshake agreed) {
     private static final int BODY = Header.BYTES;
@@ -133,6 +133,7 @@ record Dispatcher(Operations operations, Handshake agreed) {
             case FLUSH -> operations.files().flush(in.getLong(), in.getLong(BODY + 16));
             case FSYNC -> operations.files().sync(in.getLong());
             case RELEASE -> operations.files().release(in.getLong());
+            case FSYNCDIR -> operations.directories().sync(in.getLong());
             case RELEASEDIR -> operations.directories().release(in.getLong());
             case FALLOCATE ->
                 operations.files().allocate(in.getLong(), in.getInt(BODY + 24), in.getLong(), in.getLong());

@@ -30,6 +30,7 @@ enum Opcode {
     OPENDIR(27),
     READDIR(28),
     RELEASEDIR(29),
+    FSYNCDIR(30),
     GETLK(31),
     SETLK(32),
     SETLKW(33),

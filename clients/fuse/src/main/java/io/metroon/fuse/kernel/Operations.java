@@ -179,6 +179,8 @@ public interface Operations {
 
         void read(long handle, long offset, Listing into);
 
+        void sync(long handle);
+
         void release(long handle);
     }
 

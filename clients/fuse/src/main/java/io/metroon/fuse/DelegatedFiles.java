@@ -1,0 +1,135 @@
+package io.metroon.fuse;
+
+import io.metroon.fuse.Cache.Found;
+import io.metroon.fuse.LocalFiles.LocalFile;
+import io.metroon.fuse.LocalFiles.LocalOpen;
+import io.metroon.fuse.kernel.Caller;
+import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.kernel.Operations.Created;
+import io.metroon.fuse.kernel.Operations.Lock;
+import io.metroon.fuse.kernel.Operations.NewName;
+import io.metroon.fuse.kernel.Operations.Opened;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The kernel's open files in a mount with delegations: {@link LocalFiles} as long as possible, and otherwise ordinary ones. */
+record DelegatedFiles(
+        Cache cache, Inodes inodes, Delegations delegations, FileHandles ordinary, Invalidator invalidator)
+        implements Operations.Files {
+    /** O_SYNC includes it. */
+    private static final int O_DSYNC = 010000;
+
+    @Override
+    public Opened open(Caller caller, long id, int flags, boolean clearsSetId) {
+        Node node = cache.node(id);
+        long handle = ordinary.nextHandle();
+        boolean truncates = (flags & FileHandles.O_TRUNC) != 0;
+        if ((flags & O_DSYNC) == 0
+                && inodes.local().open(node, FileHandles.rights(flags), truncates, opener(handle, flags))) {
+            return FileHandles.opened(handle, flags, false);
+        }
+        Supplier<Opened> open = () -> ordinary.open(caller, id, flags, clearsSetId);
+        return truncates ? delegations.changing(node, false, open) : delegations.opening(node, open);
+    }
+
+    @Override
+    public Created create(Caller caller, NewName name, int flags) {
+        Node parent = inodes.writable(name.directory());
+        long handle = ordinary.nextHandle();
+        Optional<Found> made = (flags & O_DSYNC) != 0
+                ? Optional.empty()
+                : inodes.local()
+                        .create(
+                                parent,
+                                FileSystem.name(name.name()),
+                                inodes.owners().ofNew(caller, inodes.remote().stat(parent), name),
+                                opener(handle, flags));
+        return made.map(found -> new Created(inodes.entry(found), FileHandles.opened(handle, flags, false)))
+                .orElseGet(() -> delegations.changing(parent, false, () -> ordinary.create(caller, name, flags)));
+    }
+
+    private Function<LocalFile, LocalOpen> opener(long handle, int flags) {
+        return file -> new LocalOpen(handle, file, path -> ordinary.adopt(handle, file.node, path, flags));
+    }
+
+    /** Makes an open an ordinary one, if it isn't. */
+    private long handedOver(long handle) {
+        for (LocalOpen open = delegations.files.open(handle); open != null; open = delegations.files.open(handle)) {
+            delegations.files.handOver(open.file.node);
+        }
+        return handle;
+    }
+
+    /** The same for a change, which must not overtake the local ones. */
+    private long inOrder(long handle) {
+        delegations.beforeWrite(ordinary.node(handedOver(handle)));
+        return handle;
+    }
+
+    @Override
+    public void read(long handle, long offset, ByteBuffer into) {
+        LocalOpen open = delegations.files.open(handle);
+        if (open == null) {
+            ordinary.read(handle, offset, into);
+            return;
+        }
+        byte[] content = open.file.content;
+        int start = (int) Math.min(offset, content.length);
+        into.put(content, start, Math.min(into.remaining(), content.length - start));
+    }
+
+    @Override
+    public void write(Caller caller, long handle, long offset, ByteBuffer from, int flags, boolean clearsSetId) {
+        LocalOpen open = delegations.files.open(handle);
+        boolean appends = (flags & FileHandles.O_APPEND) != 0;
+        if (open == null || !inodes.local().write(open.file, appends ? -1 : offset, from)) {
+            ordinary.write(caller, inOrder(handle), offset, from, flags, clearsSetId);
+        } else if (appends) {
+            invalidator.pages(open.file.node);
+        }
+    }
+
+    @Override
+    public void flush(long handle, long lockOwner) {
+        if (delegations.files.open(handle) == null) {
+            ordinary.flush(handle, lockOwner);
+        }
+    }
+
+    @Override
+    public void sync(long handle) {
+        delegations.sync();
+        if (delegations.files.open(handle) == null) {
+            ordinary.sync(handle);
+        }
+    }
+
+    @Override
+    public void release(long handle) {
+        if (!delegations.files.release(handle)) {
+            ordinary.release(handle);
+        }
+    }
+
+    @Override
+    public void allocate(long handle, int mode, long offset, long length) {
+        ordinary.allocate(inOrder(handle), mode, offset, length);
+    }
+
+    @Override
+    public long seek(long handle, long offset, boolean hole) {
+        return ordinary.seek(handedOver(handle), offset, hole);
+    }
+
+    @Override
+    public Optional<Lock> conflict(long handle, Lock lock) {
+        return ordinary.conflict(handedOver(handle), lock);
+    }
+
+    @Override
+    public void lock(long handle, Lock lock, boolean waits) {
+        ordinary.lock(handedOver(handle), lock, waits);
+    }
+}

@@ -1,0 +1,220 @@
+package io.metroon.fuse;
+
+import io.metroon.client.MetroonPath;
+import io.metroon.fuse.kernel.Errno;
+import io.metroon.fuse.kernel.ErrnoException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The content of the small files that the mount has made under its delegations, and their opens, of which the cluster knows nothing.
+ *
+ * <p>Before such a file is used in any other way, it is <em>handed over</em>: its changes are stored, its opens become ordinary ones with
+ * the same numbers, and its content is dropped. Guarded by the {@link Cache}, which {@link #handOver} and {@link #release} must not hold.
+ */
+final class LocalFiles {
+    /** What the namespace keeps inline. */
+    static final int CONTENT_BYTES_MAX = 64 << 10;
+    /** The objects of a file or an open, with a path. */
+    private static final int OBJECT_BYTES = 512;
+
+    private final Cache cache;
+    private final Journal journal;
+    private final long bytesMax;
+    /** The least recently used first. */
+    private final Map<Node, LocalFile> files = new LinkedHashMap<>(256, 0.75f, true);
+
+    private final Map<Long, LocalOpen> opens = new ConcurrentHashMap<>();
+    private long bytes;
+
+    static final class LocalFile {
+        final Node node;
+        final Delegation delegation;
+        final List<LocalOpen> opens = new ArrayList<>(1);
+        private final Lock handingOver = new ReentrantLock();
+        /** Never changed in place, since the journal shares it. */
+        volatile byte[] content = {};
+        /** Where it is while it is open. */
+        MetroonPath path = MetroonPath.ROOT;
+        /** How often its whole content has gone into the journal. */
+        int copies;
+        /** Whether it is being handed over, or is lost. Nothing local may happen to it any more. */
+        boolean leaving;
+
+        LocalFile(Node node, Delegation delegation) {
+            this.node = node;
+            this.delegation = delegation;
+        }
+    }
+
+    static final class LocalOpen {
+        final long handle;
+        final LocalFile file;
+        /** Makes it an ordinary open of the file at a path. */
+        private final Consumer<MetroonPath> reopen;
+
+        private boolean reopened;
+        private volatile boolean broken;
+
+        LocalOpen(long handle, LocalFile file, Consumer<MetroonPath> reopen) {
+            this.handle = handle;
+            this.file = file;
+            this.reopen = reopen;
+        }
+    }
+
+    LocalFiles(Cache cache, Journal journal, long bytesMax) {
+        this.cache = cache;
+        this.journal = journal;
+        this.bytesMax = bytesMax;
+    }
+
+    @Nullable LocalFile of(Node node) {
+        return files.get(node);
+    }
+
+    /** The local open with a number; null for an ordinary one. EIO if its file is lost. Thread-safe. */
+    @Nullable LocalOpen open(long handle) {
+        LocalOpen open;
+        // The opens of a file change sides at once, or one could read old content after another has written.
+        synchronized (cache) {
+            open = opens.get(handle);
+        }
+        if (open != null && open.broken) {
+            throw Errno.EIO.exception();
+        }
+        return open;
+    }
+
+    /** Drops closed files until another one fits. False if the open ones take all the room. */
+    boolean makeRoom() {
+        for (Iterator<LocalFile> oldest = files.values().iterator(); bytes + CONTENT_BYTES_MAX > bytesMax; ) {
+            if (!oldest.hasNext()) {
+                return false;
+            }
+            LocalFile file = oldest.next();
+            if (file.opens.isEmpty()) {
+                oldest.remove();
+                bytes -= OBJECT_BYTES + file.content.length;
+            }
+        }
+        return true;
+    }
+
+    LocalFile add(Node node, Delegation delegation) {
+        LocalFile file = new LocalFile(node, delegation);
+        files.put(node, file);
+        bytes += OBJECT_BYTES;
+        return file;
+    }
+
+    void add(LocalOpen open, MetroonPath path) {
+        open.file.path = path;
+        open.file.opens.add(open);
+        opens.put(open.handle, open);
+        bytes += OBJECT_BYTES;
+    }
+
+    void setContent(LocalFile file, byte[] content) {
+        bytes += content.length - file.content.length;
+        file.content = content;
+    }
+
+    void drop(Node node) {
+        LocalFile file = files.remove(node);
+        if (file != null) {
+            file.leaving = true;
+            bytes -= OBJECT_BYTES + file.content.length;
+        }
+    }
+
+    private void remove(LocalOpen open) {
+        if (opens.remove(open.handle) != null) {
+            open.file.opens.remove(open);
+            open.file.path = open.file.opens.isEmpty() ? MetroonPath.ROOT : open.file.path;
+            bytes -= OBJECT_BYTES;
+        }
+    }
+
+    /** Ends an open. False if there is an ordinary one with this number. */
+    boolean release(long handle) {
+        LocalOpen open = opens.get(handle);
+        if (open == null) {
+            return false;
+        }
+        return Gates.holding(open.file.handingOver, () -> {
+            synchronized (cache) {
+                remove(open);
+            }
+            return !open.reopened;
+        });
+    }
+
+    /** Drops all content. The opens fail from now on. */
+    void loseAll() {
+        opens.values().forEach(open -> open.broken = true);
+        List.copyOf(files.keySet()).forEach(this::drop);
+    }
+
+    /** Drops the content of a delegation's files, which must be closed. */
+    void dropAll(Delegation delegation) {
+        files.values().stream()
+                .filter(file -> file.delegation == delegation)
+                .map(file -> file.node)
+                .toList()
+                .forEach(this::drop);
+    }
+
+    /** Hands over the open files of a delegation. */
+    void handOver(Delegation delegation) {
+        opens.values().stream()
+                .filter(open -> open.file.delegation == delegation)
+                .forEach(open -> handOver(open.file.node));
+    }
+
+    /** Does nothing for any other node than a local file. An open that the cluster doesn't take fails from now on. */
+    void handOver(Node node) {
+        LocalFile file;
+        synchronized (cache) {
+            file = files.get(node);
+            if (file == null) {
+                return;
+            }
+            file.leaving = true;
+        }
+        journal.settle();
+        Gates.holding(file.handingOver, () -> {
+            file.opens.forEach(LocalFiles::reopen);
+            synchronized (cache) {
+                file.opens.stream().filter(open -> !open.broken).toList().forEach(this::remove);
+                drop(node);
+            }
+            return file;
+        });
+    }
+
+    private static void reopen(LocalOpen open) {
+        if (open.reopened || open.broken) {
+            return;
+        }
+        LocalFile file = open.file;
+        try {
+            open.reopen.accept(file.path.ofInode(file.node.inode, file.delegation.lease));
+            open.reopened = true;
+        } catch (ErrnoException failed) {
+            if (Thread.currentThread().isInterrupted()) {
+                // One program has given up. The next call goes on here.
+                throw Errno.EINTR.exception();
+            }
+            open.broken = true;
+        }
+    }
+}

@@ -1,0 +1,248 @@
+package io.metroon.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A mount with {@code --delegate} beside one without, on three nodes. */
+@Tag("full")
+class DelegatedMountTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(Mounts.MINUTES_MAX);
+
+    private static TestCluster cluster;
+    private static Mounts mounts;
+
+    private static Path fast;
+    private static Path plain;
+
+    @BeforeAll
+    static void start() throws Exception {
+        Program.requireMounts();
+        Program.require("python3", "git");
+        cluster = TestCluster.start(3);
+
+        mounts = new Mounts(cluster);
+        fast = mounts.mount("/", "fast", "--delegate");
+        plain = mounts.mount("/", "plain");
+    }
+
+    @AfterEach
+    void noProgramGotAnError() throws Exception {
+        assertThat(mounts.sh("cat .metroon/mounts/fast-*/log .metroon/mounts/plain-*/log"))
+                .isEmpty();
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        try {
+            if (mounts != null) {
+                mounts.close();
+            }
+        } finally {
+            if (cluster != null) {
+                cluster.close();
+            }
+        }
+    }
+
+    private static void await(Callable<Boolean> condition) {
+        Awaitility.await().pollInterval(Duration.ofMillis(20)).atMost(PATIENCE).until(condition);
+    }
+
+    /** Repeats a request while a busy node doesn't answer it. */
+    private static Http.Answer send(String method, String target) {
+        return Awaitility.await()
+                .pollDelay(Duration.ZERO)
+                .atMost(PATIENCE)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> cluster.http().send(method, cluster.url(1) + target), answer -> answer.status() < 500);
+    }
+
+    private static long revision() {
+        return send("GET", "/v1/fs/").revision();
+    }
+
+    private static boolean exists(String path) {
+        return send("GET", "/v1/fs" + path).status() == 200;
+    }
+
+    private static List<Long> leases(String mount) {
+        return send("GET", "/v1/leases").json().findParents("label").stream()
+                .filter(lease -> lease.path("label").asText().contains("/" + mount + " pid"))
+                .map(lease -> lease.path("id").asLong())
+                .toList();
+    }
+
+    private static void evict(String mount) {
+        leases(mount).forEach(lease -> send("DELETE", "/v1/leases/" + lease));
+    }
+
+    @Test
+    void randomCalls_giveTheResultsOfALocalDirectory_alsoWhileTheLeaderIsKilled() throws Exception {
+        mounts.sh("mkdir plain/calls local-calls; until [ -d fast/calls ]; do sleep 0.1; done");
+        Program.Started calls = mounts.user.start(
+                Map.of("NEW_DIRECTORIES", "1"),
+                Program.script("mount/calls.py"),
+                System.getProperty("mount.seed", "1"),
+                System.getProperty("mount.steps", "4000"),
+                "fast/calls",
+                "local-calls",
+                "plain/calls",
+                "end-calls");
+
+        await(() -> !calls.process().isAlive() || calls.said().contains(" calls"));
+        int leader = cluster.awaitLeader();
+        cluster.kill(leader);
+        cluster.revive(leader);
+        cluster.awaitReady();
+        mounts.sh("touch end-calls");
+
+        assertThat(mounts.user.ended(calls, Mounts.MINUTES_MAX)).contains("equal");
+        cluster.awaitEqualDigests();
+    }
+
+    @Test
+    void tarGitAndRm_needFewLogEntries_andOthersSeeTheSameAttributes() throws Exception {
+        mounts.sh("""
+        mkdir source; cd source
+        for d in 1 2 3; do mkdir $d; for f in $(seq 200); do echo $d $f > $d/$f; done; done
+        head -c 300000 /dev/urandom > 2/large; ln -s 1/1 symlink; ln 1/1 link
+        tar -cf ../source.tar .
+        git init -q; git add .; git -c user.name=n -c user.email=n@localhost commit -qm all
+        """);
+        long before = revision();
+
+        mounts.sh("""
+        show() { find "$1" -printf '%P %i %y %m %n %s %u %T@ %C@\\n' | sort; }
+        mkdir fast/tar; tar -C fast/tar -xf source.tar
+        show fast/tar > answered; : < plain/tar; show plain/tar > stored
+        diff answered stored; diff -r -x .git source plain/tar
+        git clone -q file://$PWD/source fast/clone
+        : < plain/clone; git -C plain/clone fsck --full --strict; diff -r -x .git source plain/clone
+        """);
+        assertThat(revision() - before).as("entries for 1,200 files").isLessThan(1_000);
+
+        before = revision();
+        mounts.sh("rm -r fast/clone");
+        assertThat(exists("/clone")).isFalse();
+        assertThat(revision() - before)
+                .as("entries for the removal of 600 files")
+                .isLessThan(600);
+    }
+
+    @Test
+    void aRecall_showsEverything_andOpenFilesStayUsable() throws Exception {
+        Path directory = Files.createDirectory(fast.resolve("recall"));
+        try (RandomAccessFile open =
+                new RandomAccessFile(directory.resolve("first").toFile(), "rw")) {
+            open.writeBytes("before");
+            Files.move(directory.resolve("first"), directory.resolve("open"));
+
+            assertThat(Files.readString(plain.resolve("recall/open"))).isEqualTo("before");
+            Files.delete(plain.resolve("recall/open"));
+            open.writeBytes(" and after");
+            open.getFD().sync();
+            open.seek(0);
+            assertThat(open.readLine()).isEqualTo("before and after");
+        }
+        Files.writeString(plain.resolve("recall/other"), "text");
+        assertThat(Files.readString(directory.resolve("other"))).isEqualTo("text");
+    }
+
+    @Test
+    void aTruncatingOpen_clearsSetIdBits() throws Exception {
+        assertThat(mounts.sh("""
+        mkdir -m 755 fast/bits; cd fast/bits; echo text > file; chmod 4777 file
+        python3 -c 'import os; os.setuid(61001); os.open("file", os.O_WRONLY | os.O_TRUNC)'
+        stat -c '%a %s' file
+        """)).isEqualTo("777 0\n");
+    }
+
+    @Test
+    void nearAQuota_eachChangeIsRefusedItself() throws Exception {
+        mounts.sh("mkdir fast/limited");
+        cluster.run("quota", "set", "/limited", "--files", "2");
+
+        assertThat(mounts.sh("cd fast/limited; mkdir d; touch d/a; ! LC_ALL=C touch d/b 2>&1"))
+                .contains("Disk quota exceeded");
+    }
+
+    @Test
+    void aKilledMount_losesOnlyAnEnd_andNothingBeforeAnFsync() throws Exception {
+        mounts.mount("/", "killed", "--delegate");
+        mounts.sh("""
+        mkdir killed/k0 killed/k1
+        for i in $(seq 700); do echo $i > killed/k$((i % 2))/$i; [ $i != 100 ] || sync killed/k0; done
+        kill -9 $(cat .metroon/mounts/killed-*/pid)
+        """);
+        evict("killed");
+
+        List<Integer> stored = mounts.sh(": < plain/k0; : < plain/k1; cat plain/k0/* plain/k1/*")
+                .lines()
+                .map(Integer::valueOf)
+                .sorted()
+                .toList();
+        assertThat(stored)
+                .hasSizeGreaterThanOrEqualTo(100)
+                .isEqualTo(IntStream.rangeClosed(1, stored.size()).boxed().toList());
+    }
+
+    @Test
+    void unmount_storesEverything() throws Exception {
+        Path mounted = mounts.mount("/", "left", "--delegate");
+
+        mounts.sh("mkdir left/u; echo last > left/u/f; umount " + mounted);
+        await(() -> mounts.sh("ls .metroon/mounts").lines().noneMatch(name -> name.startsWith("left-")));
+
+        assertThat(leases("left")).isEmpty();
+        assertThat(Files.readString(plain.resolve("u/f"))).isEqualTo("last\n");
+    }
+
+    @Test
+    void aRefusedBatch_isLogged_andFailsTheNextFsyncOrTheUnmount() throws Exception {
+        Path mounted = mounts.mount("/", "evicted", "--delegate");
+        Path lost = loseAChange(mounted);
+
+        try (FileChannel top = FileChannel.open(mounted)) {
+            assertThatThrownBy(() -> top.force(true)).isInstanceOf(IOException.class);
+            top.force(true);
+        }
+        await(() -> !Files.exists(lost));
+
+        loseAChange(mounted);
+        Program.Started unmount = mounts.metroon(List.of("unmount", mounted.toString()));
+        assertThat(unmount.process().waitFor()).isNotZero();
+        assertThat(unmount.said()).contains("is unmounted, but", "changes are lost");
+    }
+
+    /** Makes a change between the end of a lease and the moment when the mount learns of that, in as many attempts as it takes. */
+    private static Path loseAChange(Path mounted) throws Exception {
+        for (int attempt = 0; attempt < 200; attempt++) {
+            Path change = Files.createTempDirectory(mounted, "e").resolve("change");
+            evict("evicted");
+            Files.createDirectory(change);
+            String path = "/" + mounted.relativize(change);
+            if (!exists(path)) {
+                await(() -> mounts.logs().contains("from " + path + " on, 1 changes are lost"));
+                return change;
+            }
+        }
+        throw new AssertionError("no change was answered ahead of the log");
+    }
+}
