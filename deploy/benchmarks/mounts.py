@@ -1,9 +1,8 @@
 """Measures Metroon's mount beside SeaweedFS and bindfs, on this machine's loopback interface.
 
-Metroon has three nodes and syncs every change. It is mounted twice, once with --delegate.
-SeaweedFS has one master, one filer and three volume servers with a copy each, and
-otherwise its defaults, which sync nothing. bindfs passes calls to the local disk. The systems take turns in each round, and ratios
-are taken within a round: of the mount with --delegate, if it takes part.
+Metroon has three nodes and syncs every change. It is mounted twice, once with --delegate. SeaweedFS has one master, one filer and
+three volume servers with a copy each, and otherwise its defaults, which sync nothing. bindfs passes calls to the local disk. The systems
+take turns in each round, and ratios are taken within a round: of the mount with --delegate, if it takes part.
 """
 import argparse
 import contextlib

@@ -216,8 +216,7 @@ final class LeaseKeeper {
 
     private void renew(Held lease, long now) {
         lease.renewing = true;
-        // In a request of its own: one that it shared could wait for a dead mount's delegation until this lease is
-        // over.
+        // In a request of its own: a shared one could wait for a dead mount's delegation until this lease ends.
         List<Operation> renewal = List.of(new LeaseOperation.Renew(lease.id.join()));
         calls.start(
                 () -> calls.client.batch(renewal).thenApply(all -> all.get(0).done()), (renewed, failure) -> {

@@ -159,8 +159,7 @@ final class FileHandles implements Operations.Files {
             if (inodes.owners().allows(node.stat, rights(access))) {
                 return remote.files.open(path, options(access));
             }
-            // An open keeps its rights whatever the mode is now. The file is the user's, and nobody else sees it
-            // meanwhile.
+            // An open keeps its rights whatever the mode is now. The file is the user's own.
             remote.files.setAttributes(node.inode, path, Attributes.NONE.mode(mode | 0600));
             try {
                 OpenFile granted = remote.files.open(path, options(access));

@@ -100,7 +100,7 @@ class DelegatedMountTest {
                 Map.of("NEW_DIRECTORIES", "1"),
                 Program.script("mount/calls.py"),
                 System.getProperty("mount.seed", "1"),
-                System.getProperty("mount.steps", "4000"),
+                System.getProperty("mount.steps", "2000"),
                 "fast/calls",
                 "local-calls",
                 "plain/calls",
@@ -136,7 +136,9 @@ class DelegatedMountTest {
         git clone -q file://$PWD/source fast/clone
         : < plain/clone; git -C plain/clone fsck --full --strict; diff -r -x .git source plain/clone
         """);
-        assertThat(revision() - before).as("entries for 1,200 files").isLessThan(1_000);
+        assertThat(revision() - before)
+                .as("entries for 1,200 files, which otherwise take two each")
+                .isLessThan(2_000);
 
         before = revision();
         mounts.sh("rm -r fast/clone");

@@ -44,7 +44,7 @@ final class FuseOptions {
     @Option(
             names = "--delegate",
             description =
-                    "Answer changes in new directories at once, and store them in batches. Only fsync then means durable.")
+                    "Answer changes in new directories, and rm -r, at once and store them later. Only fsync then means durable.")
     private boolean delegate;
 
     @Option(

@@ -141,7 +141,7 @@ class CommandCodecTest {
     static Stream<Command> posixCommands() {
         Anchor.Handle handle = new Anchor.Handle(7, -1);
         FilePath open = path("/a").with(handle);
-        FilePath anchored = path("/a/b").with(new Anchor.Inode(1, 1L << 52));
+        FilePath anchored = path("/a/b").with(new Anchor.Inode(1, 1L << 52, 8));
         RangeLock lock = new RangeLock(-1, true, RangeLock.Type.SHARED, 3, Long.MAX_VALUE, 9);
         List<Operation> operations = List.of(
                 new Command.Create(
@@ -175,6 +175,10 @@ class CommandCodecTest {
                         new LeaseChange.Open(handle, open, LeaseChange.Access.SOLE_WRITE, null, false, false)),
                 new Command.Lease(new LeaseChange.Recover(anchored)),
                 new Query.GetWriter(anchored),
+                new Command.Lease(new LeaseChange.Delegate(anchored, "mount")),
+                new Command.Lease(new LeaseChange.Stamp(7, 9, -1)),
+                new Command.Lease(new LeaseChange.Recall(2, LeaseChange.Recall.ALL)),
+                new Query.GetLease(7),
                 new Query.GetConflict(handle, lock));
         Stream<Command> quotas = Stream.of(
                         new Quota.Directory(path("/a")), new Quota.Owner(false, "ada"), new Quota.Owner(true, "dev"))
