@@ -193,7 +193,7 @@ final class WatchTest {
                 told = live.next();
             }
             metroon.service.fail(Kind.UNAVAILABLE);
-            while (told.startsWith("event: progress\n")) {
+            for (int events = 0; events < 60 && told.startsWith("event: progress\n"); events++) {
                 told = live.next();
             }
             assertThat(told).startsWith("event: end\n").contains("\"reason\":\"told to fail\"");

@@ -192,22 +192,20 @@ final class ChangeStream {
     private void fail(Throwable cause) {
         streams.release(ChangeStreams.MESSAGE_BYTES_MAX);
         busy = false;
-        boolean overloaded =
-                cause instanceof ServiceException refused && refused.kind() == ServiceException.Kind.OVERLOADED;
+        ServiceException refused = ServiceException.in(cause).orElse(null);
         // An overloaded node goes on with the next tick.
-        if (!overloaded) {
-            end(String.valueOf(cause.getMessage()));
+        if (refused == null || refused.kind() != ServiceException.Kind.OVERLOADED) {
+            end(String.valueOf((refused == null ? cause : refused).getMessage()));
         }
     }
 
     /** Asks the node whether it still hears of its cluster; answers with the reason if not. From any thread. */
     void checkNode(Consumer<Optional<String>> then) {
         Query cheap = new Query.GetStat(FilePath.ROOT, true, true);
-        service.query(cheap, RECENT, TIMEOUT).whenComplete((answer, failure) -> {
-            boolean lost =
-                    failure instanceof ServiceException refused && refused.kind() == ServiceException.Kind.UNAVAILABLE;
-            then.accept(lost ? Optional.of(String.valueOf(failure.getMessage())) : Optional.empty());
-        });
+        service.query(cheap, RECENT, TIMEOUT)
+                .whenComplete((answer, failure) -> then.accept(ServiceException.in(failure)
+                        .filter(refused -> refused.kind() == ServiceException.Kind.UNAVAILABLE)
+                        .map(Throwable::getMessage)));
     }
 
     /** Tells the client how far it is. From any thread. */

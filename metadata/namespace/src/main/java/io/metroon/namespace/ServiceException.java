@@ -1,5 +1,9 @@
 package io.metroon.namespace;
 
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
 /** A request failed for operational reasons: it was not executed, or its outcome is unknown. */
 public final class ServiceException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -32,5 +36,11 @@ public final class ServiceException extends RuntimeException {
     /** Whether the request may have taken effect. */
     public Kind kind() {
         return kind;
+    }
+
+    /** The one that a future has failed with, also if a further stage has wrapped it; empty for any other failure. */
+    public static Optional<ServiceException> in(@Nullable Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        return cause instanceof ServiceException known ? Optional.of(known) : Optional.empty();
     }
 }
