@@ -160,6 +160,8 @@ public final class DelegationHandler implements TreeObserver {
         Checks.requireName(place);
         Inode directory = tree.inode(Checks.requireDirectory(place));
         tree.permissions().requireOwner(path, directory);
+        // Listings of the parent wait for the holder, and no user may hold up those of /home or /tmp.
+        require(tree.permissions().isOwner(tree.directory(place.directory())), path, "its parent is another user's");
         require(!tree.overlay().isPending(), path, "a large restore is being written");
         require(rows.number(new LeaseKey.DelegationCount()) < DELEGATIONS_MAX, path, "there are too many delegations");
         List<Long> directories = new ArrayList<>();

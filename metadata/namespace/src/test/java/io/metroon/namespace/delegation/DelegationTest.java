@@ -26,6 +26,7 @@ import io.metroon.namespace.Search;
 import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.machine.Tester;
 import io.metroon.namespace.model.Anchor;
+import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
@@ -33,6 +34,7 @@ import io.metroon.namespace.model.Lease;
 import io.metroon.namespace.model.Name;
 import io.metroon.namespace.store.Digest;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -200,6 +202,14 @@ class DelegationTest {
         assertThat(tester.refused(delegate("/other")).detail()).contains("open files");
         end();
         tester.must(delegate("/other"));
+    }
+
+    @Test
+    void aUser_holdsUpNoListingOfAnotherUsersDirectory() {
+        tester.must(Tester.change("/other", new Attributes(null, "ada", null, null, null, null, Map.of(), null)));
+
+        assertThat(tester.refused(by("ada", delegate("/other"))).detail()).contains("parent");
+        tester.must(by("ada", Tester.directory("/other/in")), by("ada", delegate("/other/in")));
     }
 
     @Test
