@@ -52,8 +52,8 @@ def content_jobs(machine: mounts.Machine, launcher: Path, port: int, mebibytes: 
     jobs: Jobs = {
         "write by curl": (lambda n: curl("-T", fresh(), f"{url}/curl{n}"), "write to SeaweedFS"),
         "read by curl": (lambda n: curl(f"{url}/curl{n}"), "read from SeaweedFS"),
-        "`metroon put`": (lambda n: timed(launcher, "put", "--data", data, fresh(), f"/put{n}"), "write by curl"),
-        "`metroon get`": (lambda n: timed(launcher, "get", "--data", data, f"/put{n}", os.devnull), "read by curl"),
+        "`metroon put`": (lambda n: timed(launcher, "put", "--data", data, fresh(), f"/metroon/put{n}"), "write by curl"),
+        "`metroon get`": (lambda n: timed(launcher, "get", "--data", data, f"/metroon/put{n}", os.devnull), "read by curl"),
         "read in the mount": (lambda n: timed("dd", f"if={point}/put{n}", f"of={os.devnull}", "bs=1M"), "read by curl"),
         "write in the mount": (lambda n: timed("dd", f"if={fresh()}", f"of={point}/dd{n}", "bs=1M", "conv=fsync"), "write by curl"),
     }
