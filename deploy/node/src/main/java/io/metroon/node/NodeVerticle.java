@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 final class NodeVerticle extends VerticleBase {
     private static final Logger LOG = LoggerFactory.getLogger(MetroonNode.class);
 
-    /** Each start that meets damage sets one file aside, and a node has fewer. */
+    /** Each start that meets damage gives up a state, and a node has fewer. */
     private static final int STARTS_MAX = 32;
 
     private final NodeConfig config;

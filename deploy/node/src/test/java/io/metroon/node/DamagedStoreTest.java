@@ -144,6 +144,8 @@ class DamagedStoreTest {
         }
         start(only);
         assertThat(nodes.send(only, "DELETE", "/v1/fs/f5").statusCode()).isLessThan(300);
+        // A start applies only what the log marks as chosen, and the next entry brings that mark.
+        assertThat(nodes.send(only, "PUT", "/v1/fs/later").statusCode()).isLessThan(300);
         vertx.undeploy(deployed.remove(0)).await();
         // As after a kill: only the log has the deletion.
         Files.move(directory, only.data().resolveSibling("later"));
