@@ -1,33 +1,19 @@
 package io.metroon.namespace.run;
 
 import java.util.Arrays;
-import java.util.Iterator;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The rows of several layers in one order. Of rows with equal keys the newest layer's counts. */
 public final class MergedRows extends Lookahead<Row> {
-    private final Layer[] newestFirst;
+    private final List<Lookahead<Row>> newestFirst;
     private final Predicate<byte[]> keepsRemoved;
     private int removedRows;
     /** The layer of the last row taken; null before the first. */
-    private @Nullable Layer holder;
+    private @Nullable Lookahead<Row> holder;
     /** The other layers have no row below this key left; null if they have none at all. */
     private byte @Nullable [] othersFrom;
-
-    private static final class Layer extends Lookahead<Row> {
-        private final Iterator<Row> rows;
-
-        Layer(Iterator<Row> rows) {
-            this.rows = rows;
-        }
-
-        @Override
-        protected @Nullable Row advance() {
-            return rows.hasNext() ? rows.next() : null;
-        }
-    }
 
     /** With {@code keepsRemoved} the result can hide rows of older layers. */
     public MergedRows(List<? extends SortedRows> newestFirst, byte[] from, boolean keepsRemoved) {
@@ -36,8 +22,9 @@ public final class MergedRows extends Lookahead<Row> {
 
     /** The same with only some of the removed rows, by key. */
     public MergedRows(List<? extends SortedRows> newestFirst, byte[] from, Predicate<byte[]> keepsRemoved) {
-        this.newestFirst =
-                newestFirst.stream().map(layer -> new Layer(layer.scan(from))).toArray(Layer[]::new);
+        this.newestFirst = newestFirst.stream()
+                .map(layer -> Lookahead.of(layer.scan(from)))
+                .toList();
         this.keepsRemoved = keepsRemoved;
     }
 
@@ -71,7 +58,7 @@ public final class MergedRows extends Lookahead<Row> {
         holder = null;
         othersFrom = null;
         byte[] lowest = null;
-        for (Layer layer : newestFirst) {
+        for (Lookahead<Row> layer : newestFirst) {
             Row row = layer.peek();
             if (row == null) {
                 continue;
