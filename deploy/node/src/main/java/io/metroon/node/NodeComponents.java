@@ -81,6 +81,7 @@ final class NodeComponents {
     private static final Logger LOG = LoggerFactory.getLogger(NodeComponents.class);
     private static final Duration HOUSEKEEPING = Duration.ofMillis(500);
     private static final long RENEWAL_MILLIS = 2_000;
+    private static final long LEVEL_POLL_MILLIS = 20;
     private static final int READER_THREADS = 2;
     /** One writes runs, one merges them. */
     private static final int RUN_THREADS = 2;
@@ -379,6 +380,14 @@ final class NodeComponents {
                 namespace, service, opened, content, config.content().lingerMillis(), readers);
         housekeeping = duty;
         surroundings.withTicks(HOUSEKEEPING, duty::runIfDue);
+        // A new node is not ready before the raise, so that doesn't wait for the next round.
+        vertx.setPeriodic(LEVEL_POLL_MILLIS, id -> {
+            if (service.awaitsFeatureLevel()) {
+                duty.runIfDue();
+            } else {
+                vertx.cancelTimer(id);
+            }
+        });
         NodeCertificates renewed = certificates;
         if (renewed != null) {
             metrics.watch(renewed);

@@ -222,7 +222,7 @@ class DavContentTest {
         byte[] whole = Arrays.copyOf(bytes(10), CHUNK + 10);
         System.arraycopy(bytes(CHUNK), 0, whole, 10, CHUNK);
         assertThat(dav("GET", "/f").body()).isEqualTo(whole);
-        awaitChunks(2);
+        awaitChunks(1); // the first ten bytes stay in the namespace
     }
 
     @Test

@@ -107,6 +107,8 @@ final class InProcessNodes {
     void awaitReady(NodeConfig node) {
         Awaitility.await()
                 .atMost(60, TimeUnit.SECONDS)
+                // A node that meets damage in its recovery closes its port, and starts again.
+                .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> send(node, "GET", "/health/ready").statusCode() == 200);
     }
 }

@@ -14,9 +14,11 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -48,6 +50,18 @@ class MetroonNodeTest {
         assertThat(nodes.send(node, "GET", "/metrics").body())
                 .contains("metroon_leader 1.0")
                 .contains("metroon_commit_seconds");
+    }
+
+    @Test
+    void aNewNodeThatIsReady_hasTheNewestFeatures(Vertx vertx) throws Exception {
+        NodeConfig node = nodes.found(1).get(0);
+        vertx.deployVerticle(new MetroonNode(node)).await();
+        Awaitility.await()
+                .pollInterval(Duration.ofMillis(1))
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> nodes.send(node, "GET", "/health/ready").statusCode() == 200);
+
+        assertThat(nodes.send(node, "GET", "/v1/fs/").body()).containsPattern("\"nlink\": ?2");
     }
 
     @Test

@@ -33,6 +33,7 @@ final class HealthRoutes {
 
     private final PrometheusMeterRegistry registry;
     private final BooleanSupplier draining;
+
     private final Buffer description;
     private final Buffer messages;
 
@@ -76,7 +77,12 @@ final class HealthRoutes {
         if (draining.getAsBoolean()) {
             throw HttpErrors.notReady("the node is shutting down");
         }
-        return call.query(ROOT, new ReadMode.Linearizable(), READY_WITHIN).map(answer -> up().at(answer.revision()));
+        return call.query(ROOT, new ReadMode.Linearizable(), READY_WITHIN).map(answer -> {
+            if (call.service().awaitsFeatureLevel()) {
+                throw HttpErrors.notReady("the new cluster has not raised its feature level yet");
+            }
+            return up().at(answer.revision());
+        });
     }
 
     private static Response up() {

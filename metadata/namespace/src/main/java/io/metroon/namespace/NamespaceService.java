@@ -74,4 +74,9 @@ public interface NamespaceService {
     default NamespaceService as(Caller caller) {
         return new CallersNamespace(this, caller);
     }
+
+    /** Whether the cluster is new and about to leave the first feature level, at which it would answer as the first release did. */
+    default boolean awaitsFeatureLevel() {
+        return false;
+    }
 }

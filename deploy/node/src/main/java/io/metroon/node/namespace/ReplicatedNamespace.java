@@ -62,13 +62,18 @@ import org.jspecify.annotations.Nullable;
  * <p>Until {@link #serve}, every request is refused as unavailable, since the log is still being replayed.
  */
 public final class ReplicatedNamespace implements NamespaceService, StateMachine<RevisionedReply> {
+    /** How long a new node waits for the feature level. A member that is down or of an older release prevents the raise. */
+    private static final Duration LEVEL_WAIT = Duration.ofSeconds(5);
+
     private final Namespace namespace;
     private final Executor readers;
     private final Recalls recalls;
+    private final boolean isNew;
     private final LongConsumer onCommitted;
     private final LongAdder withoutEntries = new LongAdder();
     private final FailedCommands failures = new FailedCommands(System.getProperty(FailedCommands.REFUSE, ""));
     private volatile @Nullable Replica<RevisionedReply> replica;
+    private volatile long levelDeadlineNanos = System.nanoTime();
     private @Nullable Listener listener;
 
     /** Is told of each entry after it was applied, on the apply thread. Must be quick. */
@@ -93,6 +98,7 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
         this.namespace = namespace;
         this.readers = readers;
         this.onCommitted = onCommitted;
+        isNew = namespace.revision() == 0;
         recalls = new Recalls(this::append, namespace::state, readers);
     }
 
@@ -104,6 +110,7 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
     /** Starts answering requests. */
     public void serve(Replica<RevisionedReply> opened) {
         failures.serve(opened);
+        levelDeadlineNanos = System.nanoTime() + LEVEL_WAIT.toNanos();
         replica = opened;
     }
 
@@ -339,6 +346,11 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
     @Override
     public int featureLevel() {
         return namespace.featureLevel();
+    }
+
+    @Override
+    public boolean awaitsFeatureLevel() {
+        return isNew && namespace.featureLevel() == FeatureLevel.FIRST && System.nanoTime() - levelDeadlineNanos < 0;
     }
 
     // ---- clock and feature level of all members ----
