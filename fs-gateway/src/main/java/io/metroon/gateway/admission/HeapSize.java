@@ -16,6 +16,7 @@ import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.LockState;
+import io.metroon.namespace.model.PackedSettings;
 import io.metroon.namespace.model.PackedXattrs;
 import io.metroon.namespace.model.Piece;
 import io.metroon.namespace.model.Stat;
@@ -33,8 +34,11 @@ public final class HeapSize {
     private static final int STAT_BYTES = 256;
     /** A map's entry, a string and two arrays. */
     private static final int XATTR_BYTES = 112;
-    /** A name, its array, and its place in a path. */
-    private static final int NAME_BYTES = 48;
+    /** Two bounds in arrays, and a mark. */
+    private static final int PACKED_XATTR_BYTES = 9;
+
+    /** A string and its array. */
+    private static final int STRING_BYTES = 48;
     /** Extended attributes, a layout, a target and a path. */
     private static final int STAT_BYTES_MAX = 144 << 10;
     /** The answer to a create or delete: two inherited ACLs of 17 KiB, or a refusal with a path of 1,024 names. */
@@ -229,11 +233,11 @@ public final class HeapSize {
     }
 
     private static long of(@Nullable FilePath path) {
-        return path == null ? 0 : (long) NAME_BYTES * path.names().size() + path.bytes();
+        return path == null ? 0 : (long) path.overheadBytes() + path.bytes();
     }
 
     private static long of(String text) {
-        return NAME_BYTES + 2L * text.length();
+        return STRING_BYTES + 2L * text.length();
     }
 
     private static long length(byte @Nullable [] bytes) {
@@ -290,11 +294,12 @@ public final class HeapSize {
     }
 
     private static long names(FilePath path) {
-        return RECORD_BYTES + (long) NAME_BYTES * path.names().size();
+        return (long) RECORD_BYTES + path.overheadBytes();
     }
 
     private static long of(Attributes attributes) {
-        return (long) XATTR_BYTES * attributes.xattrs().size();
+        return (long) (attributes.xattrs() instanceof PackedSettings ? PACKED_XATTR_BYTES : XATTR_BYTES)
+                * attributes.xattrs().size();
     }
 
     /** Adds up the objects that are parsed from one body: a few bytes can name a directory or an attribute, which takes many. */

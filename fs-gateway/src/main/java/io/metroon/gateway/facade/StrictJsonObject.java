@@ -1,7 +1,9 @@
 package io.metroon.gateway.facade;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
@@ -17,11 +19,14 @@ import io.metroon.namespace.model.FilePath;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +46,14 @@ public final class StrictJsonObject {
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build();
 
+    /** Only finds where values end, and keeps nothing. */
+    private static final JsonFactory SCANNER = JsonFactory.builder()
+            .disable(JsonFactory.Feature.CHARSET_DETECTION)
+            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+            .streamReadConstraints(
+                    StreamReadConstraints.builder().maxNestingDepth(DEPTH_MAX).build())
+            .build();
+
     private final JsonNode object;
 
     private StrictJsonObject(JsonNode object, Set<String> known, Set<String> knownToo) {
@@ -57,6 +70,43 @@ public final class StrictJsonObject {
     /** Parses a body that must be a JSON object. */
     public static StrictJsonObject parse(Buffer body, Set<String> known) {
         return of(tree(body), "the body", known);
+    }
+
+    /**
+     * The elements of an array that is the only member of a body; none if the member is missing or no array. Those of a large body are
+     * parsed one at a time, since a tree takes many times its text.
+     */
+    public static List<Supplier<JsonNode>> elements(Buffer body, String member, int countMax) {
+        List<Supplier<JsonNode>> elements =
+                body.length() > HeapSize.TOKENS_MAX ? scan(body, member, countMax) : new ArrayList<>();
+        if (elements.isEmpty()) {
+            JsonNode array = parse(body, Set.of(member)).value(member);
+            if (array != null && array.isArray()) {
+                array.forEach(element -> elements.add(() -> element));
+            }
+        }
+        return elements;
+    }
+
+    /** Finds none in a body of any other form: the parser then says what is wrong. */
+    private static List<Supplier<JsonNode>> scan(Buffer body, String member, int countMax) {
+        List<Supplier<JsonNode>> elements = new ArrayList<>();
+        try (JsonParser json = SCANNER.createParser(body.getBytes())) {
+            boolean opens = json.nextToken() == JsonToken.START_OBJECT
+                    && member.equals(json.nextFieldName())
+                    && json.nextToken() == JsonToken.START_ARRAY;
+            while (opens && elements.size() <= countMax && json.nextToken() == JsonToken.START_OBJECT) {
+                int from = (int) json.currentTokenLocation().getByteOffset();
+                int to = (int) json.skipChildren().currentLocation().getByteOffset();
+                elements.add(() -> tree(body.slice(from, to)));
+            }
+            boolean ends = json.currentToken() == JsonToken.END_ARRAY
+                    && json.nextToken() == JsonToken.END_OBJECT
+                    && json.nextToken() == null;
+            return ends || elements.size() > countMax ? elements : new ArrayList<>();
+        } catch (IOException malformed) {
+            return new ArrayList<>();
+        }
     }
 
     /** A value that must be an object. */

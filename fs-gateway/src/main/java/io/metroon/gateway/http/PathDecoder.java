@@ -64,7 +64,7 @@ public final class PathDecoder {
                 start = at + 1;
             }
         }
-        return new FilePath(names);
+        return new FilePath(names).compact();
     }
 
     private static FilePath names(String raw, int end) {
@@ -76,6 +76,6 @@ public final class PathDecoder {
             names.add(Name.of(PercentCoding.decode(raw.substring(start, stop))));
             start = stop + 1;
         }
-        return new FilePath(names);
+        return new FilePath(names).compact();
     }
 }

@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * {@code POST /v1/batch}: many operations in one request, each with its own result. If one of them is a change, all are
@@ -179,8 +180,8 @@ final class BatchRoutes {
 
     /** The operations in a member of a body in JSON. */
     static List<Command.Keyed> listed(String member, String client, Buffer body, int itemsMax) {
-        JsonNode operations = StrictJsonObject.parse(body, Set.of(member)).value(member);
-        if (operations == null || !operations.isArray() || operations.isEmpty()) {
+        List<Supplier<JsonNode>> operations = StrictJsonObject.elements(body, member, itemsMax);
+        if (operations.isEmpty()) {
             throw HttpErrors.invalid("\"" + member + "\" must be an array of at least one operation");
         }
         if (operations.size() > itemsMax) {
@@ -188,8 +189,8 @@ final class BatchRoutes {
         }
         List<Command.Keyed> items = new ArrayList<>(operations.size());
         HeapSize.Parsed parsed = new HeapSize.Parsed();
-        for (JsonNode operation : operations) {
-            Command.Keyed item = OperationJson.parse(operation, "operation " + items.size(), client);
+        for (Supplier<JsonNode> operation : operations) {
+            Command.Keyed item = OperationJson.parse(operation.get(), "operation " + items.size(), client);
             parsed.add(item.operation());
             items.add(item);
         }

@@ -46,6 +46,9 @@ public final class SplitBatch {
     private final @Nullable IdempotencyKey key;
     private final long deadlineNanos;
     private final List<Reply.Result> results = new ArrayList<>();
+    /** Twice as many as the last entry has executed: every replica would decode the others in vain. */
+    private int partItems = 1;
+
     private long replyBytes;
     private long firstRevision;
     private long revision;
@@ -114,6 +117,7 @@ public final class SplitBatch {
         firstRevision = firstRevision == 0 ? revision : firstRevision;
         replayed &= part.replayed();
         if (part.reply() instanceof Reply.Results done) {
+            partItems = 2 * done.items().size();
             for (Reply.Result result : done.items()) {
                 if (!isPostponed(result)) {
                     add(result);
@@ -157,7 +161,8 @@ public final class SplitBatch {
             return reader.query(reads, new ReadMode.AtLeast(revision, true), left)
                     .thenCompose(this::read);
         }
-        Command part = guard.around(new Command.Batch(List.copyOf(rest)));
+        Command part =
+                guard.around(new Command.Batch(rest.stream().limit(partItems).toList()));
         return log.append(caller == null ? part : new Command.As(caller, part), keyOfPart(), left)
                 .thenCompose(this::applied);
     }

@@ -3,6 +3,7 @@ package io.metroon.namespace.codec;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Feature;
@@ -31,6 +32,7 @@ public final class CommandCodec {
 
     private static final Parser<CommandEnvelope> KNOWN_FIELDS =
             DiscardUnknownFieldsParser.wrap(CommandEnvelope.parser());
+    private static final Parser<ItemMessage> KNOWN_ITEM_FIELDS = DiscardUnknownFieldsParser.wrap(ItemMessage.parser());
 
     /**
      * A decoded log entry.
@@ -91,6 +93,19 @@ public final class CommandCodec {
         throw unknown();
     }
 
+    /** Parses an operation of a batch or transaction, by the same rule. */
+    private static <M extends Message> M part(Parser<M> parser, ByteString bytes) {
+        try {
+            M message = parser.parseFrom(bytes);
+            if (message.getSerializedSize() != bytes.size()) {
+                throw unknown();
+            }
+            return message;
+        } catch (InvalidProtocolBufferException e) {
+            throw unknown();
+        }
+    }
+
     private static RefusedException unknown() {
         return new RefusedException(ErrorCode.EINVAL, "this release doesn't know the command, or one of its fields");
     }
@@ -109,7 +124,7 @@ public final class CommandCodec {
             case RENAME -> OperationMessages.rename(envelope.getRename());
             case BATCH ->
                 new Command.Batch(envelope.getBatch().getItemsList().stream()
-                        .map(CommandCodec::item)
+                        .map(bytes -> item(part(KNOWN_ITEM_FIELDS, bytes)))
                         .toList());
             case LOCK -> LockMessages.lock(envelope.getLock());
             case REFRESH_LOCK -> LockMessages.refreshLock(envelope.getRefreshLock());
@@ -124,7 +139,7 @@ public final class CommandCodec {
             case PUT_CHUNKS -> OperationMessages.putChunks(envelope.getPutChunks());
             case TRANSACTION ->
                 new Command.Transaction(envelope.getTransaction().getCommandsList().stream()
-                        .map(CommandCodec::command)
+                        .map(bytes -> command(part(KNOWN_FIELDS, bytes)))
                         .toList());
             case ACCOUNT -> new Command.Account(AccountMessages.change(envelope.getAccount()));
             case SNAPSHOT -> new Command.Snapshot(SnapshotMessages.change(envelope.getSnapshot()));
@@ -251,7 +266,7 @@ public final class CommandCodec {
         @Override
         public CommandEnvelope.Builder handle(Command.Batch batch) {
             BatchMessage.Builder message = BatchMessage.newBuilder();
-            batch.items().forEach(item -> message.addItems(item(item, level)));
+            batch.items().forEach(item -> message.addItems(item(item, level).toByteString()));
             return envelope.setBatch(message);
         }
 
@@ -300,7 +315,9 @@ public final class CommandCodec {
         public CommandEnvelope.Builder handle(Command.Transaction transaction) {
             TransactionMessage.Builder message = TransactionMessage.newBuilder();
             for (Command command : transaction.commands()) {
-                message.addCommands(command.dispatch(new EnvelopeBuilder(CommandEnvelope.newBuilder(), level)));
+                message.addCommands(command.dispatch(new EnvelopeBuilder(CommandEnvelope.newBuilder(), level))
+                        .build()
+                        .toByteString());
             }
             return envelope.setTransaction(message);
         }

@@ -374,13 +374,14 @@ final class OperationMessages {
         message.getNamesList().forEach(name -> names.add(Name.of(name.toByteArray())));
         if (message.hasInode()) {
             return new FilePath(
-                    names,
-                    new Anchor.Inode(
-                            message.getInode().getDepth(),
-                            message.getInode().getNumber(),
-                            message.getInode().getDelegation()));
+                            names,
+                            new Anchor.Inode(
+                                    message.getInode().getDepth(),
+                                    message.getInode().getNumber(),
+                                    message.getInode().getDelegation()))
+                    .compact();
         }
-        return new FilePath(names, message.hasHandle() ? handle(message.getHandle()) : null);
+        return new FilePath(names, message.hasHandle() ? handle(message.getHandle()) : null).compact();
     }
 
     static HandleMessage handle(Anchor.Handle handle) {

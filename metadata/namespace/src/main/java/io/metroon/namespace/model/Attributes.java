@@ -32,6 +32,10 @@ public record Attributes(
     /** Sets nothing. */
     public static final Attributes NONE = new Attributes(null, null, null, null, null, null, Map.of(), null);
 
+    public Attributes {
+        xattrs = PackedSettings.ifMany(xattrs);
+    }
+
     /**
      * A value to set, or its removal.
      *

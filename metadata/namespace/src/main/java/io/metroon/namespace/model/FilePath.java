@@ -22,6 +22,8 @@ public record FilePath(List<Name> names, @Nullable Anchor anchor) {
     public static final int DEPTH_MAX = 1024;
 
     private static final int NAME_HEAP_BYTES = 40;
+    /** A name, its array, and its place in a list. */
+    private static final int NAME_OBJECT_BYTES = 48;
 
     /** The path with no names. */
     public static final FilePath ROOT = new FilePath(List.of());
@@ -32,7 +34,7 @@ public record FilePath(List<Name> names, @Nullable Anchor anchor) {
      * @throws RefusedException {@link ErrorCode#ENAMETOOLONG} for a longer path
      */
     public FilePath {
-        names = List.copyOf(names);
+        names = names instanceof PackedNames ? names : List.copyOf(names);
         if (bytes(names) > BYTES_MAX || names.size() > DEPTH_MAX) {
             throw new RefusedException(
                     ErrorCode.ENAMETOOLONG, "a path has at most " + BYTES_MAX + " bytes and " + DEPTH_MAX + " names");
@@ -65,7 +67,19 @@ public record FilePath(List<Name> names, @Nullable Anchor anchor) {
         for (String part : text.substring(1).split("/", -1)) {
             names.add(Name.of(part));
         }
-        return new FilePath(names);
+        return new FilePath(names).compact();
+    }
+
+    /** An equal path that takes little heap even if it is deep. For paths that are parsed, and so share no names with others. */
+    public FilePath compact() {
+        return names.size() < PackedNames.COUNT_MIN ? this : new FilePath(PackedNames.of(this), anchor);
+    }
+
+    /** Heap that its names take besides their bytes, approximately. */
+    public int overheadBytes() {
+        return names instanceof PackedNames packed
+                ? packed.overhead(NAME_OBJECT_BYTES)
+                : NAME_OBJECT_BYTES * names.size();
     }
 
     /** Whether this is the root. */
@@ -106,6 +120,9 @@ public record FilePath(List<Name> names, @Nullable Anchor anchor) {
     }
 
     private static int bytes(List<Name> names) {
+        if (names instanceof PackedNames packed) {
+            return names.size() + packed.length();
+        }
         int bytes = names.size();
         for (int i = 0; i < names.size(); i++) {
             bytes += names.get(i).length();
@@ -115,6 +132,9 @@ public record FilePath(List<Name> names, @Nullable Anchor anchor) {
 
     /** This path with one more name. */
     public FilePath child(Name name) {
+        if (names instanceof PackedNames packed) {
+            return new FilePath(packed.with(name));
+        }
         Name[] longer = names.toArray(new Name[names.size() + 1]);
         longer[names.size()] = name;
         return new FilePath(List.of(longer));

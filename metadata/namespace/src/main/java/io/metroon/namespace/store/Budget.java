@@ -11,8 +11,11 @@ public record Budget(long rows, long bytes) {
     /** After this much, a batch or a step of housekeeping leaves the rest to another entry. */
     public static final Budget STEP = new Budget(100_000, 8 << 20);
 
-    /** What can't be split is refused above this. It allows a transaction to delete 1,000 files of 64 KiB that a snapshot keeps. */
-    public static final Budget COMMAND = new Budget(2_000_000, 72 << 20);
+    /**
+     * What can't be split is refused above this. It allows a transaction to delete 1,000 files of 64 KiB that a snapshot keeps,
+     * or to rename 1,000 at the greatest depth.
+     */
+    public static final Budget COMMAND = new Budget(3_000_000, 72 << 20);
 
     static final int BYTES_PER_ROW = 256;
 }

@@ -108,6 +108,28 @@ class EntryBudgetTest {
     }
 
     @Test
+    void theLargestTransaction_atTheGreatestDepth_isWithinTheBudget() {
+        String deep = "/a".repeat(FilePath.DEPTH_MAX - 1);
+        create(FilePath.DEPTH_MAX - 1, i -> directory("/a".repeat(i + 1)));
+
+        assertThat(costOf(new Command.Transaction(IntStream.range(0, 1_000)
+                                .<Command>mapToObj(i -> file(deep + "/" + i))
+                                .toList()))
+                        .rows())
+                .isLessThan(Budget.COMMAND.rows());
+        assertThat(costOf(new Command.Transaction(IntStream.range(0, 1_000)
+                                .<Command>mapToObj(i -> new Command.Rename(
+                                        path(deep + "/" + i),
+                                        path(deep + "/to" + i),
+                                        Command.RenameMode.NOREPLACE,
+                                        null,
+                                        null))
+                                .toList()))
+                        .rows())
+                .isLessThan(Budget.COMMAND.rows());
+    }
+
+    @Test
     void aTransactionAboveTheBudget_isRefusedWhole() {
         Attributes heavy = new Attributes(
                 null, null, null, null, null, null, Map.of("user.a", new Attributes.Setting(new byte[60_000])), null);
