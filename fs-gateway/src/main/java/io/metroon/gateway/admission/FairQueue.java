@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A few requests at a time can still keep a node fully busy. So a client with a long queue, a <em>flood</em>, is <em>throttled</em>
  * while an <em>interactive</em> client, one without such a queue, is active: it has one request served at a time, with a pause after each.
  * Work that its client marks as <em>background</em>, such as an import, is throttled in the same way, also for the other requests of the
- * same client.
+ * same client. So are the pages of a <em>search</em>, with shorter pauses, since somebody waits for them.
  */
 public final class FairQueue {
     /** How long a client counts after a request. */
@@ -48,10 +48,15 @@ public final class FairQueue {
     private static final long BACKGROUND_THROTTLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     /** Begins the name under which a client's background work waits. No user and no address has a slash. */
     private static final String BACKGROUND = "background/";
+
+    private static final String SEARCH = BACKGROUND + "search/";
     /** The pause after a request of a flood, as a multiple of the time that it took. */
     private static final int PAUSE_FACTOR = 3;
     /** The same for background work: with a twentieth of the time, it leaves the 99th percentile of others within twice the usual. */
     private static final int BACKGROUND_PAUSE_FACTOR = 19;
+
+    /** The same for a search, which holds one of the query threads and no part of the log. */
+    private static final int SEARCH_PAUSE_FACTOR = 2;
     /** A request that took longer probably waited for a disk or the network, and delayed nobody. */
     private static final long BACKGROUND_PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -176,6 +181,13 @@ public final class FairQueue {
             }
         }
 
+        /** The same for a page of a search. */
+        public Future<Void> enqueueSearch(String name) {
+            synchronized (FairQueue.this) {
+                return enter(SEARCH + name, true);
+            }
+        }
+
         /**
          * The same for a request without a user, such as a refused one. These always have the limit. Fails if too many wait.
          *
@@ -216,7 +228,8 @@ public final class FairQueue {
 
         private long pauseNanos(Client mine, long tookNanos) {
             if (mine.isBackground()) {
-                return Math.min(BACKGROUND_PAUSE_FACTOR * tookNanos, BACKGROUND_PAUSE_NANOS_MAX);
+                int factor = mine.name.startsWith(SEARCH) ? SEARCH_PAUSE_FACTOR : BACKGROUND_PAUSE_FACTOR;
+                return Math.min(factor * tookNanos, BACKGROUND_PAUSE_NANOS_MAX);
             }
             boolean delayedOthers = large && interactiveNanos - beganNanos > 0;
             long penalty = delayedOthers ? Math.min(PENALTY_FACTOR * tookNanos, PENALTY_NANOS_MAX) : 0;

@@ -30,6 +30,7 @@ public final class Resource {
     private final boolean subtree;
     private final Map<HttpMethod, Endpoint> endpoints = new LinkedHashMap<>();
     private boolean urgent;
+    private boolean search;
     private Set<HttpMethod> pastReads = Set.of();
     private @Nullable Admission admission;
     private BiFunction<HttpServerRequest, Problem, Optional<Response>> refusal = (request, problem) -> Optional.empty();
@@ -160,6 +161,16 @@ public final class Resource {
 
     public Admission admissionOr(Admission usual) {
         return admission == null ? usual : admission;
+    }
+
+    /** Marks a resource whose pages keep a thread busy, so that they pause for other requests. */
+    public Resource searching() {
+        search = true;
+        return this;
+    }
+
+    public boolean isSearch() {
+        return search;
     }
 
     public boolean isUrgent() {

@@ -46,6 +46,7 @@ final class FindRoute {
     Resource resource() {
         return Resource.under(Access.USERS, "/v1/find")
                 .atRevisions()
+                .searching()
                 .reads(HttpMethod.GET, Json.MEDIA_TYPE, FindRoute::find);
     }
 

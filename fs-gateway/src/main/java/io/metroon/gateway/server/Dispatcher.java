@@ -212,7 +212,10 @@ public final class Dispatcher {
             return ticket.enqueueAnonymous(resource.path() + ' ' + exchange.client());
         }
         String name = exchange.user().isEmpty() ? exchange.client() : exchange.user();
-        return RequestHeaders.isBackground(exchange.headers()) ? ticket.enqueueBackground(name) : ticket.enqueue(name);
+        if (RequestHeaders.isBackground(exchange.headers())) {
+            return ticket.enqueueBackground(name);
+        }
+        return resource.isSearch() ? ticket.enqueueSearch(name) : ticket.enqueue(name);
     }
 
     private Future<Response> perform(Resource resource, Exchange exchange) {

@@ -171,6 +171,24 @@ final class FairQueueTest {
     }
 
     @Test
+    void aSearch_pausesOnlyWhileThereAreOtherRequests() {
+        queue = new FairQueue(SERVED_MAX, clockNanos::get);
+        atOnce(() -> {
+            for (int page = 0; page < 2; page++) {
+                FairQueue.Ticket ticket = queue.ticket(false);
+                assertThat(ticket.enqueueSearch("eve").succeeded()).isTrue();
+                clockNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(3));
+                ticket.end();
+            }
+            send("ada");
+            return queue.ticket(false).enqueueSearch("eve");
+        });
+
+        assertThat(waitingAfter(5)).isOne();
+        assertThat(waitingAfter(1)).isZero();
+    }
+
+    @Test
     void backgroundWork_pausesAlsoIfItSendsOneRequestAtATime() {
         queue = new FairQueue(SERVED_MAX, clockNanos::get);
         atOnce(() -> {

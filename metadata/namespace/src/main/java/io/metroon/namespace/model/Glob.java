@@ -128,6 +128,6 @@ public final class Glob {
             characters[count] = length == 0 ? NOT_UTF8 + (name[i] & 0xFF) : Utf8.codePoint(name, i, length);
             i += Math.max(length, 1);
         }
-        return java.util.Arrays.copyOf(characters, count);
+        return count == name.length ? characters : java.util.Arrays.copyOf(characters, count);
     }
 }

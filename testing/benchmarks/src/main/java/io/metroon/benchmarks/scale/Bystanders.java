@@ -35,6 +35,7 @@ final class Bystanders {
     private final ManyFiles tree;
     private final Progress progress;
     private final List<Wait> waits = new ArrayList<>();
+    private final List<Double> searchRates = new ArrayList<>();
 
     /** What somebody else does meanwhile. */
     private enum Neighbour {
@@ -83,6 +84,7 @@ final class Bystanders {
             measure(Neighbour.DELETE, generator, each);
         }
         rows.accept(List.of("entries restored a second", Samples.number(measureRestore(rounds, generator, each))));
+        rows.accept(List.of("entries searched a second", new Samples(searchRates).text()));
         rows.accept(List.of("meanwhile", "stat p99 ms", "create p99 ms"));
         for (Neighbour neighbour : Neighbour.values()) {
             rows.accept(List.of(neighbour.name(), text(neighbour, Kind.STAT), text(neighbour, Kind.CREATE)));
@@ -93,7 +95,11 @@ final class Bystanders {
         AtomicBoolean over = new AtomicBoolean();
         CompletableFuture<?> searches = CompletableFuture.runAsync(() -> {
             while (!over.get()) {
+                long began = System.nanoTime();
                 tree.findNothing();
+                if (!over.get()) {
+                    searchRates.add(tree.files() * 1e9 / (System.nanoTime() - began));
+                }
             }
         });
         try {
