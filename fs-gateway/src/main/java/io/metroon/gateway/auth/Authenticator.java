@@ -26,6 +26,8 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +42,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Authenticator {
     private static final Future<Optional<Caller>> NO_CALLER = Future.succeededFuture(Optional.empty());
+    private static final int LOOKUPS = 64;
+
+    /** Time passes also without log entries. */
+    private static final long LOOKUP_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
     private static final ReadMode LOCAL = new ReadMode.Stale();
     private static final ReadMode LINEARIZABLE = new ReadMode.Linearizable();
     private static final String WRONG = "wrong user or password, or an expired or revoked token";
@@ -51,6 +58,11 @@ public final class Authenticator {
     private final @Nullable IdentityProvider provider;
     private final Function<SSLSession, Optional<String>> certifiedUser;
     private final FailedLogins failures = new FailedLogins(System::nanoTime);
+
+    /** By a hash of the name. They save a request the way to a query thread and back, until the next log entry. */
+    private final AtomicReferenceArray<@Nullable Lookup> lookups = new AtomicReferenceArray<>(LOOKUPS);
+
+    private record Lookup(AccountQuery about, long revision, long nanos, Stored found) {}
 
     /** The user and the token that a login names, as stored. */
     private record Stored(@Nullable User user, @Nullable Token token) {
@@ -241,10 +253,21 @@ public final class Authenticator {
     private Future<Stored> stored(Login login, ReadMode mode, Context context) {
         BearerToken token = login.token();
         AccountQuery about = new AccountQuery.Credentials(login.user(), token == null ? 0 : token.number());
+        int place = Math.floorMod(about.hashCode(), LOOKUPS);
+        long now = System.nanoTime();
+        Lookup last = mode.equals(LOCAL) ? lookups.get(place) : null;
+        if (last != null
+                && last.about().equals(about)
+                && last.revision() == service.revision()
+                && now - last.nanos() < LOOKUP_NANOS) {
+            return Future.succeededFuture(last.found());
+        }
         return Future.fromCompletionStage(service.query(new Query.Account(about), mode, timeout), context)
                 .map(answer -> {
                     Reply.Accounts found = (Reply.Accounts) answer.reply();
-                    return new Stored(first(found.users()), first(found.tokens()));
+                    Stored stored = new Stored(first(found.users()), first(found.tokens()));
+                    lookups.set(place, new Lookup(about, answer.revision(), now, stored));
+                    return stored;
                 });
     }
 

@@ -18,6 +18,8 @@ final class Login {
     /** A JSON Web Token (RFC 7519). The signature may be missing here, not where it is checked. */
     private static final Pattern FOREIGN = Pattern.compile("[\\w-]+\\.[\\w-]+\\.[\\w-]*");
 
+    private static final Pattern SPACES = Pattern.compile("\\s+");
+
     private final String user;
     private final String password;
     private final @Nullable BearerToken token;
@@ -36,7 +38,7 @@ final class Login {
      * @throws ProblemException 401 if it is neither Basic nor Bearer
      */
     static Login parse(String field) {
-        String[] parts = field.strip().split("\\s+", 2);
+        String[] parts = SPACES.split(field.strip(), 2);
         String scheme = parts[0].toLowerCase(Locale.ROOT);
         if (parts.length == 2 && scheme.equals("bearer")) {
             BearerToken token = BearerToken.parse(parts[1]);

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * file visible.
  *
  * <ul>
- *   <li>At most one chunk is being filled and one being stored, both within the heap budget; beyond that the body is paused.
- *   <li>{@code chunks} names only what the store has.
+ *   <li>At most one chunk is being filled and one being stored, or three while half of the heap budget is free; beyond that the body is paused.
+ *   <li>{@code chunks} names only what the store has, in the order of the content.
  *   <li>Once {@link Phase#DONE}, nothing more is stored, staged or committed.
  * </ul>
  *
@@ -54,6 +54,10 @@ final class ChunkUpload {
     }
 
     private static final int CHUNKS_PER_COMMAND = 256;
+
+    /** One is hashed, one is on the network, and one is synced. */
+    private static final int STORING_MAX = 3;
+
     // Chunks of a slow upload are staged long before their deadline.
     private static final long STAGE_AFTER_NANOS = 60_000_000_000L;
     private static final Duration STAGE_TIMEOUT = Duration.ofSeconds(10);
@@ -70,7 +74,8 @@ final class ChunkUpload {
     private final MessageDigest fingerprint = Hashes.sha256();
     private Phase phase = Phase.BODY;
     private boolean chunked;
-    private boolean storing;
+    private int storing;
+    private Future<Void> lastStored = Future.succeededFuture();
     private Buffer inline = Buffer.buffer();
     private ChunkBuffer buffer;
     private long bytes;
@@ -278,11 +283,11 @@ final class ChunkUpload {
             body.pause();
         } else if (phase == Phase.BODY) {
             body.resume();
-        } else if (phase == Phase.ENDING && !storing) {
+        } else if (phase == Phase.ENDING && storing == 0) {
             takeEnding();
         } else if (phase == Phase.LAST_CHUNK && !buffer.isEmpty()) {
             flush();
-        } else if (phase == Phase.LAST_CHUNK && !storing) {
+        } else if (phase == Phase.LAST_CHUNK && storing == 0) {
             commit(write.of(upload, List.copyOf(chunks)), fingerprint.digest());
         }
     }
@@ -315,12 +320,12 @@ final class ChunkUpload {
         return buffer.isReserved();
     }
 
-    /** Stores the chunk being filled. If another is still being stored, this one waits, and the body with it. */
+    /** Stores the chunk being filled. If too many are still being stored, this one waits, and the body with it. */
     private void flush() {
-        if (storing) {
+        if (storing >= (budget.isHalfFree() ? STORING_MAX : 1)) {
             return;
         }
-        storing = true;
+        storing++;
         ChunkBuffer filled = buffer;
         flushed += filled.length();
         buffer = newBuffer();
@@ -328,19 +333,25 @@ final class ChunkUpload {
                 .onComplete(stored -> filled.close())
                 .onFailure(this::fail)
                 .onSuccess(stored -> {
-                    storing = false;
+                    storing--;
                     advance();
                 });
     }
 
     private Future<Void> store(byte[] content) {
-        return context.owner().executeBlocking(() -> Hashes.of(content), false).compose(hash -> {
-            Chunk chunk = new Chunk(hash, content.length, config.deadlineMillis());
-            return here(config.store().put(chunk, content)).compose(stored -> {
-                add(chunk);
-                return stageIfDue();
-            });
-        });
+        Future<Void> before = lastStored;
+        lastStored = context.owner()
+                .executeBlocking(() -> Hashes.of(content), false)
+                .compose(hash -> {
+                    Chunk chunk = new Chunk(hash, content.length, config.deadlineMillis());
+                    return here(config.store().put(chunk, content))
+                            .compose(stored -> before)
+                            .compose(inOrder -> {
+                                add(chunk);
+                                return stageIfDue();
+                            });
+                });
+        return lastStored;
     }
 
     private void add(Chunk chunk) {
