@@ -7,7 +7,9 @@ import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.consensus.epoch.EpochConfigCodec;
 import io.metroon.replica.health.MachineReport;
 import io.metroon.replica.health.StateChecksum;
+import io.metroon.replica.snapshot.FetchedState;
 import io.metroon.replica.snapshot.SnapshotManifest;
+import io.metroon.replica.snapshot.SnapshotStore;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -15,6 +17,8 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.SequenceInputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -264,7 +268,47 @@ final class Applier<R> {
         return false;
     }
 
+    /** Whether {@link #receive} works. A state machine that is ahead of this slot must not go back, and so needs a snapshot. */
+    boolean receives() {
+        return states.isPresent() && machine.appliedSlot() <= slot;
+    }
+
+    /** Has the state machine write the snapshot of a peer in its own format; on any thread. */
+    FetchedState receive(SnapshotManifest manifest, InputStream snapshot) throws IOException {
+        StateNote note = new StateNote(manifest.slot(), manifest.runningHash(), manifest.epoch(), readHeader(snapshot));
+        KeptStates.Received state = states.orElseThrow().receive(note.encode(), snapshot);
+        return new FetchedState(
+                manifest,
+                replaces -> {
+                    takeOver(note);
+                    if (replaces) {
+                        marks.clear();
+                    }
+                    state.install();
+                },
+                state::discard);
+    }
+
     // ---- snapshots ----
+
+    /** The snapshot of a peer that is in the snapshot store; on any lane. */
+    FetchedState stored(SnapshotStore.Snapshot snapshot) {
+        snapshot.pin();
+        return new FetchedState(
+                snapshot.manifest(),
+                replaces -> {
+                    try (InputStream content = snapshot.openStream()) {
+                        if (replaces) {
+                            retain(any -> false);
+                            reload(snapshot.manifest(), content);
+                        } else {
+                            load(snapshot.manifest(), content);
+                        }
+                    }
+                    snapshot.unpin();
+                },
+                snapshot::unpin);
+    }
 
     /** The state at the slot just applied, for a snapshot. */
     Content freeze() {
@@ -287,6 +331,14 @@ final class Applier<R> {
             sized.write(header);
             sized.flush();
             state.writeTo(out);
+        }
+
+        InputStream open() throws IOException {
+            byte[] sized = ByteBuffer.allocate(Integer.BYTES + header.length)
+                    .putInt(header.length)
+                    .put(header)
+                    .array();
+            return new SequenceInputStream(new ByteArrayInputStream(sized), state.open());
         }
     }
 

@@ -1,5 +1,7 @@
 package io.metroon.replica;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongPredicate;
@@ -44,4 +46,20 @@ public interface KeptStates {
 
     /** Returns to a kept state. */
     void restore(Kept state);
+
+    /** The state of a peer on this disk, beside the own ones. A restart forgets it. */
+    interface Received {
+        /** Makes it the current state and the only kept one, durably and in one step. */
+        void install();
+
+        /** Deletes it instead; on any thread. */
+        void discard();
+    }
+
+    /**
+     * Writes the state of a peer to the disk; on any thread, while commands are applied. If that fails, nothing is left of it.
+     *
+     * @param state as {@link StateMachine#load} reads it
+     */
+    Received receive(byte[] note, InputStream state) throws IOException;
 }

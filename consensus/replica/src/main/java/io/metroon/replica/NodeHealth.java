@@ -323,6 +323,7 @@ final class NodeHealth<R> {
 
     private void enter(String why) {
         quarantined = why;
+        loop.snapshots().withdraw();
         settleAgreements();
         updateAlarms();
         reports.quarantined(true);

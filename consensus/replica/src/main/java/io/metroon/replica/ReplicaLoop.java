@@ -232,6 +232,7 @@ final class ReplicaLoop<R> {
     CompletableFuture<Void> shutdown() {
         CompletableFuture<Void> closed = new CompletableFuture<>();
         closing = true;
+        transfer.close();
         // Not by the mailbox: a replica that failed reads it no more.
         environment.loop().execute(() -> {
             failWaiting();

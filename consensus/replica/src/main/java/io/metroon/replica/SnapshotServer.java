@@ -1,25 +1,33 @@
 package io.metroon.replica;
 
+import io.metroon.replica.snapshot.SnapshotManifest;
 import io.metroon.replica.snapshot.SnapshotMessage;
 import io.metroon.replica.snapshot.SnapshotStore;
 import io.metroon.replica.snapshot.SnapshotStore.Snapshot;
+import io.metroon.replica.snapshot.StreamedSnapshot;
 import io.metroon.replica.transport.Envelope.Body;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Answers peers that fetch a snapshot. It may have to be written first, which takes minutes for a large state; meanwhile the peer is
- * told to wait. On the loop; disk work runs on the snapshot lane.
+ * Answers peers that fetch a snapshot. Unless the store has one, the chunks are made from a state as they are asked for. Their manifest
+ * takes a pass over the state, which lasts minutes for a large one; meanwhile the peer is told to wait. On the loop; disk work runs on
+ * the snapshot lane.
  */
 final class SnapshotServer {
     /** Less than a fetch waits before it asks another node. */
     private static final int BUSY_TICKS = 40;
 
+    /** After an empty answer, the peer asks another node. */
+    private static final byte[] NOTHING = {};
+
     private final ReplicaLoop<?> loop;
     private final Snapshots<?> snapshots;
+    private final Applier<?> applier;
     private final SnapshotStore store;
     private final Environment environment;
     private final Observer observer;
@@ -27,16 +35,53 @@ final class SnapshotServer {
     /** How many requests of each peer are not answered yet. */
     private final Map<Integer, Integer> open = new TreeMap<>();
 
+    /** The state that each peer fetches; on the snapshot lane. */
+    private final Map<Integer, Offer> offers = new TreeMap<>();
+
     private int ticksSinceAnswer;
+
+    private final class Offer {
+        final Applier.Content content;
+        final StreamedSnapshot chunks;
+        private byte[] manifest = NOTHING;
+
+        Offer(Applier.Content content) {
+            this.content = content;
+            chunks = new StreamedSnapshot(content::open);
+        }
+
+        byte[] manifest() throws IOException {
+            if (manifest.length == 0) {
+                manifest = new SnapshotManifest(
+                                loop.meta().identity().cluster(),
+                                content.slot(),
+                                content.runningHash(),
+                                content.epoch(),
+                                chunks.describe())
+                        .encode();
+            }
+            return manifest;
+        }
+
+        void close() {
+            environment.applyLane().execute(content.state()::close);
+        }
+    }
+
+    private interface Read {
+        byte[] bytes() throws IOException;
+    }
 
     SnapshotServer(
             ReplicaLoop<?> loop,
             Snapshots<?> snapshots,
+            Applier<?> applier,
             SnapshotStore store,
             Environment environment,
             Observer observer) {
         this.loop = loop;
         this.snapshots = snapshots;
+        this.applier = applier;
         this.store = store;
         this.environment = environment;
         this.observer = observer;
@@ -66,47 +111,109 @@ final class SnapshotServer {
         open.merge(peer, 1, Integer::sum);
         long slot = request.slot();
         environment.snapshotLane().execute(() -> {
-            Optional<Snapshot> found = store.newest()
-                    .filter(snapshot -> snapshot.slot() >= slot)
-                    .or(() -> snapshots.writeKept(slot, Long.MAX_VALUE));
-            if (found.isPresent() || loop.applied() < Math.max(1, slot)) {
-                answer(peer, manifest(slot, found));
+            byte[] manifest = manifest(peer, slot);
+            if (manifest.length > 0 || loop.applied() < Math.max(1, slot)) {
+                answer(peer, new SnapshotMessage.ManifestReply(slot, manifest));
                 return;
             }
             // A peer with a damaged state asks for one whether or not a snapshot was ever due.
-            CompletableFuture<?> unused = snapshots.takeForPeer().whenComplete((taken, failure) -> {
-                Optional<Snapshot> made = Optional.ofNullable(taken);
-                answer(peer, manifest(slot, made));
-                made.ifPresent(Snapshot::unpin);
+            environment.applyLane().execute(() -> {
+                Optional<Applier.Content> now =
+                        snapshots.isUnfit() || !applier.hasState() ? Optional.empty() : Optional.of(applier.freeze());
+                environment.snapshotLane().execute(() -> {
+                    now.ifPresent(content -> offerUnlessOffered(peer, slot, content));
+                    answer(peer, new SnapshotMessage.ManifestReply(slot, manifest(peer, slot)));
+                });
             });
         });
     }
 
-    private static SnapshotMessage manifest(long slot, Optional<Snapshot> of) {
-        return new SnapshotMessage.ManifestReply(
-                slot, of.map(snapshot -> snapshot.manifest().encode()).orElse(new byte[0]));
+    /** A repeated request must not replace the state whose manifest the peer already has. */
+    private void offerUnlessOffered(int peer, long from, Applier.Content content) {
+        Offer offer = new Offer(content);
+        Offer known = offers.get(peer);
+        if (known != null && known.content.slot() >= from) {
+            offer.close();
+        } else {
+            replace(peer, offer);
+        }
+    }
+
+    private Offer replace(int peer, Offer offer) {
+        Optional.ofNullable(offers.put(peer, offer)).ifPresent(Offer::close);
+        return offer;
+    }
+
+    private byte[] manifest(int peer, long slot) {
+        return store.newest()
+                .filter(snapshot -> snapshot.slot() >= slot)
+                .map(snapshot -> snapshot.manifest().encode())
+                .orElseGet(() -> ofState(() -> {
+                    Offer offer = offer(peer, slot, Long.MAX_VALUE);
+                    return offer == null ? NOTHING : offer.manifest();
+                }));
     }
 
     void on(int peer, SnapshotMessage.ChunkRequest request) {
         open.merge(peer, 1, Integer::sum);
         environment
                 .snapshotLane()
-                .execute(() ->
-                        answer(peer, new SnapshotMessage.ChunkReply(request.slot(), request.chunk(), chunk(request))));
+                .execute(() -> answer(
+                        peer,
+                        new SnapshotMessage.ChunkReply(
+                                request.slot(), request.chunk(), chunk(peer, request.slot(), request.chunk()))));
     }
 
-    private byte[] chunk(SnapshotMessage.ChunkRequest request) {
-        try {
-            var snapshot = store.at(request.slot()).or(() -> snapshots.writeKept(request.slot(), request.slot()));
-            if (snapshot.isPresent()
-                    && request.chunk() >= 0
-                    && request.chunk() < snapshot.get().manifest().chunks().size()) {
-                return snapshot.get().chunk(request.chunk());
-            }
-        } catch (IOException e) {
-            // Damaged: after an empty answer, the peer asks another node.
-            observer.onDamagedChunk(request.slot(), request.chunk());
+    private byte[] chunk(int peer, long slot, int number) {
+        Optional<Snapshot> stored = store.at(slot);
+        if (stored.isEmpty()) {
+            return ofState(() -> {
+                Offer offer = offer(peer, slot, slot);
+                return offer == null ? NOTHING : offer.chunks.chunk(number);
+            });
         }
-        return new byte[0];
+        try {
+            return number >= 0 && number < stored.get().manifest().chunks().size()
+                    ? stored.get().chunk(number)
+                    : NOTHING;
+        } catch (IOException e) {
+            observer.onDamagedChunk(slot, number);
+            return NOTHING;
+        }
+    }
+
+    /** The state between two slots that the peer already fetches, or else the newest kept one. */
+    private @Nullable Offer offer(int peer, long from, long to) throws IOException {
+        Offer known = offers.get(peer);
+        if (known != null && from <= known.content.slot() && known.content.slot() <= to) {
+            return known;
+        }
+        return applier.kept().stream()
+                .filter(kept -> from <= kept.slot() && kept.slot() <= to)
+                .findFirst()
+                .map(kept -> replace(peer, new Offer(kept)))
+                .orElse(null);
+    }
+
+    private byte[] ofState(Read read) {
+        try {
+            return snapshots.isUnfit() ? NOTHING : read.bytes();
+        } catch (UncheckedIOException unreadable) {
+            loop.health().damaged(String.valueOf(unreadable.getMessage()));
+        } catch (IOException e) {
+            observer.onSnapshotFailed(e);
+        }
+        return NOTHING;
+    }
+
+    /** Lets go of the offered states, because nobody asks for them or they may be wrong; on any lane. */
+    void withdraw() {
+        // Through the apply lane, so that a state that is being frozen goes too.
+        environment
+                .applyLane()
+                .execute(() -> environment.snapshotLane().execute(() -> {
+                    offers.values().forEach(Offer::close);
+                    offers.clear();
+                }));
     }
 }

@@ -38,7 +38,7 @@ final class Snapshots<R> {
     /** The log has all entries after this slot. */
     private final AtomicLong logBeginsAfter;
 
-    /** The newest snapshot that was written for a peer or came from one. It is a copy of a kept state, and soon removed. */
+    /** The newest snapshot that came from a peer. Once its state is kept, no snapshot up to it is needed. */
     private final AtomicLong transferred = new AtomicLong();
 
     /** The slot of the last {@link #checkpoint}, and of the one before. No older state is kept. */
@@ -68,7 +68,7 @@ final class Snapshots<R> {
         this.newestSlot = Math.max(newest, store.newest().map(Snapshot::slot).orElse(0L));
         this.settings = settings;
         logBeginsAfter = new AtomicLong(newest);
-        server = new SnapshotServer(loop, this, store, environment, observer);
+        server = new SnapshotServer(loop, this, applier, store, environment, observer);
     }
 
     long newestSlot() {
@@ -92,6 +92,7 @@ final class Snapshots<R> {
             servedAt = now;
         } else if (served && now - servedAt >= SERVED_TICKS) {
             served = false;
+            server.withdraw();
             environment.snapshotLane().execute(this::tidy);
         }
     }
@@ -157,8 +158,8 @@ final class Snapshots<R> {
         return done;
     }
 
-    /** Whether the state must not be saved; on the apply lane. */
-    private boolean isUnfit() {
+    /** Whether the state must not be saved or sent; on any lane. */
+    boolean isUnfit() {
         return loop.isQuarantined() || loop.hasFailed() || loop.health().isDamaged();
     }
 
@@ -227,7 +228,7 @@ final class Snapshots<R> {
         TreeSet<Long> slots = new TreeSet<>(Comparator.reverseOrder());
         applier.kept().forEach(kept -> slots.add(kept.slot()));
         long newestKept = slots.isEmpty() ? 0 : slots.first();
-        // Once the state machine keeps enough states, those written for peers and backups aren't needed.
+        // Once the state machine keeps enough states, those written for backups aren't needed.
         boolean enough = slots.size() >= KEPT || (keptFrom > 0 && newestKept >= keptFrom);
         long keptUpTo = enough ? newestKept : Math.min(newestKept, transferred.get());
         if (ticks.get() - servedAt >= SERVED_TICKS) {
@@ -297,26 +298,8 @@ final class Snapshots<R> {
         }
     }
 
-    /** Writes the newest state between two slots that the state machine keeps; on the snapshot lane. */
-    Optional<Snapshot> writeKept(long from, long to) {
-        try {
-            for (Applier.Content kept : applier.kept()) {
-                if (from <= kept.slot() && kept.slot() <= to && !loop.health().isDamaged()) {
-                    transferred.accumulateAndGet(kept.slot(), Math::max);
-                    return Optional.of(write(kept));
-                }
-            }
-        } catch (IOException e) {
-            notWritten(e);
-        }
-        return Optional.empty();
-    }
-
-    /** As {@link #takeNow}, but the snapshot is removed when no peer asks for it any more. */
-    CompletableFuture<Snapshot> takeForPeer() {
-        return takeNow().thenApply(taken -> {
-            transferred.accumulateAndGet(taken.slot(), Math::max);
-            return taken;
-        });
+    /** The states that peers are fetching may be wrong or damaged. */
+    void withdraw() {
+        server.withdraw();
     }
 }

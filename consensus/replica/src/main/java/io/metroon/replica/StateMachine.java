@@ -2,6 +2,8 @@ package io.metroon.replica;
 
 import io.metroon.consensus.Hash128;
 import io.metroon.replica.health.MachineReport;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -83,6 +85,13 @@ public interface StateMachine<R> {
 
         /** Writes the state; equal states give equal bytes. Runs on the snapshot lane while commands are applied. */
         void writeTo(OutputStream out) throws IOException;
+
+        /** The same bytes as a stream that needs no closing. A state that doesn't fit into memory makes them as they are read. */
+        default InputStream open() throws IOException {
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            writeTo(bytes);
+            return new ByteArrayInputStream(bytes.toByteArray());
+        }
 
         @Override
         void close();

@@ -2,6 +2,7 @@ package io.metroon.replica;
 
 import io.metroon.consensus.Effect;
 import io.metroon.consensus.Entry;
+import io.metroon.replica.snapshot.FetchedState;
 import io.metroon.replica.snapshot.SnapshotStore;
 import io.metroon.replica.snapshot.SnapshotStore.Snapshot;
 import java.io.IOException;
@@ -81,9 +82,9 @@ final class StateRebuilder<R> {
         return wantedSlot;
     }
 
-    /** Whether this snapshot of a peer is for {@link #replace}. */
-    boolean needs(Snapshot fetched) {
-        return takes(0) && (damaged.get() || fetched.slot() > applier.slot());
+    /** Whether the snapshot of a peer at this slot is for {@link #replace}. */
+    boolean needs(long slot) {
+        return takes(0) && (damaged.get() || slot > applier.slot());
     }
 
     /**
@@ -91,15 +92,12 @@ final class StateRebuilder<R> {
      *
      * @return whether it is ahead of all entries that were chosen here
      */
-    boolean replace(Snapshot fetched) throws IOException {
+    boolean replace(FetchedState fetched) throws IOException {
         round++;
         fromPeer = true;
-        applier.retain(slot -> false);
-        try (InputStream content = fetched.openStream()) {
-            applier.reload(fetched.manifest(), content);
-        }
+        fetched.installer().install(true);
         damaged.set(false);
-        return fetched.slot() > committed;
+        return fetched.manifest().slot() > committed;
     }
 
     /** Runs a step on the apply lane, unless the rebuild has begun anew by then or is about to. */

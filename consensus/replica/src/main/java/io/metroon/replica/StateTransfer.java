@@ -3,13 +3,14 @@ package io.metroon.replica;
 import io.metroon.consensus.CoreView;
 import io.metroon.consensus.Input;
 import io.metroon.consensus.epoch.Member;
+import io.metroon.replica.snapshot.FetchedState;
 import io.metroon.replica.snapshot.SnapshotFetch;
 import io.metroon.replica.snapshot.SnapshotMessage;
 import io.metroon.replica.snapshot.SnapshotStore;
-import io.metroon.replica.snapshot.SnapshotStore.Snapshot;
+import io.metroon.replica.snapshot.StoredFetch;
+import io.metroon.replica.snapshot.StreamedFetch;
 import io.metroon.replica.transport.Envelope.Body;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
 
@@ -28,6 +29,7 @@ final class StateTransfer<R> implements SnapshotFetch.Listener {
     private final ReplicaLoop<R> loop;
     private final Snapshots<R> snapshots;
     private final Applier<R> applier;
+    private final SnapshotFetch.Target target;
     private final LogWriter log;
     private final Environment environment;
     private final Observer observer;
@@ -63,13 +65,19 @@ final class StateTransfer<R> implements SnapshotFetch.Listener {
         this.log = log;
         this.environment = environment;
         this.observer = observer;
+        target = applier.receives() ? new StreamedFetch(applier::receive) : new StoredFetch(store, applier::stored);
         fetch = new SnapshotFetch(
-                store,
+                target,
                 loop::post,
                 environment.snapshotLane(),
                 this::peers,
                 (peer, message) -> loop.send(peer, new Body.Snapshot(message)),
                 this);
+    }
+
+    /** The node stops; on any thread. */
+    void close() {
+        target.close();
     }
 
     private List<Integer> peers() {
@@ -169,13 +177,12 @@ final class StateTransfer<R> implements SnapshotFetch.Listener {
     }
 
     @Override
-    public void fetched(Snapshot snapshot) {
+    public void fetched(FetchedState state) {
         step = Step.LOADING;
-        loadedSlot = snapshot.slot();
-        snapshot.pin();
+        loadedSlot = state.manifest().slot();
         environment.applyLane().execute(() -> {
             try {
-                load(snapshot);
+                load(state);
             } catch (IOException | RuntimeException e) {
                 loop.fail("a fetched snapshot can't be loaded", e);
             }
@@ -183,18 +190,20 @@ final class StateTransfer<R> implements SnapshotFetch.Listener {
     }
 
     /** On the apply lane. */
-    private void load(Snapshot snapshot) throws IOException {
-        var manifest = snapshot.manifest();
-        long slot = snapshot.slot();
+    private void load(FetchedState state) throws IOException {
+        var manifest = state.manifest();
+        long slot = manifest.slot();
         StateRebuilder<R> rebuilder = loop.health().rebuilder();
-        boolean rebuilds = rebuilder.needs(snapshot);
-        boolean isAhead = rebuilds ? rebuilder.replace(snapshot) : slot > applier.slot();
-        if (isAhead && !rebuilds) {
-            try (InputStream content = snapshot.openStream()) {
-                applier.load(manifest, content);
-            }
+        boolean rebuilds = rebuilder.needs(slot);
+        boolean isAhead = slot > applier.slot();
+        if (rebuilds) {
+            isAhead = rebuilder.replace(state);
+        } else if (isAhead) {
+            state.installer().install(false);
+        } else {
+            state.discard().run();
         }
-        snapshot.unpin();
+        boolean isNews = isAhead || !rebuilds;
         if (isAhead) {
             log.jump(slot);
         }
@@ -203,7 +212,7 @@ final class StateTransfer<R> implements SnapshotFetch.Listener {
         }
         loop.post(() -> {
             step = Step.CATCHING_UP;
-            if (rebuilds && !isAhead) {
+            if (!isNews) {
                 // It is no news to the core, which may be waiting for a later one.
                 loop.step(new Input.SnapshotFailed(slot));
             } else {

@@ -112,6 +112,11 @@ class ApplierTest {
         }
 
         @Override
+        public Received receive(byte[] note, InputStream state) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public void restore(Kept state) {
             slot = state.slot();
         }

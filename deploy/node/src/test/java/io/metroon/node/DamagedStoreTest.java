@@ -15,8 +15,11 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardWatchEventKinds;
+import java.nio.file.WatchService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -131,6 +134,28 @@ class DamagedStoreTest {
         start(first);
 
         awaitContent(first, "f5", 5);
+    }
+
+    @Test
+    @Tag("full")
+    void aStateOfManyChunks_isTransferredWithoutACopyOnEitherDisk() throws Exception {
+        List<NodeConfig> cluster = nodes.found(3);
+        NodeConfig first = fillAndStopFirst(cluster, 300);
+        start(first);
+        try (WatchService copies = FileSystems.getDefault().newWatchService()) {
+            for (NodeConfig node : cluster) {
+                node.data().resolve("snapshots").register(copies, StandardWatchEventKinds.ENTRY_CREATE);
+            }
+
+            flip(first, 5);
+            assertThat(nodes.send(first, "GET", "/v1/content/f5").statusCode()).isEqualTo(503);
+            awaitContent(first, "f5", 5);
+
+            assertThat(copies.poll()).isNull();
+        }
+        vertx.undeploy(deployed.remove(deployed.size() - 1)).await();
+        start(first);
+        awaitContent(first, "f299", 299);
     }
 
     @Test

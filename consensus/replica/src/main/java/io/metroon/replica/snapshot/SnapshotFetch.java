@@ -1,24 +1,26 @@
 package io.metroon.replica.snapshot;
 
 import io.metroon.replica.disk.SerialExecutor;
-import io.metroon.replica.snapshot.SnapshotStore.Snapshot;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches one snapshot from peers, a few chunks at a time. Chunks are equal on all replicas, so each can come from any peer, and
- * those already fetched survive a restart. On the loop; disk work runs on the snapshot lane.
+ * Fetches one snapshot from peers, a few chunks at a time. Chunks are equal on all replicas, so each can come from any peer.
+ * On the loop; disk work runs on the snapshot lane.
  */
 public final class SnapshotFetch {
+    /** Only so many chunks from the first unwritten one on are requested. That bounds those in memory when the disk is slow. */
+    static final int WINDOW = 8;
+
     private static final int IN_FLIGHT_MAX = 4;
     private static final int RETRY_TICKS = 100;
     /** Unanswered requests in a row after which the fetch fails. */
@@ -27,21 +29,22 @@ public final class SnapshotFetch {
     /** How long to wait for a peer that says it is busy: its disk may hang. */
     private static final int BUSY_TICKS_MAX = 60_000;
 
-    private final SnapshotStore store;
+    private final Target target;
     private final SerialExecutor loop;
     private final SerialExecutor snapshotLane;
     private final Supplier<List<Integer>> members;
     private List<Integer> peers = List.of();
     private final BiConsumer<Integer, SnapshotMessage> send;
     private final Listener listener;
-    private final Deque<Integer> missing = new ArrayDeque<>();
+    private final NavigableSet<Integer> missing = new TreeSet<>();
+    private final NavigableSet<Integer> unwritten = new TreeSet<>();
     private final Map<Integer, Long> inFlight = new HashMap<>();
     private @Nullable SnapshotManifest manifest;
     private boolean active;
     private boolean staged;
     private long wanted;
     private int source;
-    private int left;
+    private int attempt;
     private int fruitless;
     private long ticks;
     private long progressAt;
@@ -50,10 +53,28 @@ public final class SnapshotFetch {
     /** Tasks on the snapshot lane. While this node's disk works, its peers owe nothing. */
     private int diskWork;
 
+    /** Where the chunks go; on the snapshot lane. */
+    public interface Target {
+        /** Begins with a snapshot, and returns the numbers of the chunks that it lacks. */
+        List<Integer> stage(SnapshotManifest manifest) throws IOException;
+
+        /** Takes a checked chunk; they come in any order. */
+        void put(SnapshotManifest manifest, int number, byte[] bytes) throws IOException;
+
+        /** All chunks were put. */
+        FetchedState complete(SnapshotManifest manifest) throws IOException;
+
+        /** No further chunks of this snapshot come. */
+        default void abandon() {}
+
+        /** The node stops; on any thread. */
+        default void close() {}
+    }
+
     /** Receives the progress and the end of a fetch; on the loop. */
     public interface Listener {
         /** The snapshot is complete. */
-        void fetched(Snapshot snapshot);
+        void fetched(FetchedState state);
 
         /** The fetch continues from another peer. */
         void moved(long slot, int from, int to);
@@ -72,13 +93,13 @@ public final class SnapshotFetch {
      * @param send sends to a peer; may fail silently; on the loop
      */
     public SnapshotFetch(
-            SnapshotStore store,
+            Target target,
             SerialExecutor loop,
             SerialExecutor snapshotLane,
             Supplier<List<Integer>> members,
             BiConsumer<Integer, SnapshotMessage> send,
             Listener listener) {
-        this.store = store;
+        this.target = target;
         this.loop = loop;
         this.snapshotLane = snapshotLane;
         this.members = members;
@@ -96,6 +117,7 @@ public final class SnapshotFetch {
         staged = false;
         manifest = null;
         missing.clear();
+        unwritten.clear();
         inFlight.clear();
         wanted = slot;
         peers = new ArrayList<>(members.get());
@@ -122,9 +144,9 @@ public final class SnapshotFetch {
         if (!active) {
             return -1;
         }
-        return known == null || known.chunks().isEmpty()
+        return known == null || !staged || known.chunks().isEmpty()
                 ? 0
-                : 1 - (double) left / known.chunks().size();
+                : 1 - (double) unwritten.size() / known.chunks().size();
     }
 
     /** The slot of the snapshot, or the least that it will have; only while a fetch is under way. */
@@ -137,14 +159,14 @@ public final class SnapshotFetch {
     public String progress() {
         SnapshotManifest known = manifest;
         if (known == null) {
-            return "waits for node " + peer() + " to write a copy of the state";
+            return "waits for node " + peer() + " to compute the checksums of the state";
         }
         int all = known.chunks().size();
         return "fetches the state at revision " + known.slot() + " from node " + peer() + ": "
-                + (staged ? all - left : 0) + " of " + all + " MiB";
+                + (staged ? all - unwritten.size() : 0) + " of " + all + " MiB";
     }
 
-    /** A peer is still working on a request. Asking another one would only make that one write the same snapshot. */
+    /** A peer is still working on a request. Asking another one would only make that one do the same work. */
     public void onBusy(int from) {
         if (active && from == peer() && ticks - turnedAt < BUSY_TICKS_MAX) {
             progressAt = ticks;
@@ -164,7 +186,7 @@ public final class SnapshotFetch {
         }
         if (offered.slot() >= wanted && offered.cluster().equals(cluster)) {
             manifest = offered;
-            onDisk(() -> store.stage(offered), this::staged);
+            onDisk(() -> target.stage(offered), this::staged);
         }
     }
 
@@ -172,8 +194,8 @@ public final class SnapshotFetch {
         staged = true;
         progressAt = ticks;
         missing.addAll(missingChunks);
-        left = missingChunks.size();
-        if (left == 0) {
+        unwritten.addAll(missingChunks);
+        if (unwritten.isEmpty()) {
             complete();
         } else {
             request();
@@ -182,8 +204,13 @@ public final class SnapshotFetch {
 
     private void request() {
         SnapshotManifest known = manifest;
-        while (active && known != null && inFlight.size() < IN_FLIGHT_MAX && !missing.isEmpty()) {
-            int chunk = missing.removeFirst();
+        while (active
+                && known != null
+                && inFlight.size() < IN_FLIGHT_MAX
+                && !missing.isEmpty()
+                && missing.first() < unwritten.first() + WINDOW) {
+            int chunk = missing.first();
+            missing.remove(chunk);
             inFlight.put(chunk, ticks);
             send.accept(peer(), new SnapshotMessage.ChunkRequest(known.slot(), chunk));
         }
@@ -201,7 +228,7 @@ public final class SnapshotFetch {
         }
         int number = reply.chunk();
         if (!known.chunks().get(number).isOf(reply.bytes())) {
-            missing.addFirst(number);
+            missing.add(number);
             if (from == peer()) {
                 turnToNextPeer();
             }
@@ -214,15 +241,15 @@ public final class SnapshotFetch {
         fruitless = 0;
         onDisk(
                 () -> {
-                    store.put(known, number, reply.bytes());
+                    target.put(known, number, reply.bytes());
                     return number;
                 },
                 this::kept);
     }
 
     private void kept(int number) {
-        left--;
-        if (left == 0) {
+        unwritten.remove(number);
+        if (unwritten.isEmpty()) {
             complete();
         } else {
             request();
@@ -232,7 +259,7 @@ public final class SnapshotFetch {
     private void complete() {
         SnapshotManifest known = manifest;
         if (known != null) {
-            onDisk(() -> store.complete(known), snapshot -> {
+            onDisk(() -> target.complete(known), snapshot -> {
                 active = false;
                 listener.fetched(snapshot);
             });
@@ -274,9 +301,16 @@ public final class SnapshotFetch {
 
     private void giveUpAfterTooMany() {
         if (++fruitless > FRUITLESS_MAX) {
-            active = false;
+            abandon();
             listener.failed(wanted);
         }
+    }
+
+    /** Disk work that is still queued has no effect on a later fetch. */
+    private void abandon() {
+        active = false;
+        attempt++;
+        snapshotLane.execute(target::abandon);
     }
 
     private interface DiskWork<T> {
@@ -285,18 +319,23 @@ public final class SnapshotFetch {
 
     private <T> void onDisk(DiskWork<T> work, Consumer<T> then) {
         diskWork++;
+        int mine = attempt;
         snapshotLane.execute(() -> {
             try {
                 T result = work.run();
                 loop.execute(() -> {
                     diskWork--;
-                    then.accept(result);
+                    if (mine == attempt) {
+                        then.accept(result);
+                    }
                 });
             } catch (IOException e) {
                 loop.execute(() -> {
                     diskWork--;
-                    active = false;
-                    listener.broken(e);
+                    if (mine == attempt) {
+                        abandon();
+                        listener.broken(e);
+                    }
                 });
             }
         });

@@ -53,7 +53,10 @@ class SnapshotFetchTest {
         }
         SnapshotStore own = SnapshotStore.open(new MemoryDisk(4_096), "snapshots", CLUSTER);
         fetch = new SnapshotFetch(
-                own,
+                new StoredFetch(own, whole -> {
+                    fetched.add(whole);
+                    return new FetchedState(whole.manifest(), replaces -> {}, () -> {});
+                }),
                 Runnable::run,
                 Runnable::run,
                 () -> List.of(2, 3),
@@ -63,8 +66,8 @@ class SnapshotFetchTest {
                 },
                 new SnapshotFetch.Listener() {
                     @Override
-                    public void fetched(Snapshot snapshot) {
-                        fetched.add(snapshot);
+                    public void fetched(FetchedState state) {
+                        assertThat(state.manifest().slot()).isEqualTo(SLOT);
                     }
 
                     @Override

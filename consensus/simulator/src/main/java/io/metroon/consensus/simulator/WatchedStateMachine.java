@@ -136,6 +136,23 @@ final class WatchedStateMachine<R, M extends StateMachine<R>> implements StateMa
         }
 
         @Override
+        public Received receive(byte[] note, InputStream state) throws IOException {
+            Received received = states.receive(note, state);
+            return new Received() {
+                @Override
+                public void install() {
+                    received.install();
+                    loaded();
+                }
+
+                @Override
+                public void discard() {
+                    received.discard();
+                }
+            };
+        }
+
+        @Override
         public void restore(Kept state) {
             states.restore(((WatchedState) state).kept());
             cluster.coverage().saw("kept state restored");
@@ -174,13 +191,15 @@ final class WatchedStateMachine<R, M extends StateMachine<R>> implements StateMa
     @Override
     public void load(InputStream snapshot) throws IOException {
         inner.load(snapshot);
-        cluster.host(node).loadedState();
-        Object digest = factory.digest(machine);
-        long slot = machine.appliedSlot();
-        if (slot == 0 && !digest.equals(nothingDigest)) {
+        if (machine.appliedSlot() == 0 && !factory.digest(machine).equals(nothingDigest)) {
             throw new IOException("an empty snapshot left a state");
         }
+        loaded();
+    }
+
+    private void loaded() {
+        cluster.host(node).loadedState();
         cluster.coverage().saw("snapshot loaded");
-        cluster.guard(() -> checker().loaded(node, slot, digest));
+        cluster.guard(() -> checker().loaded(node, machine.appliedSlot(), factory.digest(machine)));
     }
 }

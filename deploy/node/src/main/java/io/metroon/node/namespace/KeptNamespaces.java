@@ -1,5 +1,6 @@
 package io.metroon.node.namespace;
 
+import io.metroon.namespace.dump.SnapshotWriter;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.mapdb.MapDbRunFiles;
 import io.metroon.namespace.model.Limits;
@@ -11,17 +12,21 @@ import io.metroon.replica.LossOfQuorumRecovery;
 import io.metroon.replica.disk.NoSpaceException;
 import io.metroon.replica.disk.RealDisk;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /** The states that a namespace has on its disk, for the log. */
 public final class KeptNamespaces implements KeptStates {
     private final Namespace namespace;
+    private final Executor readers;
 
-    KeptNamespaces(Namespace namespace) {
+    KeptNamespaces(Namespace namespace, Executor readers) {
+        this.readers = readers;
         this.namespace = namespace;
     }
 
@@ -73,6 +78,23 @@ public final class KeptNamespaces implements KeptStates {
         namespace.restore(((KeptNamespace) state).state());
     }
 
+    @Override
+    public Received receive(byte[] note, InputStream snapshot) throws IOException {
+        SavedState state = namespace.receive(note, snapshot);
+        return new Received() {
+            @Override
+            public void install() {
+                namespace.install(state);
+                namespace.changes().tell(readers);
+            }
+
+            @Override
+            public void discard() {
+                namespace.discard(state);
+            }
+        };
+    }
+
     private record KeptNamespace(SavedState state) implements Kept {
         @Override
         public long slot() {
@@ -87,6 +109,11 @@ public final class KeptNamespaces implements KeptStates {
         @Override
         public void writeTo(OutputStream out) throws IOException {
             Namespace.writeSnapshot(state.state(), out);
+        }
+
+        @Override
+        public InputStream open() {
+            return SnapshotWriter.open(state.state());
         }
 
         @Override

@@ -23,6 +23,7 @@ import io.metroon.namespace.batch.SplitBatch;
 import io.metroon.namespace.codec.CommandCodec;
 import io.metroon.namespace.delegation.DelegationHandler;
 import io.metroon.namespace.delegation.Recalls;
+import io.metroon.namespace.dump.SnapshotWriter;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
@@ -465,7 +466,7 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
 
     @Override
     public Optional<KeptStates> keeps() {
-        return Optional.of(new KeptNamespaces(namespace));
+        return Optional.of(new KeptNamespaces(namespace, readers));
     }
 
     @Override
@@ -488,6 +489,11 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
         @Override
         public void writeTo(OutputStream out) throws IOException {
             Namespace.writeSnapshot(state, out);
+        }
+
+        @Override
+        public InputStream open() {
+            return SnapshotWriter.open(state);
         }
 
         @Override

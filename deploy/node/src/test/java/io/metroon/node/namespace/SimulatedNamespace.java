@@ -91,6 +91,7 @@ final class SimulatedNamespace implements StateMachine<Heard> {
     /** Answers a question of a caller, or of the system if there is none, and compares the answer. */
     String ask(Question question, @Nullable Caller caller) {
         String answer = question.of(namespace, caller);
+        follow(modelSlot);
         if (model != null) {
             require(
                     model.tree().ask(caller, question::of),
@@ -113,7 +114,7 @@ final class SimulatedNamespace implements StateMachine<Heard> {
         machine.skip(slot, stamp);
     }
 
-    /** The plain tree can't return to a state that the machine kept. */
+    /** The plain tree can't go to a state that the machine kept or received. */
     private void follow(long slot) {
         model = machine.appliedSlot() == modelSlot ? model : null;
         modelSlot = slot;

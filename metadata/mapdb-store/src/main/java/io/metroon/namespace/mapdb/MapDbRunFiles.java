@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * collector finds that no reader uses them.
  *
  * <p>The files may be the last copy of a namespace, so only three things delete one: a commit, the runs that it replaces; opening, files
- * that were never finished; and {@link #deleteLeftovers}, all that belongs to no whole state.
+ * that were never committed; and {@link #deleteLeftovers}, all that belongs to no whole state.
  */
 public final class MapDbRunFiles implements RunFiles {
     private static final Logger LOG = LoggerFactory.getLogger(MapDbRunFiles.class);
@@ -281,6 +281,9 @@ public final class MapDbRunFiles implements RunFiles {
     @Override
     public synchronized void commit(Saved states) throws IOException {
         Set<RunFile> listed = runsOf(states);
+        for (RunFile file : listed) {
+            file.finish();
+        }
         stale = true;
         if (!held) {
             setManifestAside();

@@ -36,7 +36,7 @@ final class RunFile implements SortedRows {
     /** Ends the name of a file that was set aside. */
     static final String DAMAGED = ".damaged";
 
-    /** Ends the name of a file while it is written. */
+    /** Ends the name of a file until a state has it, so that a start can delete what a crash has left. */
     static final String UNFINISHED = ".new";
 
     private static final String ROOT = "root";
@@ -53,14 +53,19 @@ final class RunFile implements SortedRows {
     /** Whether the file was set aside or deleted. Damage is then no news. */
     private final AtomicBoolean gone = new AtomicBoolean();
 
+    /** Differs from {@link #path} until {@link #finish}. */
+    private volatile Path now;
+
     private volatile @Nullable Content content;
 
     /** An open file. */
     private record Content(Store store, StoredRows rows, KeyFilter filter) {}
 
-    private RunFile(Path path, int[] checksums, ReadCache cache, Consumer<String> onDamage) throws IOException {
+    private RunFile(Path path, Path now, int[] checksums, ReadCache cache, Consumer<String> onDamage)
+            throws IOException {
         this.cache = cache.ofNewFile();
-        volume = new CheckedVolume(path, checksums);
+        this.now = now;
+        volume = new CheckedVolume(now, checksums);
         this.path = path;
         this.checksums = checksums;
         this.onDamage = onDamage;
@@ -86,11 +91,17 @@ final class RunFile implements SortedRows {
                     unfinished, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW)) {
                 fill(rows, new BufferedVolume(unfinished, channel, writes, isFull));
             }
-            int[] checksums = CheckedVolume.checksums(unfinished);
-            Files.move(unfinished, path, StandardCopyOption.ATOMIC_MOVE);
-            return new RunFile(path, checksums, cache, onDamage);
-        } finally {
+            return new RunFile(path, unfinished, CheckedVolume.checksums(unfinished), cache, onDamage);
+        } catch (IOException | RuntimeException e) {
             Files.deleteIfExists(unfinished);
+            throw e;
+        }
+    }
+
+    /** Gives a new file the name by which a manifest refers to it. */
+    void finish() throws IOException {
+        if (!now.equals(path) && !gone.get()) {
+            now = Files.move(now, path, StandardCopyOption.ATOMIC_MOVE);
         }
     }
 
@@ -126,7 +137,7 @@ final class RunFile implements SortedRows {
         if (bytes != (long) checksums.length << CheckedVolume.SLICE_SHIFT) {
             throw new IOException(path + " has " + bytes + " bytes, not " + checksums.length + " MiB");
         }
-        return new RunFile(path, checksums, cache, onDamage);
+        return new RunFile(path, path, checksums, cache, onDamage);
     }
 
     private Content content() {
@@ -187,7 +198,7 @@ final class RunFile implements SortedRows {
         DamagedStoreException damage = new DamagedStoreException(message, cause);
         if (gone.compareAndSet(false, true)) {
             try {
-                Files.move(path, aside(), StandardCopyOption.ATOMIC_MOVE);
+                Files.move(now, aside(), StandardCopyOption.ATOMIC_MOVE);
             } catch (IOException e) {
                 damage.addSuppressed(e);
             }
@@ -230,7 +241,7 @@ final class RunFile implements SortedRows {
     /** Deletes the file. Readers may go on. */
     void delete() throws IOException {
         gone.set(true);
-        Files.deleteIfExists(path);
+        Files.deleteIfExists(now);
     }
 
     Path path() {

@@ -1,7 +1,9 @@
 package io.metroon.namespace.mapdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.metroon.namespace.dump.SnapshotWriter;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.run.Row;
@@ -10,6 +12,7 @@ import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.store.RunFiles;
 import io.metroon.namespace.store.SavedState;
 import io.metroon.namespace.store.StateDigest;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -87,6 +90,38 @@ class KeptStatesTest {
         assertThat(last.digest()).isEqualTo(kept.get(1));
         assertThat(last.checkpoints()).extracting(KeptStatesTest::digest).containsExactly(kept.get(1));
         last.close();
+    }
+
+    @Test
+    void aReceivedState_leavesNothingUnlessItIsInstalled_andThenSurvivesACrash() throws IOException {
+        Namespace peer = new Namespace(NamespaceStore.inMemory(), Limits.DEFAULT);
+        ReopenTest.create(peer, "/theirs");
+        byte[] snapshot = SnapshotWriter.open(peer.state()).readAllBytes();
+        byte[] note = {7};
+        Namespace crashing = new Namespace(open(), Limits.DEFAULT);
+        ReopenTest.create(crashing, "/own");
+        crashing.checkpoint().join();
+        String[] files = directory.toFile().list();
+
+        assertThatThrownBy(() -> crashing.receive(note, new ByteArrayInputStream(snapshot, 0, snapshot.length - 1)))
+                .hasMessageContaining("truncated");
+        crashing.discard(crashing.receive(note, new ByteArrayInputStream(snapshot)));
+        assertThat(directory.toFile().list()).containsExactlyInAnyOrder(files);
+        crashing.receive(note, new ByteArrayInputStream(snapshot));
+        crashing.closeUnsaved();
+
+        Namespace again = new Namespace(open(), Limits.DEFAULT);
+        assertThat(ReopenTest.exists(again, "/own")).isTrue();
+        assertThat(directory.toFile().list()).containsExactlyInAnyOrder(files);
+        again.install(again.receive(note, new ByteArrayInputStream(snapshot)));
+        again.closeUnsaved();
+
+        try (Namespace last = new Namespace(open(), Limits.DEFAULT)) {
+            assertThat(last.digest()).isEqualTo(peer.digest());
+            assertThat(last.metadata()).isEqualTo(note);
+            assertThat(last.checkpoints()).extracting(KeptStatesTest::digest).containsExactly(peer.digest());
+            assertThat(runs()).isOne();
+        }
     }
 
     @Test

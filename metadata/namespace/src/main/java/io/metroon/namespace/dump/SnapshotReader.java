@@ -3,10 +3,12 @@ package io.metroon.namespace.dump;
 import io.metroon.namespace.bytes.UnknownFormatException;
 import io.metroon.namespace.run.Lookahead;
 import io.metroon.namespace.run.Row;
+import io.metroon.namespace.run.Run;
 import io.metroon.namespace.store.Counters;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.store.RowDigest;
 import io.metroon.namespace.store.RowFormat;
+import io.metroon.namespace.store.SavedState;
 import io.metroon.namespace.store.StateHeader;
 import io.metroon.namespace.store.Table;
 import java.io.BufferedInputStream;
@@ -15,8 +17,10 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
@@ -36,6 +40,9 @@ public final class SnapshotReader {
     private final CRC32C crc = new CRC32C();
     private final DataInputStream in;
     private String part = "header";
+    /** The row that is being read; 0 between tables. */
+    private long rowOfPart;
+
     private long rows;
     private @Nullable RowCheck check;
 
@@ -63,6 +70,18 @@ public final class SnapshotReader {
      */
     public StateHeader load(NamespaceStore store, RowCheck sound) throws IOException {
         return read(store::load, sound);
+    }
+
+    /** As {@link #load}, but beside the state of a store that is in use; see {@link NamespaceStore#install}. */
+    public SavedState receive(NamespaceStore store, byte[] note, RowCheck sound) throws IOException {
+        List<Run> written = new ArrayList<>();
+        try {
+            StateHeader head = read(all -> written.addAll(store.writeAside(all)), sound);
+            return new SavedState(head, note, List.copyOf(written));
+        } catch (IOException | RuntimeException e) {
+            store.deleteAside(written);
+            throw e;
+        }
     }
 
     /** Checks a snapshot as {@link #load} does, without storing it. */
@@ -107,7 +126,7 @@ public final class SnapshotReader {
                             previous = row.key();
                             return new Row(current.place(row.key()), row.value());
                         }
-                        endSection(current, before);
+                        endSection(before);
                         table = null;
                         next = in.readUnsignedByte();
                     }
@@ -137,8 +156,8 @@ public final class SnapshotReader {
         };
     }
 
-    private void endSection(Table table, long before) throws IOException {
-        part = "table " + table;
+    private void endSection(long before) throws IOException {
+        rowOfPart = 0;
         require(in.readLong() == rows - before, "the row count is wrong");
         requireCrc();
     }
@@ -193,7 +212,7 @@ public final class SnapshotReader {
 
     private @Nullable Row readRow(Table table, byte[] previous) {
         try {
-            part = "table " + table + ", row " + (rows + 1) + " of the snapshot";
+            rowOfPart = rows + 1;
             int keyLength = in.readInt();
             if (keyLength == 0) {
                 return null;
@@ -218,7 +237,9 @@ public final class SnapshotReader {
     }
 
     private byte[] read(int length, int lengthMax) throws IOException {
-        require(length > 0 && length <= lengthMax, "invalid length " + length);
+        if (length <= 0 || length > lengthMax) {
+            throw damaged("invalid length " + length);
+        }
         byte[] bytes = in.readNBytes(length);
         require(bytes.length == length, "truncated");
         return bytes;
@@ -245,6 +266,7 @@ public final class SnapshotReader {
     }
 
     private DamagedSnapshotException damaged(String detail) {
-        return new DamagedSnapshotException(part, detail);
+        return new DamagedSnapshotException(
+                rowOfPart == 0 ? part : part + ", row " + rowOfPart + " of the snapshot", detail);
     }
 }

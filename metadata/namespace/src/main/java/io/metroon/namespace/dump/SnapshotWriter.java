@@ -6,12 +6,19 @@ import io.metroon.namespace.store.NamespaceState;
 import io.metroon.namespace.store.RowDigest;
 import io.metroon.namespace.store.Table;
 import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.SequenceInputStream;
+import java.util.Arrays;
+import java.util.Enumeration;
 import java.util.Iterator;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a state as a stream. Equal states give equal bytes on every replica.
@@ -38,7 +45,13 @@ public final class SnapshotWriter {
     private final RowDigest digest = new RowDigest();
     private final CRC32C crc = new CRC32C();
     private final DataOutputStream out;
+    private final Iterator<Table> tables =
+            Arrays.stream(Table.values()).filter(Table::replicated).iterator();
+    private @Nullable Section section;
+    private boolean begun;
     private long rows;
+
+    private record Section(Table table, Iterator<Row> rest, long rowsBefore) {}
 
     public SnapshotWriter(NamespaceState state, OutputStream out) {
         this.state = state;
@@ -51,32 +64,76 @@ public final class SnapshotWriter {
      * @throws DamagedStoreException if the rows can't be read, or don't match the digest
      */
     public void write() throws IOException {
-        out.write(MAGIC);
-        out.writeShort(state.head().format());
-        out.write(state.head().encode());
-        writeCrc();
-        for (Table table : Table.values()) {
-            Iterator<Row> found = state.view().scan(table, new byte[0]);
-            if (table.replicated() && !(table.optional() && !found.hasNext())) {
-                writeSection(table, found);
-            }
+        boolean more = true;
+        while (more) {
+            more = writeNext();
         }
-        requireDigest();
-        out.writeByte(0);
-        out.writeLong(rows);
-        writeCrc();
-        out.flush();
     }
 
-    private void writeSection(Table table, Iterator<Row> found) throws IOException {
-        long before = rows;
-        out.writeByte(table.code());
-        while (found.hasNext()) {
-            writeRow(table, found.next());
+    /** The snapshot of a state, made while it is read. Reads throw what {@link #write} does. */
+    @SuppressWarnings("JdkObsolete") // SequenceInputStream takes only an Enumeration
+    public static InputStream open(NamespaceState state) {
+        ByteArrayOutputStream made = new ByteArrayOutputStream();
+        SnapshotWriter writer = new SnapshotWriter(state, made);
+        return new SequenceInputStream(new Enumeration<InputStream>() {
+            private boolean more = true;
+
+            @Override
+            public boolean hasMoreElements() {
+                return more;
+            }
+
+            @Override
+            public InputStream nextElement() {
+                made.reset();
+                try {
+                    while (more && made.size() == 0) {
+                        more = writer.writeNext();
+                    }
+                } catch (IOException e) {
+                    throw new IllegalStateException("writing to memory failed", e);
+                }
+                return new ByteArrayInputStream(made.toByteArray());
+            }
+        }) {
+            @Override
+            public void close() {
+                // The inherited method would make all that is left.
+            }
+        };
+    }
+
+    /** Writes one row, or what stands between rows. Returns false after the trailer. */
+    private boolean writeNext() throws IOException {
+        if (!begun) {
+            begun = true;
+            out.write(MAGIC);
+            out.writeShort(state.head().format());
+            out.write(state.head().encode());
+            writeCrc();
+        } else if (section != null && section.rest().hasNext()) {
+            writeRow(section.table(), section.rest().next());
+        } else if (section != null) {
+            out.writeInt(0);
+            out.writeLong(rows - section.rowsBefore());
+            writeCrc();
+            section = null;
+        } else if (tables.hasNext()) {
+            Table table = tables.next();
+            Iterator<Row> found = state.view().scan(table, new byte[0]);
+            if (found.hasNext() || !table.optional()) {
+                out.writeByte(table.code());
+                section = new Section(table, found, rows);
+            }
+        } else {
+            requireDigest();
+            out.writeByte(0);
+            out.writeLong(rows);
+            writeCrc();
+            out.flush();
+            return false;
         }
-        out.writeInt(0);
-        out.writeLong(rows - before);
-        writeCrc();
+        return true;
     }
 
     private void writeRow(Table table, Row row) throws IOException {

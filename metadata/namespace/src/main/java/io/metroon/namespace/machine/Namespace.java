@@ -547,9 +547,28 @@ public final class Namespace implements AutoCloseable {
 
     /** Returns to a checkpoint. All cursors become stale. Apply thread. */
     public void restore(SavedState checkpoint) {
+        continueAt(store.restore(checkpoint));
+    }
+
+    private void continueAt(StateHeader head) {
         reads.clear();
-        state = store.publish(resume(store.restore(checkpoint)));
+        state = store.publish(resume(head));
         changes.reset(state.revision());
+    }
+
+    /** Checks a snapshot and writes it beside the state, which stays in use; on any thread. The result is installed or discarded. */
+    public SavedState receive(byte[] metadata, InputStream snapshot) throws IOException {
+        return new SnapshotReader(snapshot).receive(store, metadata, new StateCheck());
+    }
+
+    /** Replaces the state and all checkpoints by a received state, durably. */
+    public void install(SavedState received) {
+        continueAt(store.install(received));
+    }
+
+    /** Deletes a received state; on any thread. */
+    public void discard(SavedState received) {
+        store.deleteAside(received.newestFirst());
     }
 
     /** Closes the store without saving the newest changes, as a crash would. Call nothing afterwards. */

@@ -356,6 +356,24 @@ public final class NamespaceStore implements View, AutoCloseable {
         stack();
     }
 
+    /** Writes rows as for {@link #load} into runs that belong to no state yet; on any thread. Fails if the disk is full. */
+    public List<Run> writeAside(Iterator<Row> rows) {
+        return runs.writeAside(rows);
+    }
+
+    /** Deletes such runs; on any thread. */
+    public void deleteAside(List<Run> unused) {
+        runs.deleteAside(unused);
+    }
+
+    /** Replaces all states by one of such runs, durably. It is also the only kept one. */
+    public StateHeader install(SavedState state) {
+        forget();
+        runs.install(state);
+        stack();
+        return state.head();
+    }
+
     /** Removes every row. Kept states stay. */
     public void clear() {
         forget();

@@ -143,10 +143,7 @@ final class Runs {
     private synchronized void save(List<Run> run, StateHeader at, byte[] note, boolean keep, int expected)
             throws IOException {
         if (generation != expected) {
-            discard(run.stream()
-                    .flatMap(unused -> unused.parts().stream())
-                    .map(Run.Part::file)
-                    .toList());
+            deleteAside(run);
             throw new CancellationException("the state at revision " + at.revision() + " was replaced");
         }
         List<Run> all = new ArrayList<>(run);
@@ -329,6 +326,31 @@ final class Runs {
         });
     }
 
+    /** See {@link NamespaceStore#writeAside}. */
+    List<Run> writeAside(Iterator<Row> rows) {
+        synchronized (this) {
+            tasks++;
+        }
+        try {
+            return writeRun(whileOpen(rows), List.of(), files.fileBytes(), () -> false);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } finally {
+            end();
+        }
+    }
+
+    void deleteAside(List<Run> unused) {
+        unchecked(() -> discard(unused.stream()
+                .flatMap(run -> run.parts().stream())
+                .map(Run.Part::file)
+                .toList()));
+    }
+
+    synchronized void install(SavedState state) {
+        replaceAll(state, List.of(state));
+    }
+
     /** Makes the state with this header durable, if it consists of the runs alone. */
     synchronized void commit(StateHeader at, byte[] note) {
         SavedState current = saved.current();
@@ -360,20 +382,20 @@ final class Runs {
 
     /** Returns to a kept state. */
     synchronized void restore(SavedState state) {
-        replaceAll(state);
+        replaceAll(state, saved.kept());
     }
 
     /** Deletes the current state. Kept ones stay. */
     synchronized void clear() {
-        replaceAll(SavedState.EMPTY);
+        replaceAll(SavedState.EMPTY, saved.kept());
     }
 
     /** What is being written belongs to the old state, and is dropped. */
-    private void replaceAll(SavedState state) {
+    private void replaceAll(SavedState state, List<SavedState> kept) {
         generation++;
         written = NOTHING;
         failure = null;
-        unchecked(() -> commit(state, saved.kept()));
+        unchecked(() -> commit(state, kept));
     }
 
     private interface FileWork {

@@ -15,11 +15,12 @@ import io.metroon.namespace.store.RowKey;
 import io.metroon.namespace.store.Table;
 import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
 
 /**
  * Checks that the rows of the tree are consistent, and helps the checks of other tables. Whether two tables refer to the same objects is
  * checked by sums of hashes with a random salt, so crafted rows can't pass by collisions. Each sum must end at zero. Needs 20 bytes of
- * memory for each directory, 4 for each other inode, and 8 more for each name of a file that has several.
+ * memory for each directory, up to 4 for each other inode, and 8 more for each name of a file that has several.
  */
 public final class TreeCheck implements SnapshotReader.RowCheck {
     private final long salt = ThreadLocalRandom.current().nextLong();
@@ -71,6 +72,13 @@ public final class TreeCheck implements SnapshotReader.RowCheck {
     public static void require(boolean condition, String otherwise) {
         if (!condition) {
             throw new IllegalArgumentException(otherwise);
+        }
+    }
+
+    /** For checks of every name, where building the message would take longer than the check. */
+    private static void require(boolean condition, Supplier<String> otherwise) {
+        if (!condition) {
+            throw new IllegalArgumentException(otherwise.get());
         }
     }
 
@@ -142,7 +150,7 @@ public final class TreeCheck implements SnapshotReader.RowCheck {
         long directory = row.keyNumber(0);
         Name name = Name.of(Dentry.name(row.key()));
         Dentry dentry = Dentry.decode(row.value());
-        require(dentry.inode() != TreeView.ROOT, "the name \"" + name + "\" leads to the root");
+        require(dentry.inode() != TreeView.ROOT, () -> "the name \"" + name + "\" leads to the root");
         if (holders.size == 0 || holders.values[holders.size - 1] != directory) {
             holders.add(directory);
         }
@@ -151,9 +159,9 @@ public final class TreeCheck implements SnapshotReader.RowCheck {
                 : hash(dentry.inode(), -dentry.type().code());
         Inode embedded = dentry.embedded();
         if (embedded != null) {
-            require(!embedded.isDirectory(), "directory " + embedded.number() + " is embedded in a name");
+            require(!embedded.isDirectory(), () -> "directory " + embedded.number() + " is embedded in a name");
             embedsInodes = true;
-            require(embedded.nlink() > 0, "inode " + embedded.number() + " has a name, and counts none");
+            require(embedded.nlink() > 0, () -> "inode " + embedded.number() + " has a name, and counts none");
             if (embedded.isLinked()) {
                 linked.add(embedded.number());
                 links += hash(new TreeKey.NameOf(embedded.number(), directory, name.bytes()))

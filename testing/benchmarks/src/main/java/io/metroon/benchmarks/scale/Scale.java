@@ -46,6 +46,7 @@ final class Scale implements Callable<Integer> {
     private static final int JOIN_CREATES_A_SECOND = 500;
     private static final int DU_SAMPLES = 501;
     private static final int FIND_SAMPLES = 3;
+    private static final int FIND_REPEATED_MAX = 10_000_000;
     /** Files that are created meanwhile when a node is killed: more than are saved at a time. */
     private static final int UNSAVED = 150_000;
     /** Files that are created through HTTP; the others before them faster. */
@@ -108,9 +109,7 @@ final class Scale implements Callable<Integer> {
             description = "Content of each file, up to 65536. The operations add empty ones. Default: none.")
     private int fileBytes;
 
-    @Option(
-            names = "--join",
-            description = "In the end, add two members under steady writes. Each fetches the whole state.")
+    @Option(names = "--join", description = "In the end, add a member under steady writes. It fetches the whole state.")
     private boolean joins;
 
     @Option(names = "--keep", description = "Keep the data of the node.")
@@ -201,36 +200,30 @@ final class Scale implements Callable<Integer> {
                     .measure(rounds, Duration.ofSeconds(seconds), Duration.ofSeconds(warmUpSeconds), WIDE, this::row);
         }
         if (joins) {
-            measureJoins(node, tree, progress);
+            measureJoin(node, tree, progress);
         }
     }
 
-    private void measureJoins(OneNode node, ManyFiles tree, Progress progress)
-            throws IOException, InterruptedException {
+    private void measureJoin(OneNode node, ManyFiles tree, Progress progress) throws IOException, InterruptedException {
         Workload workload = new Workload(tree, "/joins", ManyFiles.IN_DIRECTORY);
         workload.prepare();
-        row(List.of("new member", "s until it votes", "creates meanwhile", "longest create ms"));
-        for (int member = 2; member <= 3; member++) {
-            progress.at("member " + member + " joins");
-            long began = System.nanoTime();
-            Process adding = node.addMember();
-            Histogram micros = new Histogram(2);
-            while (adding.isAlive()) {
-                micros.add(new LoadGenerator(workload)
-                        .run(Kind.CREATE, new Load.Rate(JOIN_CREATES_A_SECOND), Duration.ZERO, Duration.ofSeconds(1))
-                        .micros());
-            }
-            if (adding.exitValue() != 0) {
-                throw new IOException("member " + member + " was not added");
-            }
-            row(DoubleStream.of(
-                            member,
-                            (System.nanoTime() - began) / 1e9,
-                            (double) micros.getTotalCount(),
-                            micros.getMaxValue() / 1e3)
-                    .mapToObj(Samples::number)
-                    .toList());
+        row(List.of("s until a new member votes", "creates meanwhile", "longest create ms"));
+        progress.at("a member joins");
+        long began = System.nanoTime();
+        Process adding = node.addMember();
+        Histogram micros = new Histogram(2);
+        while (adding.isAlive()) {
+            micros.add(new LoadGenerator(workload)
+                    .run(Kind.CREATE, new Load.Rate(JOIN_CREATES_A_SECOND), Duration.ZERO, Duration.ofSeconds(1))
+                    .micros());
         }
+        if (adding.exitValue() != 0) {
+            throw new IOException("the member was not added");
+        }
+        row(DoubleStream.of(
+                        (System.nanoTime() - began) / 1e9, (double) micros.getTotalCount(), micros.getMaxValue() / 1e3)
+                .mapToObj(Samples::number)
+                .toList());
     }
 
     private void measureWide(OneNode node, MetroonClient client)
@@ -285,7 +278,8 @@ final class Scale implements Callable<Integer> {
                 .run(Kind.MIX, new Load.InFlight(64), Duration.ZERO, Duration.ofSeconds(seconds))
                 .perSecond()));
         cells.add(times(DU_SAMPLES, tree::du, seconds -> seconds * 1e3));
-        cells.add(times(FIND_SAMPLES, tree::findNothing, seconds -> tree.files() / seconds));
+        cells.add(times(
+                files > FIND_REPEATED_MAX ? 1 : FIND_SAMPLES, tree::findNothing, seconds -> tree.files() / seconds));
         String heap = megabytes(node.heapBytes());
         progress.at("clean starts");
         cells.add(cleanStarts(node));
