@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -141,5 +144,32 @@ final class BatchTest {
         String page = "{\"op\":\"list\",\"path\":\"/\",\"limit\":6000}";
 
         assertThat(batch(page + "," + page).problem()).isEqualTo("413 E2BIG");
+    }
+
+    @Test
+    void aBatchOfDeepPathsAndManyAttributes_isExecutedWhole() {
+        String xattrs =
+                IntStream.range(0, 160).mapToObj(i -> "\"user." + i + "\":\"\"").collect(Collectors.joining(","));
+
+        Answer answer = batch(IntStream.range(0, 300)
+                .mapToObj(i -> "{\"op\":\"create\",\"parents\":true,\"path\":\"" + "/é".repeat(400) + "/" + i
+                        + "\",\"attributes\":{\"xattrs\":{" + xattrs + "}}}")
+                .collect(Collectors.joining(",")));
+
+        assertThat(answer.json().path("results").findValuesAsText("status"))
+                .hasSize(300)
+                .containsOnly("201");
+    }
+
+    @Test
+    void aLargeBody_isAsStrictAsASmallOne() {
+        String stat = "{\"op\":\"stat\",\"path\":\"/é\"}";
+        String padded = stat + " ".repeat(8_000_000) + ",";
+
+        assertThat(batch(padded + stat).json().path("results")).hasSize(2);
+        for (String wrong : List.of(
+                "7", "{\"op\":\"stat\",\"path\":\"/\",\"path\":\"/\"}", stat + "],\"x\":[", stat + "]} [", "{")) {
+            assertThat(batch(padded + wrong).status()).as(wrong).isEqualTo(400);
+        }
     }
 }

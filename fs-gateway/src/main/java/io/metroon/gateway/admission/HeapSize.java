@@ -16,7 +16,6 @@ import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.LockState;
-import io.metroon.namespace.model.PackedSettings;
 import io.metroon.namespace.model.PackedXattrs;
 import io.metroon.namespace.model.Piece;
 import io.metroon.namespace.model.Stat;
@@ -298,7 +297,7 @@ public final class HeapSize {
     }
 
     private static long of(Attributes attributes) {
-        return (long) (attributes.xattrs() instanceof PackedSettings ? PACKED_XATTR_BYTES : XATTR_BYTES)
+        return (long) (attributes.xattrs() instanceof PackedXattrs.Settings ? PACKED_XATTR_BYTES : XATTR_BYTES)
                 * attributes.xattrs().size();
     }
 

@@ -14,6 +14,7 @@ import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Lease;
 import io.metroon.namespace.model.LockState;
 import io.metroon.namespace.model.Name;
+import io.metroon.namespace.model.PackedXattrs;
 import io.metroon.namespace.model.Piece;
 import io.metroon.namespace.model.RangeLock;
 import io.metroon.namespace.model.Stat;
@@ -85,7 +86,9 @@ public final class ReplyCodec {
     /** The size of a reply as a feature level counts it, where it decides about a refusal. */
     public static long bytes(Reply reply, int level) {
         if (reply instanceof Reply.Stated stated) {
-            return bytes(stated.stat(), level);
+            // The limit of a batch is documented in real bytes, so its results count packed attributes as such.
+            Stat stat = stated.stat();
+            return bytes(stat, level, stat.xattrs() instanceof PackedXattrs ? 2 * Integer.BYTES : XATTR_BYTES);
         }
         if (reply instanceof Reply.Content content) {
             return bytes(content.stat(), level) + content.bytes().length;
@@ -114,13 +117,17 @@ public final class ReplyCodec {
 
     /** The size of a stat as a feature level counts it. */
     public static long bytes(Stat stat, int level) {
+        return bytes(stat, level, XATTR_BYTES);
+    }
+
+    private static long bytes(Stat stat, int level, long xattrBytes) {
         byte[] layout = stat.layout();
         byte[] target = stat.target();
         long bytes = REPLY_BYTES + stat.path().bytes();
         bytes += (layout == null ? 0 : layout.length) + (target == null ? 0 : target.length);
         for (Map.Entry<String, byte[]> xattr : stat.xattrs().entrySet()) {
             bytes += xattr.getValue().length;
-            bytes += Feature.BUDGETS.isIn(level) ? XATTR_BYTES + xattr.getKey().length() : 0;
+            bytes += Feature.BUDGETS.isIn(level) ? xattrBytes + xattr.getKey().length() : 0;
         }
         return bytes;
     }

@@ -33,7 +33,7 @@ public record Attributes(
     public static final Attributes NONE = new Attributes(null, null, null, null, null, null, Map.of(), null);
 
     public Attributes {
-        xattrs = PackedSettings.ifMany(xattrs);
+        xattrs = PackedXattrs.Settings.ifMany(xattrs);
     }
 
     /**

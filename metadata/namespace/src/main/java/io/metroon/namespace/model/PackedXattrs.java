@@ -1,5 +1,6 @@
 package io.metroon.namespace.model;
 
+import io.metroon.namespace.model.Attributes.Setting;
 import java.io.ByteArrayOutputStream;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
@@ -106,5 +107,59 @@ public final class PackedXattrs extends AbstractMap<String, byte[]> {
                 return PackedXattrs.this.size();
             }
         };
+    }
+
+    /** The same for those of a request. */
+    public static final class Settings extends AbstractMap<String, Setting> {
+        /** Fewer stay as they are. */
+        private static final int SETTINGS_MIN = 64;
+
+        /** Each value has one more byte at its end; a removal is empty. */
+        private final Map<String, byte[]> packed;
+
+        private Settings(Map<String, Setting> settings) {
+            Map<String, byte[]> sorted = new TreeMap<>();
+            settings.forEach((name, setting) -> {
+                byte[] value = setting.value();
+                sorted.put(name, value == null ? new byte[0] : Arrays.copyOf(value, value.length + 1));
+            });
+            packed = PackedXattrs.ifMany(sorted);
+        }
+
+        static Map<String, Setting> ifMany(Map<String, Setting> settings) {
+            return settings.size() < SETTINGS_MIN || settings instanceof Settings ? settings : new Settings(settings);
+        }
+
+        private static Setting setting(byte[] stored) {
+            return new Setting(stored.length == 0 ? null : Arrays.copyOf(stored, stored.length - 1));
+        }
+
+        @Override
+        public @Nullable Setting get(Object name) {
+            byte[] stored = packed.get(name);
+            return stored == null ? null : setting(stored);
+        }
+
+        @Override
+        public boolean containsKey(Object name) {
+            return packed.containsKey(name);
+        }
+
+        @Override
+        public Set<Map.Entry<String, Setting>> entrySet() {
+            return new AbstractSet<>() {
+                @Override
+                public Iterator<Map.Entry<String, Setting>> iterator() {
+                    return packed.entrySet().stream()
+                            .map(one -> Map.entry(one.getKey(), setting(one.getValue())))
+                            .iterator();
+                }
+
+                @Override
+                public int size() {
+                    return packed.size();
+                }
+            };
+        }
     }
 }

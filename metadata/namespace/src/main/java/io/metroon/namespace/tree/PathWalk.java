@@ -42,6 +42,9 @@ public final class PathWalk {
     private int linksFollowed;
     private int linkNesting;
     private int depth;
+    /** Compared by identity, since a symlink's text may have an equal name. */
+    private byte[] nameAtDepth = {};
+
     private TreeView tree;
 
     private Permissions permissions;
@@ -173,7 +176,8 @@ public final class PathWalk {
         for (int i = 0; i < names.size(); i++) {
             long directory = enter(place);
             depth = i + 1;
-            place = anchored(step(directory, names.get(i).bytes(), false, place.named()));
+            nameAtDepth = names.get(i).bytes();
+            place = anchored(step(directory, nameAtDepth, false, place.named()));
             if (place.isSymlink() && (follow || depth < names.size())) {
                 place = followLink(place);
             }
@@ -284,9 +288,7 @@ public final class PathWalk {
     }
 
     private boolean isMissingParent(LookupResult place) {
-        return place.dentry() == null
-                && linkNesting == 0
-                && place.name() == path.names().get(depth - 1).bytes();
+        return place.dentry() == null && linkNesting == 0 && place.name() == nameAtDepth;
     }
 
     private RefusedException refused(ErrorCode code, String detail) {

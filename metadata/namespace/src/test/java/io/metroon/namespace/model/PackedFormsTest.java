@@ -41,7 +41,7 @@ class PackedFormsTest {
                 new Attributes(null, null, null, null, null, null, plain, null).xattrs();
 
         assertThat(packed)
-                .isInstanceOf(PackedSettings.class)
+                .isInstanceOf(PackedXattrs.Settings.class)
                 .isEqualTo(plain)
                 .containsAllEntriesOf(plain)
                 .doesNotContainKey("user.x");
