@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Flow;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.Consumer;
@@ -381,10 +382,19 @@ public final class MetroonClient implements AutoCloseable {
 
     /** Configures a client. Not thread-safe. */
     public static final class Builder {
+        /** With up to two processors, CompletableFuture replaces the common pool by a new thread for each task. */
+        private static final Executor DEFAULT_EXECUTOR = ForkJoinPool.getCommonPoolParallelism() > 1
+                ? ForkJoinPool.commonPool()
+                : Executors.newCachedThreadPool(task -> {
+                    Thread thread = new Thread(task, "metroon-completion");
+                    thread.setDaemon(true);
+                    return thread;
+                });
+
         private List<URI> endpoints = List.of(URI.create("http://127.0.0.1:8420"));
         private Duration timeout = Duration.ofSeconds(10);
         private Duration attemptTimeout = Duration.ofSeconds(3);
-        private Executor executor = ForkJoinPool.commonPool();
+        private Executor executor = DEFAULT_EXECUTOR;
         private ReadMode readMode = ReadMode.LINEARIZABLE;
         private Routing routing = Routing.LEADER;
         private boolean discovery = true;
@@ -428,8 +438,8 @@ public final class MetroonClient implements AutoCloseable {
         }
 
         /**
-         * Where futures complete, and where streams are read and written; the common pool by default. {@link #close}
-         * does not shut it down.
+         * Where futures complete, and where streams are read and written; by default the common pool, or a shared one if
+         * that has only one thread. {@link #close} does not shut it down.
          */
         public Builder executor(Executor completions) {
             executor = completions;

@@ -18,9 +18,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +39,9 @@ final class ImportPipeline {
     /** A batch is one log entry on every node, and a large one delays the others. */
     private static final long BYTES_MAX = 1L << 20;
 
+    /** Up to this size a file's requests cost more than its bytes, so its directory and attributes go with batches. */
+    private static final long MEDIUM_BYTES_MAX = 1L << 20;
+
     private final MetroonClient client;
     private final TransferStats tally;
     private final Progress progress;
@@ -44,6 +52,9 @@ final class ImportPipeline {
     private Optional<MetroonPath> parentInBatch = Optional.empty();
     private long bytes;
     private long entries;
+    private final List<Upload> medium = new ArrayList<>();
+
+    private record Upload(MetroonPath path, LocalEntry local, Attributes attributes) {}
 
     ImportPipeline(MetroonClient client, TransferStats tally, Progress progress, int batchesMax) {
         this.client = client;
@@ -152,15 +163,47 @@ final class ImportPipeline {
 
     /** Sends a file that is too large for a batch. Waits while too many requests are in flight. */
     void stream(MetroonPath path, LocalEntry local, Attributes attributes) {
+        Upload file = new Upload(path, local, attributes);
+        if (local.size() > MEDIUM_BYTES_MAX) {
+            upload(
+                    file,
+                    () -> client.execute(directory(path.parent())),
+                    set -> client.execute(set).thenRun(() -> progress.advance(1)));
+            return;
+        }
+        medium.add(file);
+        if (medium.size() >= OPERATIONS_MAX) {
+            uploadMedium();
+        }
+    }
+
+    private void uploadMedium() {
+        awaitAll(); // the batches so far create their directories
+        Queue<Operation> attributes = new ConcurrentLinkedQueue<>();
+        for (Upload file : medium) {
+            upload(
+                    file,
+                    () -> CompletableFuture.completedFuture(null),
+                    set -> CompletableFuture.completedFuture(attributes.add(set)));
+        }
+        medium.clear();
+        awaitAll();
+        attributes.forEach(set -> add(set, 0));
+    }
+
+    private void upload(
+            Upload file,
+            Supplier<CompletableFuture<?>> first,
+            Function<Operation, CompletableFuture<?>> setAttributes) {
         places.acquireUninterruptibly();
         throwFatal();
-        client.execute(directory(path.parent()))
-                .thenCompose(parent -> client.putContent(path, ContentSource.of(local.path())))
-                .thenCompose(
-                        put -> client.execute(new Operation.SetAttributes(path, false, attributes, Precondition.NONE)))
+        first.get()
+                .thenCompose(parent -> client.putContent(
+                        file.path(), ContentSource.of(file.local().path())))
+                .thenCompose(put -> setAttributes.apply(
+                        new Operation.SetAttributes(file.path(), false, file.attributes(), Precondition.NONE)))
                 .whenComplete((done, failure) -> {
-                    streamed(path, attributes.size(local.size()), failure);
-                    progress.advance(1);
+                    streamed(file.path(), file.attributes().size(file.local().size()), failure);
                     places.release();
                 })
                 .exceptionally(shown -> null);
@@ -195,8 +238,13 @@ final class ImportPipeline {
         }
     }
 
-    /** Sends the current batch and waits for all replies. */
+    /** Sends everything, and waits for all replies. */
     void drain() {
+        uploadMedium();
+        awaitAll();
+    }
+
+    private void awaitAll() {
         flush();
         places.acquireUninterruptibly(batchesMax);
         places.release(batchesMax);
