@@ -340,7 +340,10 @@ final class ChunkUpload {
 
     private Future<Void> store(byte[] content) {
         Future<Void> before = lastStored;
-        lastStored = context.owner()
+        // The composed future refers to the bytes and to its predecessor, so keeping it would keep the whole file.
+        Promise<Void> done = Promise.promise();
+        lastStored = done.future();
+        return context.owner()
                 .executeBlocking(() -> Hashes.of(content), false)
                 .compose(hash -> {
                     Chunk chunk = new Chunk(hash, content.length, config.deadlineMillis());
@@ -350,8 +353,8 @@ final class ChunkUpload {
                                 add(chunk);
                                 return stageIfDue();
                             });
-                });
-        return lastStored;
+                })
+                .onComplete(done);
     }
 
     private void add(Chunk chunk) {
