@@ -54,6 +54,7 @@ class QuotaRaceTest {
                 client.get(2, TimeUnit.MINUTES);
             }
             cluster.revive(leader);
+            cluster.awaitReady();
             cluster.awaitEqualDigests();
 
             assertThat(accepted).hasValue(files);
