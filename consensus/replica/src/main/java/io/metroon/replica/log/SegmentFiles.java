@@ -129,6 +129,14 @@ final class SegmentFiles {
         return !spareReady;
     }
 
+    /** Fills a slice, and further ones up to this size: one batch of records can take several. */
+    void extendSpareTo(long bytes) throws IOException {
+        boolean more = extendSpare();
+        while (more && spareFilled < bytes) {
+            more = extendSpare();
+        }
+    }
+
     boolean hasSpare() {
         return spareReady;
     }

@@ -186,7 +186,7 @@ public final class WriteAheadLog implements AutoCloseable {
         }
         nextSliceAt = active.end() + SegmentFiles.SLICE / 2;
         try {
-            files.extendSpare();
+            files.extendSpareTo(2L * active.end());
         } catch (NoSpaceException e) {
             nextSliceAt = Integer.MAX_VALUE; // reported by prepareSpare, and by the append that needs the segment
         }

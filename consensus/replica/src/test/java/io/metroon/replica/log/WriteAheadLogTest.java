@@ -442,4 +442,16 @@ class WriteAheadLogTest {
         assertThat(disk.exists("log/spare")).isTrue();
         assertThat(log.prepareSpare()).isFalse();
     }
+
+    @Test
+    void largeBatches_doNotOutrunTheSpare_whichWouldLookLikeAFullDisk() throws IOException {
+        WriteAheadLog.format(disk, DIRECTORY, LogSettings.DEFAULT, META);
+        WriteAheadLog log = WriteAheadLog.open(disk, DIRECTORY, LogSettings.DEFAULT, META, 0)
+                .log();
+
+        for (int slot = 1; slot <= 8; slot++) {
+            log.append(List.of(accepted(slot, 1, 3_800_000)), slot, slot - 1);
+            assertThat(log.isNearlyOutOfSpace()).as("after slot %d", slot).isFalse();
+        }
+    }
 }
