@@ -631,7 +631,7 @@ paths:
       operationId: find
       tags: [namespace]
       summary: A page of the entries at and below a path that meet all conditions
-      description: A directory comes before its entries, and these in byte order. All pages show one revision. A page passes at most 10,000 names, so it may be empty without being the last.
+      description: A directory comes before its entries, and these in byte order. All pages show one revision. A page passes at most 3,000 names, so it may be empty without being the last.
       parameters:
         - {name: glob, in: query, description: "A shell pattern for the last name", schema: {type: string}}
         - {name: type, in: query, description: "Types of entries, with commas between them", schema: {type: string}}

@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One page of a search, depth first. It holds one open scan for each directory on the way, and decodes an entry only if its name matches
- * or it is a directory. A page ends after a few milliseconds of rows, since other reads wait for the thread.
+ * or it is a directory. A page ends after about a millisecond of rows, since other requests may wait for its processor.
  */
 final class Finder {
-    private static final int ROWS_MAX = 10_000;
+    private static final int ROWS_MAX = 3_000;
 
     /** Entering a directory takes about as long as passing so many names. */
     private static final int ROWS_PER_DIRECTORY = 8;

@@ -59,13 +59,10 @@ final class Bystanders {
     /** Measures in rounds, and passes on one row for each neighbour: the 99th percentiles of stats and creates in ms. */
     void measure(int rounds, Duration each, Duration warmUp, String large, Consumer<List<String>> rows)
             throws IOException, InterruptedException {
-        Workload workload = new Workload(tree, "/bystander", ManyFiles.IN_DIRECTORY);
-        workload.prepare();
-        LoadGenerator generator = new LoadGenerator(workload);
-        generator.run(Kind.MIX, new Load.InFlight(4), warmUp, Duration.ZERO);
+        LoadGenerator generator = warm(warmUp);
         for (int round = 0; round < rounds; round++) {
             measure(Neighbour.NOBODY, generator, each);
-            measureBesideSearches(generator, each);
+
             Process importer = beginImport(IMPORTS + "/files/" + round);
             try {
                 measure(Neighbour.IMPORT, generator, each);
@@ -84,11 +81,38 @@ final class Bystanders {
             measure(Neighbour.DELETE, generator, each);
         }
         rows.accept(List.of("entries restored a second", Samples.number(measureRestore(rounds, generator, each))));
-        rows.accept(List.of("entries searched a second", new Samples(searchRates).text()));
-        rows.accept(List.of("meanwhile", "stat p99 ms", "create p99 ms"));
-        for (Neighbour neighbour : Neighbour.values()) {
-            rows.accept(List.of(neighbour.name(), text(neighbour, Kind.STAT), text(neighbour, Kind.CREATE)));
+        report(rows);
+    }
+
+    /** The same with searches as the only neighbour, and their rate meanwhile. */
+    void measureSearches(int rounds, Duration each, Duration warmUp, Consumer<List<String>> rows)
+            throws InterruptedException {
+        LoadGenerator generator = warm(warmUp);
+        for (int round = 0; round < rounds; round++) {
+            measure(Neighbour.NOBODY, generator, each);
+            measureBesideSearches(generator, each);
         }
+        rows.accept(List.of(
+                "entries searched a second",
+                searchRates.isEmpty() ? "no search ended within a round" : new Samples(searchRates).text()));
+        report(rows);
+    }
+
+    private LoadGenerator warm(Duration time) throws InterruptedException {
+        Workload workload = new Workload(tree, "/bystander" + System.nanoTime(), ManyFiles.IN_DIRECTORY);
+        workload.prepare();
+        LoadGenerator generator = new LoadGenerator(workload);
+        generator.run(Kind.MIX, new Load.InFlight(4), time, Duration.ZERO);
+        return generator;
+    }
+
+    private void report(Consumer<List<String>> rows) {
+        rows.accept(List.of("meanwhile", "stat p99 ms", "create p99 ms"));
+        waits.stream()
+                .map(Wait::neighbour)
+                .distinct()
+                .forEach(neighbour -> rows.accept(
+                        List.of(neighbour.name(), text(neighbour, Kind.STAT), text(neighbour, Kind.CREATE))));
     }
 
     private void measureBesideSearches(LoadGenerator generator, Duration each) throws InterruptedException {

@@ -84,6 +84,9 @@ final class Scale implements Callable<Integer> {
             description = "Rounds with a bystander of imports and deletes. Default: ${DEFAULT-VALUE}.")
     private int rounds = 3;
 
+    @Option(names = "--searches", paramLabel = "N", description = "Rounds with a bystander of searches. Default: none.")
+    private int searches;
+
     @Option(
             names = "--wide",
             paramLabel = "N",
@@ -192,6 +195,11 @@ final class Scale implements Callable<Integer> {
         ManyFiles tree = new ManyFiles(client, "/files");
         for (long files : sizes) {
             measure(files, node, tree, progress);
+        }
+        if (searches > 0) {
+            new Bystanders(node, client.blocking(), tree, progress)
+                    .measureSearches(
+                            searches, Duration.ofSeconds(seconds), Duration.ofSeconds(warmUpSeconds), this::row);
         }
         if (rounds > 0) {
             progress.at("one wide directory");
