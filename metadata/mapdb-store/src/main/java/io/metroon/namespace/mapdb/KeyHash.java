@@ -1,5 +1,7 @@
 package io.metroon.namespace.mapdb;
 
+import io.metroon.namespace.bytes.ByteWriter;
+
 /** The two halves of a key's MurmurHash3 (Austin Appleby; x64, 128 bits, seed 0). */
 record KeyHash(long first, long second) {
     private static final long C1 = 0x87c37b91114253d5L;
@@ -29,6 +31,9 @@ record KeyHash(long first, long second) {
 
     /** Eight bytes, with zeros beyond the end of the key. */
     private static long littleEndian(byte[] key, int from) {
+        if (from + Long.BYTES <= key.length) {
+            return Long.reverseBytes(ByteWriter.int64At(key, from));
+        }
         long word = 0;
         for (int at = Math.min(key.length, from + Long.BYTES) - 1; at >= from; at--) {
             word = word << 8 | (key[at] & 0xff);

@@ -264,15 +264,7 @@ final class RunFile implements SortedRows {
 
     private byte @Nullable [] find(byte[] key) {
         Content open = content();
-        KeyHash hash = KeyHash.of(key);
-        byte[] value = cache.value(key, hash);
-        if (value == null && open.filter().mayContain(key, hash)) {
-            value = open.rows().get(key);
-            if (value != null) {
-                cache.put(key, hash, value);
-            }
-        }
-        return value;
+        return open.filter().mayContain(key, KeyHash.of(key)) ? open.rows().get(key) : null;
     }
 
     @Override

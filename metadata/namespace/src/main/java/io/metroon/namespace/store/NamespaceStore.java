@@ -54,6 +54,7 @@ public final class NamespaceStore implements View, AutoCloseable {
     private EmptyRanges empty = EmptyRanges.NONE;
     private RecentChanges recentChanges = new RecentChanges();
     private final RowCache cache = new RowCache();
+    private final RunCache runCache = new RunCache();
 
     /** Where a reader has had to pass many removed rows, as at the head of a queue. What it has learnt holds only for its own state. */
     private final AtomicReference<byte @Nullable []> slowScan = new AtomicReference<>();
@@ -97,7 +98,7 @@ public final class NamespaceStore implements View, AutoCloseable {
         reopened = new SavedState(found.head(), found.note(), List.of());
         runs = new Runs(runFiles, background);
         files = runs.newestFirst();
-        below = new Layers(files, EmptyRanges.NONE);
+        below = runCache.over(files);
     }
 
     /** A store on the heap that writes no files, for tests, simulation and benchmarks. */
@@ -282,7 +283,7 @@ public final class NamespaceStore implements View, AutoCloseable {
 
     private void stack() {
         files = runs.newestFirst();
-        below = new Layers(files, EmptyRanges.NONE);
+        below = runCache.over(files);
         leaving.descendingIterator().forEachRemaining(older -> below = below.under(older.rows(), EmptyRanges.NONE));
     }
 

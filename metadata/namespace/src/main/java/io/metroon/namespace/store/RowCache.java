@@ -17,14 +17,19 @@ final class RowCache {
     private final @Nullable Row[] rows = new Row[1 << BITS];
 
     private static int slot(byte[] key) {
+        return slot(key, BITS);
+    }
+
+    /** A hash of so many bits. */
+    static int slot(byte[] key, int bits) {
         if (key.length < Long.BYTES) {
-            return Arrays.hashCode(key) & ((1 << BITS) - 1);
+            return Arrays.hashCode(key) & ((1 << bits) - 1);
         }
         long hash = ByteWriter.int64At(key, key.length - Long.BYTES) * GOLDEN_RATIO;
         for (int at = 0; at + Long.BYTES < key.length; at += Long.BYTES) {
             hash = (Long.rotateLeft(hash, 29) ^ ByteWriter.int64At(key, at)) * GOLDEN_RATIO;
         }
-        return (int) (hash >>> (Long.SIZE - BITS));
+        return (int) (hash >>> (Long.SIZE - bits));
     }
 
     /** The value; empty if the row is known to be absent, null if nothing is known. */

@@ -44,7 +44,7 @@ record Sum(long parent, Usage usage, Quota quota, Usage reserved, long reservedA
     }
 
     boolean isLimited() {
-        return !quota.equals(Quota.NONE);
+        return quota.entriesMax() != Quota.UNLIMITED || quota.bytesMax() != Quota.UNLIMITED;
     }
 
     /** A limit of 0 is meant to be full, and doesn't count. */

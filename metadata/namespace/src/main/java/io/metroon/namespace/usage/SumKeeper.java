@@ -91,10 +91,12 @@ public final class SumKeeper implements TreeObserver {
     /** Writes the sums, at the end of a log entry. */
     public void flush() {
         for (Line line : lines.values()) {
-            if (line.now.equals(line.stored)) {
+            // Most sums differ in their entries, and the generated equals of records is slow until it is compiled.
+            long entries = line.now.usage().entries();
+            if (entries == line.stored.usage().entries() && line.now.equals(line.stored)) {
                 continue;
             }
-            if (line.now.equals(Sum.EMPTY)) {
+            if (entries == 0 && line.now.equals(Sum.EMPTY)) {
                 rows.remove(line.key);
             } else {
                 rows.put(line.key, line.now.encode(rows.revision()));
@@ -319,7 +321,7 @@ public final class SumKeeper implements TreeObserver {
     /** Requires that what the current command has added, less what it has removed, exceeds no quota: EDQUOT. */
     public void requireWithinQuotas() {
         for (Line line : changed) {
-            if (!line.growth.equals(Usage.NONE)) {
+            if (line.now.isLimited() && !line.growth.equals(Usage.NONE)) {
                 new Standings(tree).requireWithin(line.key, line.now, line.growth);
             }
         }
