@@ -109,7 +109,7 @@ final class JoiningNodes {
         String goal = role == ClusterChange.Role.JOINING ? "voter" : role.name().toLowerCase(Locale.ROOT);
         MemberProgress shown = new MemberProgress();
         boolean done = Readiness.poll(
-                CATCH_UP_TIMEOUT,
+                Duration.ofDays(30),
                 () -> {
                     Optional<JsonNode> line = probe.self(joined.node().http());
                     line.ifPresent(node -> shown.tell(number, node));
@@ -117,7 +117,7 @@ final class JoiningNodes {
                             .filter(node -> node.path("ready").asBoolean())
                             .isPresent();
                 },
-                () -> isAlive(joined.node()));
+                () -> isAlive(joined.node()) && shown.isInTime());
         if (!done) {
             processes.failed(joined.node(), null);
         }
@@ -166,16 +166,29 @@ final class JoiningNodes {
         }
     }
 
-    /** Reports progress every two seconds. */
+    /** Reports progress every two seconds. The timeout begins anew with each step of a state transfer, which may take hours. */
     private final class MemberProgress {
         private long nextNanos = System.nanoTime() + Duration.ofSeconds(2).toNanos();
 
+        private String transfer = "";
+        private long transferNanos = System.nanoTime();
+
+        boolean isInTime() {
+            return System.nanoTime() - transferNanos < CATCH_UP_TIMEOUT.toNanos();
+        }
+
         void tell(int number, JsonNode node) {
+            String now = "";
+            for (JsonNode alarm : node.path("alarms")) {
+                now = alarm.asText().startsWith("state transfer") ? "; " + alarm.asText() : now;
+            }
+            transferNanos = now.equals(transfer) ? transferNanos : System.nanoTime();
+            transfer = now;
             if (System.nanoTime() - nextNanos > 0) {
                 nextNanos = System.nanoTime() + Duration.ofSeconds(2).toNanos();
                 progress.accept("Node " + number + " is " + node.path("member").asText() + ", at revision "
                         + node.path("applied").asText("?") + ", "
-                        + node.path("lag").asText("?") + " behind ...");
+                        + node.path("lag").asText("?") + " behind" + transfer + " ...");
             }
         }
     }
