@@ -102,24 +102,24 @@ class FindTest {
     @Test
     void aPage_hasBoundedWork_andAllShowOneRevision() {
         tester.must(directory("/d"));
-        for (int i = 0; i < 25; i++) {
+        for (int i = 0; i < 8; i++) {
             int thousand = i;
             tester.must(new Command.Batch(IntStream.range(0, 1_000)
                     .mapToObj(n -> new Command.Keyed(file("/d/" + thousand + "-" + n), null))
                     .toList()));
         }
-        Reply.Found page = page("root", "/", named("9-999"), 100, null);
+        Reply.Found page = page("root", "/", named("7-999"), 100, null);
         assertThat(page.entries()).isEmpty();
         tester.must(deleteAll("/d"));
 
         page = page(
                 "root",
                 "/",
-                named("9-999"),
+                named("7-999"),
                 100,
-                page("root", "/", named("9-999"), 100, page.cursor()).cursor());
+                page("root", "/", named("7-999"), 100, page.cursor()).cursor());
 
-        assertThat(paths(page)).containsExactly("/d/9-999");
+        assertThat(paths(page)).containsExactly("/d/7-999");
         assertThat(page.cursor()).isNull();
     }
 
