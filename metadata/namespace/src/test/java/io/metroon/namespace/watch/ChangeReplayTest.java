@@ -43,7 +43,16 @@ class ChangeReplayTest {
         return one != null
                 ? LongStream.of(one)
                 : LongStream.concat(
-                        LongStream.of(1, 2, 3, -6325693547713120263L, 5213439616935009154L),
+                        LongStream.of(
+                                1,
+                                2,
+                                3,
+                                -6325693547713120263L,
+                                5213439616935009154L,
+                                -6053865195565376409L,
+                                -8000579651498972903L,
+                                5172939170676955265L,
+                                -7235521164798488300L),
                         new Random().longs(Long.getLong("namespace.seeds", 5)));
     }
 
@@ -129,9 +138,9 @@ class ChangeReplayTest {
                 return;
             }
             if (!changes.revisions().isEmpty()) {
-                assertThat(told).as("seed %d: called for %s", seed, changes).isTrue();
+                assertThat(told).as("seed %s: called for %s", seed, changes).isTrue();
                 assertThat(quiet)
-                        .as("seed %d: %s", seed, changes)
+                        .as("seed %s: %s", seed, changes)
                         .isLessThan(changes.revisions().get(0).number());
             }
             told = false;
@@ -142,12 +151,12 @@ class ChangeReplayTest {
                 repeat((Reply.Changes) ask());
             }
             Map<String, String> copied = new TreeMap<>();
-            show(0, "", copied);
+            show(seed, 0, "", copied);
             Copy fresh = new Copy(tester, top);
             fresh.watch.close();
             Map<String, String> expected = new TreeMap<>();
-            fresh.show(0, "", expected);
-            assertThat(copied).as("seed %d: %s at %d", seed, top, revision).isEqualTo(expected);
+            fresh.show(seed, 0, "", expected);
+            assertThat(copied).as("seed %s: %s at %d", seed, top, revision).isEqualTo(expected);
         }
 
         private Reply ask() {
@@ -226,19 +235,20 @@ class ChangeReplayTest {
             entries.put(stat.inode(), new Known(parent, path, stat, true));
             if (stat.type() == EntryType.DIRECTORY) {
                 Reply.Listed page = (Reply.Listed) tester.ask(new Query.GetPage(path, 1_000, null, null));
+                entries.values().removeIf(entry -> entry.parent() == stat.inode());
                 page.entries().forEach(entry -> list(stat.inode(), path.child(entry.name())));
             }
         }
 
         /** The entries that can be reached, by path. */
-        private void show(long parent, String path, Map<String, String> lines) {
+        private void show(long seed, long parent, String path, Map<String, String> lines) {
             entries.forEach((inode, entry) -> {
                 if (entry.parent() == parent) {
                     String own = parent == 0 ? path : path + "/" + entry.path().name();
                     assertThat(lines.put(own, line(entry.stat())))
-                            .as("%s twice", own)
+                            .as("seed %s: %s twice", seed, own)
                             .isNull();
-                    show(inode, own, lines);
+                    show(seed, inode, own, lines);
                 }
             });
         }
@@ -285,7 +295,7 @@ class ChangeReplayTest {
                 }
             }
             assertThat(all(told).stream().map(change -> change.from() + " " + change.to()))
-                    .as("seed %d step %d: %s", seed, step, command)
+                    .as("seed %s step %d: %s", seed, step, command)
                     .isEqualTo(expected);
         }
         assertThat(hidden).isPositive();
