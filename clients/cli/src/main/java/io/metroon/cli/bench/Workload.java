@@ -106,7 +106,11 @@ public final class Workload {
             case LIST -> tree.list(top + "/l" + random(STATTED / listed), listed);
             case RENAME -> rename();
             case DELETE -> delete();
-            case MIX -> start(mixed(random(10)));
+            // Without a file to delete the load must go on: it will have some soon.
+            case MIX -> {
+                CompletableFuture<?> started = start(mixed(random(10)));
+                yield started == null ? start(Kind.CREATE) : started;
+            }
         };
     }
 

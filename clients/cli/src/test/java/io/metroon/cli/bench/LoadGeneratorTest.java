@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.cli.bench.LoadGenerator.Result;
 import io.metroon.cli.bench.Workload.Kind;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -34,6 +35,20 @@ class LoadGeneratorTest {
                 .run(Kind.STAT, new Load.InFlight(1), Duration.ZERO, LASTS);
         assertThat(result.micros().getTotalCount()).isEqualTo(tree.calls.get());
         assertThat(result.micros().getMaxValue()).isGreaterThanOrEqualTo(STALL_MILLIS * 1_000L);
+    }
+
+    @Test
+    void aMixedLoad_goesOnWhileThereIsNothingToDelete() {
+        FileTree instant = (FileTree) Proxy.newProxyInstance(
+                FileTree.class.getClassLoader(),
+                new Class<?>[] {FileTree.class},
+                (tree, method, arguments) -> CompletableFuture.completedFuture(null));
+        Workload workload = new Workload(instant, "/", 100);
+        workload.prepare();
+
+        for (int operation = 0; operation < 1_000; operation++) {
+            assertThat(workload.start(Kind.MIX)).isCompleted();
+        }
     }
 
     /** Answers at once, except the hundredth stat, which keeps its caller waiting. */
