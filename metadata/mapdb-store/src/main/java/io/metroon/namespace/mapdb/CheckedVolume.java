@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ref.SoftReference;
 import java.nio.ByteBuffer;
+import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +30,8 @@ final class CheckedVolume extends CopyingVolume {
     private static final int MAPPING_SHIFT = 30;
 
     private final int[] checksums;
-    private final List<ByteBuffer> mapped = new ArrayList<>();
+    private final List<MappedByteBuffer> mapped = new ArrayList<>();
+    private final PageLoader loader;
 
     /** By slice. They take a thousandth of the file's size, and are computed again if memory was short. */
     private volatile @Nullable AtomicReferenceArray<@Nullable SoftReference<int[]>> pageChecksums;
@@ -44,6 +46,7 @@ final class CheckedVolume extends CopyingVolume {
         this.checksums = checksums;
         pageChecksums = new AtomicReferenceArray<>(checksums.length);
         long bytes = (long) checksums.length << SLICE_SHIFT;
+        loader = new PageLoader(bytes, this::load, System::nanoTime);
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             for (long from = 0; from < bytes; from += 1 << MAPPING_SHIFT) {
                 mapped.add(
@@ -84,7 +87,20 @@ final class CheckedVolume extends CopyingVolume {
         pageChecksums = null;
     }
 
-    private ByteBuffer mapping(long offset) {
+    private void load(long offset, int bytes) {
+        mapping(offset).slice(place(offset), bytes).load();
+        throwIfUnreadable();
+    }
+
+    /**
+     * After an unreadable page Java 17 goes on with wrong bytes, and throws an {@link InternalError} at a later call into the virtual
+     * machine. An array of arrays is always made by such a call.
+     */
+    void throwIfUnreadable() {
+        byte[][][] unused = new byte[mapped.size()][0][0];
+    }
+
+    private MappedByteBuffer mapping(long offset) {
         return mapped.get((int) (offset >>> MAPPING_SHIFT));
     }
 
@@ -118,6 +134,7 @@ final class CheckedVolume extends CopyingVolume {
     public void getData(long offset, byte[] bytes, int from, int size) {
         AtomicReferenceArray<@Nullable SoftReference<int[]>> known = pageChecksums;
         if (known == null) {
+            loader.prepare(offset, size);
             mapping(offset).get(place(offset), bytes, from, size);
             return;
         }
@@ -136,7 +153,11 @@ final class CheckedVolume extends CopyingVolume {
 
     @Override
     public long getLong(long offset) {
-        return pageChecksums == null ? mapping(offset).getLong(place(offset)) : super.getLong(offset);
+        if (pageChecksums != null) {
+            return super.getLong(offset);
+        }
+        loader.prepare(offset, Long.BYTES);
+        return mapping(offset).getLong(place(offset));
     }
 
     @Override

@@ -181,9 +181,7 @@ final class RunFile implements SortedRows {
             try {
                 return reading.get();
             } catch (RuntimeException e) {
-                // After an unreadable page Java 17 goes on with wrong bytes, and throws the error at a later call into
-                // the virtual machine. That must be here, and an array of arrays is always made by such a call.
-                byte[][][] unused = new byte[checksums.length][0][0];
+                volume.throwIfUnreadable();
                 throw e;
             }
         } catch (RuntimeException | InternalError e) {
