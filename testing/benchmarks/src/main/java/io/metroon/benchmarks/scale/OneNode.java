@@ -7,8 +7,11 @@ import io.metroon.localcluster.LocalClusterException;
 import io.metroon.localcluster.UpRequest;
 import io.metroon.node.config.NodeDirectory;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;
@@ -72,6 +75,19 @@ final class OneNode {
                         }
                     })
                     .sum();
+        }
+    }
+
+    /** Reads the files of its namespace, so that the page cache has as many of them as it holds. */
+    void cacheStore() throws IOException {
+        try (Stream<Path> files = Files.list(home().store())) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                try (InputStream in = Files.newInputStream(file)) {
+                    in.transferTo(OutputStream.nullOutputStream());
+                } catch (NoSuchFileException merged) {
+                    // The merge has just written its rows again, so they are cached.
+                }
+            }
         }
     }
 

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.DoubleUnaryOperator;
 import java.util.stream.DoubleStream;
 import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -118,6 +119,12 @@ final class Scale implements Callable<Integer> {
     @Option(names = "--keep", description = "Keep the data of the node.")
     private boolean keeps;
 
+    @Option(
+            names = "--reuse",
+            paramLabel = "DIR",
+            description = "Measure the data that --keep has left, with its --port and its last number of --files.")
+    private @Nullable Path reused;
+
     @Mixin
     private RunOptions options;
 
@@ -131,7 +138,7 @@ final class Scale implements Callable<Integer> {
             throw new CommandLine.ParameterException(spec.commandLine(), "--file-bytes takes 0 to 65536");
         }
         Progress progress = new Progress(spec.commandLine().getErr());
-        Path directory = options.createDirectory("metroon-scale");
+        Path directory = reused == null ? options.createDirectory("metroon-scale") : reused;
         OneNode node = new OneNode(directory.resolve("node"), options.firstPort(3));
         try (MetroonClient client = node.client()) {
             Thread atInterrupt = new Thread(node::kill, "stop the measured node");
@@ -144,7 +151,7 @@ final class Scale implements Callable<Integer> {
                 measureSizes(node, client, progress);
             }
             Runtime.getRuntime().removeShutdownHook(atInterrupt);
-            if (keeps) {
+            if (keeps || reused != null) {
                 node.stop();
                 spec.commandLine().getErr().println("The data is in " + directory);
                 return CommandLine.ExitCode.OK;
@@ -168,30 +175,34 @@ final class Scale implements Callable<Integer> {
                 "rename",
                 "delete",
                 "mixed, a second",
+                "the same, files cached",
                 "du ms",
                 "find, entries a second",
                 "clean start s",
                 "after kill -9 s",
                 "heap MB",
                 "disk bytes a file"));
-        progress.at("starts of an empty node");
-        row(List.of(
-                "0",
-                "",
-                "",
-                "",
-                "",
-                "",
-                "",
-                "",
-                "",
-                "",
-                "",
-                "",
-                cleanStarts(node),
-                "",
-                megabytes(node.heapBytes()),
-                ""));
+        if (reused == null) {
+            progress.at("starts of an empty node");
+            row(List.of(
+                    "0",
+                    "",
+                    "",
+                    "",
+                    "",
+                    "",
+                    "",
+                    "",
+                    "",
+                    "",
+                    "",
+                    "",
+                    "",
+                    cleanStarts(node),
+                    "",
+                    megabytes(node.heapBytes()),
+                    ""));
+        }
         ManyFiles tree = new ManyFiles(client, "/files");
         for (long files : sizes) {
             measure(files, node, tree, progress);
@@ -257,7 +268,9 @@ final class Scale implements Callable<Integer> {
         List<String> cells = new ArrayList<>(List.of(String.format(Locale.ROOT, "%,d", files)));
         progress.at(cells.get(0) + " files: import");
         long filled = files - (fileBytes == 0 ? IMPORTED : ManyFiles.IN_DIRECTORY);
-        if (filled > tree.files()) {
+        if (reused != null && tree.files() == 0) {
+            tree.found(Math.max(0, filled));
+        } else if (filled > tree.files()) {
             node.stop();
             Filler.fill(node.home(), tree.files(), filled, tree::file, fileBytes);
             tree.found(filled);
@@ -268,7 +281,7 @@ final class Scale implements Callable<Integer> {
         tree.grow(files);
         cells.add(micros(node.processorSeconds() - before, imported));
         progress.at("operations");
-        Workload workload = new Workload(tree, "/load" + files, ManyFiles.IN_DIRECTORY);
+        Workload workload = new Workload(tree, "/load" + System.currentTimeMillis(), ManyFiles.IN_DIRECTORY);
         workload.prepare();
         new LoadGenerator(workload)
                 .run(Kind.MIX, new Load.InFlight(64), Duration.ofSeconds(warmUpSeconds), Duration.ZERO);
@@ -281,10 +294,9 @@ final class Scale implements Callable<Integer> {
         tree.list(ManyFiles.Lists.ANY);
         cells.add(micros(Kind.RENAME, workload, node));
         cells.add(micros(Kind.DELETE, workload, node));
-        workload.stock(STOCK);
-        cells.add(Samples.number(new LoadGenerator(workload)
-                .run(Kind.MIX, new Load.InFlight(64), Duration.ZERO, Duration.ofSeconds(seconds))
-                .perSecond()));
+        cells.add(mixed(workload));
+        node.cacheStore();
+        cells.add(mixed(workload));
         cells.add(times(DU_SAMPLES, tree::du, seconds -> seconds * 1e3));
         cells.add(times(
                 files > FIND_REPEATED_MAX ? 1 : FIND_SAMPLES, tree::findNothing, seconds -> tree.files() / seconds));
@@ -295,6 +307,13 @@ final class Scale implements Callable<Integer> {
         progress.at("kill -9 during an import");
         cells.addAll(List.of(startsAfterKill(node, tree), heap, disk));
         row(cells);
+    }
+
+    private String mixed(Workload workload) throws InterruptedException {
+        workload.stock(STOCK);
+        return Samples.number(new LoadGenerator(workload)
+                .run(Kind.MIX, new Load.InFlight(64), Duration.ZERO, Duration.ofSeconds(seconds))
+                .perSecond());
     }
 
     /** Runs a job several times, and tells a figure of the seconds that it takes. */
