@@ -15,7 +15,6 @@ import java.util.function.Consumer;
 /** Starts the processes of nodes that join a local cluster under a new identity, and waits until they are members. */
 final class JoiningNodes {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
-    private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration CONTENT_STALLS = Duration.ofMinutes(5);
 
     private final ClusterDirectory directory;
@@ -117,7 +116,7 @@ final class JoiningNodes {
                             .filter(node -> node.path("ready").asBoolean())
                             .isPresent();
                 },
-                () -> isAlive(joined.node()) && shown.isInTime());
+                () -> isAlive(joined.node()) && !shown.timeout.isOver());
         if (!done) {
             processes.failed(joined.node(), null);
         }
@@ -166,24 +165,17 @@ final class JoiningNodes {
         }
     }
 
-    /** Reports progress every two seconds. The timeout begins anew with each step of a state transfer, which may take hours. */
+    /** Reports progress every two seconds. */
     private final class MemberProgress {
+        private final CatchUpTimeout timeout = new CatchUpTimeout(System::nanoTime);
         private long nextNanos = System.nanoTime() + Duration.ofSeconds(2).toNanos();
 
-        private String transfer = "";
-        private long transferNanos = System.nanoTime();
-
-        boolean isInTime() {
-            return System.nanoTime() - transferNanos < CATCH_UP_TIMEOUT.toNanos();
-        }
-
         void tell(int number, JsonNode node) {
-            String now = "";
+            String transfer = "";
             for (JsonNode alarm : node.path("alarms")) {
-                now = alarm.asText().startsWith("state transfer") ? "; " + alarm.asText() : now;
+                transfer = alarm.asText().startsWith("state transfer") ? "; " + alarm.asText() : transfer;
             }
-            transferNanos = now.equals(transfer) ? transferNanos : System.nanoTime();
-            transfer = now;
+            timeout.saw(transfer);
             if (System.nanoTime() - nextNanos > 0) {
                 nextNanos = System.nanoTime() + Duration.ofSeconds(2).toNanos();
                 progress.accept("Node " + number + " is " + node.path("member").asText() + ", at revision "
