@@ -70,6 +70,9 @@ public final class CdsTrainingRun {
         Terminal terminal = new Terminal(process.in(), nowhere, nowhere, false, false, environment, data);
         server.start();
         int unusedCode = Main.run(terminal, "ls", "/", "--data", data.toString());
+        // Large content takes the other HTTP client, as imports and mounts do.
+        Path large = Files.write(data.resolve("large"), new byte[1 << 20]);
+        int unusedToo = Main.run(terminal, "put", large.toString(), "/a");
         for (String command : COMMANDS) {
             int unused = Main.run(terminal, Arguments.exact(command.split(" ", -1)));
         }

@@ -10,6 +10,7 @@ import io.metroon.node.config.NodeSettings;
 import io.metroon.node.config.SecretFile;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpMethod;
@@ -85,7 +86,10 @@ public final class CdsTrainingRun {
 
     private static Future<?> ask(HttpClient client, int port) {
         return send(client, port, HttpMethod.PUT, "/v1/fs/rehearsal")
-                .compose(put -> send(client, port, HttpMethod.GET, "/v1/fs?list"))
+                .compose(created -> client.request(HttpMethod.PUT, port, Address.LOOPBACK, "/v1/content/rehearsal"))
+                .compose(upload -> upload.send(Buffer.buffer(new byte[1 << 20])))
+                .compose(written -> send(client, port, HttpMethod.GET, "/v1/content/rehearsal"))
+                .compose(read -> send(client, port, HttpMethod.GET, "/v1/fs?list"))
                 .compose(list -> send(client, port, HttpMethod.GET, "/v1/cluster"))
                 .compose(cluster -> send(client, port, HttpMethod.GET, "/health/ready"));
     }

@@ -86,6 +86,21 @@ class LauncherTest {
         }
     }
 
+    /** Without it the JVM doesn't use the processor's instructions for TLS. */
+    @Test
+    void commandsThatMoveContent_haveTheOptimizingCompiler_andStartWithASmallHeap() throws IOException {
+        for (String verb : List.of("mount", "import", "export", "get")) {
+            Launcher.Result result = Launcher.run(
+                    Path.of("/usr/bin/env"),
+                    List.of(
+                            "METROON_CLI_JAVA_OPTS=-Xmx64m -XX:+PrintFlagsFinal",
+                            Launcher.home().resolve("bin/metroon").toString(),
+                            verb,
+                            "--help"));
+            assertThat(result.out()).containsPattern("TieredStopAtLevel += 4 ").contains("Usage: metroon " + verb);
+        }
+    }
+
     @Test
     void withoutJava_saysWhatToInstall() throws Exception {
         refused(Map.of(), "metroon: Java was not found: install a JDK, 17 to 25, or set JAVA_HOME.");
