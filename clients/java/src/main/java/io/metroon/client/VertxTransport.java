@@ -13,6 +13,7 @@ import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
@@ -52,6 +53,7 @@ final class VertxTransport implements Transport {
     /** The largest piece that is read from a connection at once. */
     private static final int CHUNK_BYTES = 64 << 10;
 
+    private static final int WRITTEN_BYTES = 256 << 10;
     private static final int ONE_ARRAY_BYTES_MAX = Operation.Read.LENGTH_MAX + (1 << 20);
 
     private final Vertx vertx;
@@ -166,9 +168,23 @@ final class VertxTransport implements Transport {
     }
 
     private static Future<HttpClientResponse> write(HttpClientRequest request, HttpCall call) {
-        return call.body().length == 0
-                ? request.send()
-                : request.send(BufferInternal.buffer(Unpooled.wrappedBuffer(call.body())));
+        if (call.body().length == 0) {
+            return request.send();
+        }
+        request.putHeader(HttpHeaders.CONTENT_LENGTH, Integer.toString(call.body().length));
+        writeFrom(request, call.body(), 0);
+        return request.response();
+    }
+
+    /** Writes one piece at a time. Netty copies each out of the heap, and reuses that memory only for small ones. */
+    private static void writeFrom(HttpClientRequest request, byte[] body, int from) {
+        int length = Math.min(WRITTEN_BYTES, body.length - from);
+        Buffer piece = BufferInternal.buffer(Unpooled.wrappedBuffer(body, from, length));
+        if (from + length == body.length) {
+            request.end(piece);
+        } else {
+            request.write(piece).onSuccess(gone -> writeFrom(request, body, from + length));
+        }
     }
 
     private static Future<HttpReply> whole(HttpClientResponse response) {

@@ -12,4 +12,14 @@ public final class Buffers {
     public static Buffer wrap(byte[] bytes) {
         return BufferInternal.buffer(Unpooled.wrappedBuffer(bytes));
     }
+
+    /** The same for a part of the bytes. */
+    public static Buffer wrap(byte[] bytes, int from, int length) {
+        return BufferInternal.buffer(Unpooled.wrappedBuffer(bytes, from, length));
+    }
+
+    /** The same for several arrays, one after the other. */
+    public static Buffer join(byte[]... parts) {
+        return BufferInternal.buffer(Unpooled.wrappedBuffer(parts));
+    }
 }

@@ -2,6 +2,7 @@ package io.metroon.gateway.rest;
 
 import io.metroon.gateway.http.AsyncLoop;
 import io.metroon.gateway.http.BodyOutput;
+import io.metroon.gateway.http.Buffers;
 import io.metroon.gateway.http.Response;
 import io.metroon.namespace.Reply;
 import io.vertx.core.Future;
@@ -30,12 +31,12 @@ final class PageBody implements Response.Source {
         PageBody body = new PageBody(format.head(page), page.entries(), format.end(page));
         long length = (long) body.head.length() + body.entries.length + body.end.length();
         return length <= PIECE_BYTES
-                ? Response.whole(Response.OK, format.mediaType(), body.whole((int) length))
+                ? Response.whole(Response.OK, format.mediaType(), body.whole())
                 : Response.measured(Response.OK, format.mediaType(), length, body);
     }
 
-    private Buffer whole(int length) {
-        return Buffer.buffer(length).appendBuffer(head).appendBytes(entries).appendBuffer(end);
+    private Buffer whole() {
+        return Buffers.join(head.getBytes(), entries, end.getBytes());
     }
 
     @Override
@@ -48,7 +49,7 @@ final class PageBody implements Response.Source {
     /** Writes the next piece; false after the last. */
     private Future<Boolean> writePiece(BodyOutput out) {
         int length = Math.min(PIECE_BYTES, entries.length - sent);
-        Buffer piece = Buffer.buffer(length).appendBytes(entries, sent, length);
+        Buffer piece = Buffers.wrap(entries, sent, length);
         sent += length;
         return out.write(piece).map(written -> sent < entries.length);
     }

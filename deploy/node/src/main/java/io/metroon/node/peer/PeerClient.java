@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class PeerClient {
     private static final int CONNECT_MILLIS = 1_000;
+    private static final int PIECE_BYTES = 256 << 10;
     private static final int GREETING_BYTES_MAX = 4 << 10;
     /** By default, Vert.x keeps the old address of a node that moved for minutes. */
     private static final Duration ADDRESS_LIFE = Duration.ofSeconds(1);
@@ -137,8 +138,22 @@ public final class PeerClient {
     }
 
     private static Future<HttpClientResponse> send(HttpClientRequest request, Buffer body) {
-        return body.length() == 0
-                ? request.send()
-                : request.putHeader("Content-Type", "application/octet-stream").send(body);
+        if (body.length() == 0) {
+            return request.send();
+        }
+        request.putHeader("Content-Type", "application/octet-stream")
+                .putHeader("Content-Length", Integer.toString(body.length()));
+        write(request, body);
+        return request.response();
+    }
+
+    /** Netty would allocate and clear native memory for a whole chunk. It takes that for a piece from a pool. */
+    private static void write(HttpClientRequest request, Buffer rest) {
+        if (rest.length() <= PIECE_BYTES) {
+            request.end(rest);
+        } else {
+            request.write(rest.slice(0, PIECE_BYTES))
+                    .onSuccess(gone -> write(request, rest.slice(PIECE_BYTES, rest.length())));
+        }
     }
 }
