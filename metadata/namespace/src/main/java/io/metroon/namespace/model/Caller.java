@@ -50,7 +50,11 @@ public record Caller(String user, List<String> groups, int umask, long credentia
     }
 
     private static void requireName(String name) {
-        boolean legal = name.chars().noneMatch(c -> Character.isISOControl(c) || c == ':' || c == '/');
+        boolean legal = true;
+        for (int i = 0; i < name.length(); i++) {
+            char c = name.charAt(i);
+            legal &= !Character.isISOControl(c) && c != ':' && c != '/';
+        }
         if (name.isEmpty() || name.getBytes(StandardCharsets.UTF_8).length > NAME_BYTES_MAX || !legal) {
             throw new IllegalArgumentException("the name of a user or group has 1 to " + NAME_BYTES_MAX
                     + " bytes without \":\", \"/\" and control characters, not \"" + name + '"');
