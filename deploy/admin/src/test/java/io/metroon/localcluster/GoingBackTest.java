@@ -7,11 +7,15 @@ import io.metroon.client.MetroonClient;
 import io.metroon.client.ReadMode;
 import io.metroon.client.Stat;
 import io.metroon.client.WatchEvent;
+import io.metroon.node.config.DirectoryMark;
 import io.metroon.node.config.NodeConfigFile;
+import io.metroon.node.config.NodeDirectory;
 import io.metroon.replica.snapshot.BackupFile;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,6 +53,47 @@ class GoingBackTest {
                                 .files())
                         .isEqualTo(2);
             }
+        }
+    }
+
+    /** The steps of {@code docs/operations/backup.md}. */
+    @Test
+    void afterADiskWasSetBack_aBackupAndARestoreMakeRevisionsNew() throws Exception {
+        Path backup = temporary.resolve("backup");
+        Path image = temporary.resolve("image");
+        Stat lost;
+        try (Machines origin = new Machines(temporary.resolve("origin"), 1)) {
+            origin.firstStart(1).init();
+            origin.start(1);
+            try (MetroonClient client = origin.client(1)) {
+                client.blocking().putContent("/kept", "kept");
+            }
+            origin.stop(1);
+            Path disk = NodeConfigFile.read(origin.config(1)).data();
+            try (Stream<Path> files = Files.walk(disk)) {
+                for (Path file : files.toList()) {
+                    Files.copy(file, image.resolve(disk.relativize(file)), StandardCopyOption.COPY_ATTRIBUTES);
+                }
+            }
+            origin.start(1);
+            try (MetroonClient client = origin.client(1)) {
+                lost = write(client.blocking());
+            }
+            origin.stop(1);
+            Files.move(disk, temporary.resolve("given up"));
+            Files.move(image, disk);
+            // A node refuses a copy of its files, but a snapshot of a disk keeps the mark valid.
+            new DirectoryMark(new NodeDirectory(disk)).write();
+            origin.start(1);
+            try (MetroonClient client = origin.client(1);
+                    OutputStream out = Files.newOutputStream(backup)) {
+                client.blocking().backup(out, true);
+            }
+        }
+        try (Machines machines = new Machines(temporary.resolve("restored"), 1)) {
+            machines.firstStart(1).restore(new Restore(backup, false, BackupFile.Progress.NONE));
+            machines.start(1);
+            requireAllNew(machines, lost);
         }
     }
 
