@@ -195,7 +195,7 @@ final class NodeHealth<R> {
         return loop.epoch().members().stream().map(Member::node).toList();
     }
 
-    /** The node to ask for a snapshot first: no leader if possible, since writing one takes much of a disk's time. */
+    /** The node to ask for a snapshot first: no leader if possible, since reading one takes much of a disk's time. */
     int supplier(int otherwise) {
         return members().stream()
                 .filter(node -> node != leader && reports.maySupply(node))

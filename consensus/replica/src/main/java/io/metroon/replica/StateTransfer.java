@@ -212,11 +212,11 @@ final class StateTransfer<R> implements SnapshotFetch.Listener {
         }
         loop.post(() -> {
             step = Step.CATCHING_UP;
-            if (!isNews) {
-                // It is no news to the core, which may be waiting for a later one.
-                loop.step(new Input.SnapshotFailed(slot));
-            } else {
+            if (isNews) {
                 loop.installed(slot, new Input.SnapshotInstalled(slot, manifest.runningHash(), manifest.epoch()));
+            } else {
+                // The core may be waiting for a later one.
+                loop.step(new Input.SnapshotFailed(slot));
             }
         });
         if (rebuilds) {

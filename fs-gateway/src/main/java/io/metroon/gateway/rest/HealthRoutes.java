@@ -33,7 +33,6 @@ final class HealthRoutes {
 
     private final PrometheusMeterRegistry registry;
     private final BooleanSupplier draining;
-
     private final Buffer description;
     private final Buffer messages;
 

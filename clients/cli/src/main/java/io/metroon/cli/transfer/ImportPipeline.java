@@ -161,7 +161,7 @@ final class ImportPipeline {
         return refused.status() == 507;
     }
 
-    /** Sends a file that is too large for a batch. Waits while too many requests are in flight. */
+    /** Sends a file that is too large for a batch; a medium one later, with others. Waits while too many requests are in flight. */
     void stream(MetroonPath path, LocalEntry local, Attributes attributes) {
         Upload file = new Upload(path, local, attributes);
         if (local.size() > MEDIUM_BYTES_MAX) {
