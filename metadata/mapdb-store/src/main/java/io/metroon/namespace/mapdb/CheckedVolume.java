@@ -36,6 +36,12 @@ final class CheckedVolume extends CopyingVolume {
     /** By slice. They take a thousandth of the file's size, and are computed again if memory was short. */
     private volatile @Nullable AtomicReferenceArray<@Nullable SoftReference<int[]>> pageChecksums;
 
+    /** MapDB opens a file by reading each of the 4,000 numbers of its header alone. */
+    private volatile @Nullable Page lastPage;
+
+    /** A copy that was checked, and never changes. */
+    private record Page(long start, byte[] bytes) {}
+
     /**
      * Maps a file, until the garbage collector finds that no reader uses it.
      *
@@ -85,6 +91,7 @@ final class CheckedVolume extends CopyingVolume {
     /** From now on the reader compares all that it reads with checksums of its own. */
     void leaveChecksToReader() {
         pageChecksums = null;
+        lastPage = null;
     }
 
     private void load(long offset, int bytes) {
@@ -130,6 +137,21 @@ final class CheckedVolume extends CopyingVolume {
         return pages;
     }
 
+    private byte[] checkedPage(AtomicReferenceArray<@Nullable SoftReference<int[]>> known, long start) {
+        Page last = lastPage;
+        if (last != null && last.start() == start) {
+            return last.bytes();
+        }
+        int[] pages = checksumsOfPages(known, (int) (start >>> SLICE_SHIFT));
+        byte[] page = new byte[PAGE_BYTES];
+        mapping(start).get(place(start), page);
+        if (crc(page) != pages[(int) (start % SLICE_BYTES) / PAGE_BYTES]) {
+            throw new IllegalStateException("the page at byte " + start + " has a wrong checksum");
+        }
+        lastPage = new Page(start, page);
+        return page;
+    }
+
     @Override
     public void getData(long offset, byte[] bytes, int from, int size) {
         AtomicReferenceArray<@Nullable SoftReference<int[]>> known = pageChecksums;
@@ -138,13 +160,8 @@ final class CheckedVolume extends CopyingVolume {
             mapping(offset).get(place(offset), bytes, from, size);
             return;
         }
-        byte[] page = new byte[PAGE_BYTES];
         for (long start = offset - offset % PAGE_BYTES; start < offset + size; start += PAGE_BYTES) {
-            int[] pages = checksumsOfPages(known, (int) (start >>> SLICE_SHIFT));
-            mapping(start).get(place(start), page);
-            if (crc(page) != pages[(int) (start % SLICE_BYTES) / PAGE_BYTES]) {
-                throw new IllegalStateException("the page at byte " + start + " has a wrong checksum");
-            }
+            byte[] page = checkedPage(known, start);
             long first = Math.max(start, offset);
             long end = Math.min(start + PAGE_BYTES, offset + size);
             System.arraycopy(page, (int) (first - start), bytes, from + (int) (first - offset), (int) (end - first));

@@ -6,12 +6,19 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /** Sorted rows in files whose ranges of keys don't overlap, so a lookup reads one file and a merge can leave files as they are. */
 public final class Run implements SortedRows {
     private final List<Part> parts;
     private final long bytes;
+
+    /**
+     * Whether any key begins with a byte, which names its table; null until a lookup asks. Most commands look into tables that are empty,
+     * such as that of open files, and needn't read key filters for that.
+     */
+    private final AtomicReferenceArray<@Nullable Boolean> tables = new AtomicReferenceArray<>(1 << Byte.SIZE);
 
     /**
      * The rows of a file between two keys, inclusive. Rows outside of them don't count.
@@ -66,9 +73,19 @@ public final class Run implements SortedRows {
     @Override
     public byte @Nullable [] get(byte[] key) {
         int at = ceiling(key);
-        return at == parts.size() || parts.get(at).beginsAfter(key)
+        return at == parts.size() || parts.get(at).beginsAfter(key) || !hasTable(key[0])
                 ? null
                 : parts.get(at).file().get(key);
+    }
+
+    private boolean hasTable(byte table) {
+        Boolean has = tables.get(Byte.toUnsignedInt(table));
+        if (has == null) {
+            Iterator<Row> rows = scan(new byte[] {table});
+            has = rows.hasNext() && rows.next().key()[0] == table;
+            tables.set(Byte.toUnsignedInt(table), has);
+        }
+        return has;
     }
 
     @Override

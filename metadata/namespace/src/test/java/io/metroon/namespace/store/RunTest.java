@@ -1,0 +1,58 @@
+package io.metroon.namespace.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.metroon.namespace.run.Row;
+import io.metroon.namespace.run.Run;
+import io.metroon.namespace.run.SortedRows;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** What a lookup reads of a run's files. */
+class RunTest {
+    private int reads;
+
+    @Test
+    void aTableWithoutRows_isReadOnce_andOneWithOnlyARemovedRowStillHidesIt() {
+        byte[] name = {7};
+        byte[] first = Table.DENTRY.place(name);
+        byte[] last = Table.USAGE.place(name);
+        RowTree tree = new RowTree();
+        tree.put(first, name);
+        tree.put(Table.LOCK.place(name), new byte[0]);
+        tree.put(last, name);
+        Run run = new Run(List.of(new Run.Part(counted(tree.version()), first, last, true)));
+
+        for (byte key = 0; key < 100; key++) {
+            assertThat(run.get(Table.LEASE.place(new byte[] {key}))).isNull();
+        }
+
+        assertThat(reads).isOne();
+        assertThat(run.get(Table.LOCK.place(name))).isEmpty();
+        assertThat(run.get(first)).isEqualTo(name);
+        assertThat(run.get(last)).isEqualTo(name);
+    }
+
+    private SortedRows counted(SortedRows rows) {
+        return new SortedRows() {
+            @Override
+            public byte @Nullable [] get(byte[] key) {
+                reads++;
+                return rows.get(key);
+            }
+
+            @Override
+            public Iterator<Row> scan(byte[] from) {
+                reads++;
+                return rows.scan(from);
+            }
+
+            @Override
+            public long bytes() {
+                return rows.bytes();
+            }
+        };
+    }
+}
