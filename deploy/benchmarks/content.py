@@ -103,12 +103,15 @@ def main() -> None:
         signal.signal(number, mounts.stop)
     launcher = Path(os.environ["METROON"]).absolute()
     with tempfile.TemporaryDirectory(prefix="metroon-content-") as work, mounts.Machine(Path(work).resolve()) as machine:
-        jobs = content_jobs(machine, launcher, chosen.port, chosen.mebibytes) if chosen.mebibytes else {}
+        if chosen.mebibytes:
+            measure(content_jobs(machine, launcher, chosen.port, chosen.mebibytes), chosen.rounds)
+        # In rounds of their own: in a virtual machine, the memory that a deleted cluster frees could favour the next write.
         if chosen.tree:
-            jobs["import"] = (lambda _: first_import(machine, launcher, chosen.port, chosen.tree), "import by the other build")
-        if chosen.tree and chosen.also:
-            jobs["import by the other build"] = (lambda _: first_import(machine, chosen.also.absolute(), chosen.port, chosen.tree), "")
-        measure(jobs, chosen.rounds)
+            other = "import by the other build"
+            jobs: Jobs = {"import": (lambda _: first_import(machine, launcher, chosen.port, chosen.tree), other)}
+            if chosen.also:
+                jobs[other] = (lambda _: first_import(machine, chosen.also.absolute(), chosen.port, chosen.tree), "")
+            measure(jobs, chosen.rounds)
 
 
 if __name__ == "__main__":

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -184,24 +185,10 @@ final class Scale implements Callable<Integer> {
                 "disk bytes a file"));
         if (reused == null) {
             progress.at("starts of an empty node");
-            row(List.of(
-                    "0",
-                    "",
-                    "",
-                    "",
-                    "",
-                    "",
-                    "",
-                    "",
-                    "",
-                    "",
-                    "",
-                    "",
-                    "",
-                    cleanStarts(node),
-                    "",
-                    megabytes(node.heapBytes()),
-                    ""));
+            List<String> cells = new ArrayList<>(List.of("0"));
+            cells.addAll(Collections.nCopies(11, ""));
+            cells.addAll(List.of(cleanStarts(node), "", megabytes(node.heapBytes()), ""));
+            row(cells);
         }
         ManyFiles tree = new ManyFiles(client, "/files");
         for (long files : sizes) {
