@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * under a mapping, and a checksum over an unreadable page would kill the process.
  *
  * <p>The manifest has a checksum for each slice. The first read from a slice compares it, and notes a checksum for each page of the
- * slice. Every read compares those of its pages, until the reader {@linkplain #leaveChecksToReader has its own}. A read that finds
+ * slice. Each page is compared when it is copied, until the reader {@linkplain #leaveChecksToReader has its own}. A read that finds
  * damage throws an {@link IllegalStateException}.
  */
 final class CheckedVolume extends CopyingVolume {
