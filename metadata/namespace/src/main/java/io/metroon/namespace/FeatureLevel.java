@@ -14,8 +14,11 @@ public final class FeatureLevel {
     /** That of the second release. */
     public static final int TENTH = 10;
 
+    /** That of the third release. */
+    public static final int ELEVENTH = 11;
+
     /** The highest level that this release supports. */
-    public static final int NEWEST = 11;
+    public static final int NEWEST = 12;
 
     private FeatureLevel() {}
 

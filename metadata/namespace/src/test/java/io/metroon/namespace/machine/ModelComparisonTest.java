@@ -101,8 +101,8 @@ public class ModelComparisonTest {
             this.seed = seed;
             random = new Random(seed);
             commands = new RandomCommands(random);
-            level = List.of(FeatureLevel.FIRST, FeatureLevel.TENTH, FeatureLevel.NEWEST)
-                    .get(random.nextInt(3));
+            level = List.of(FeatureLevel.FIRST, FeatureLevel.TENTH, FeatureLevel.ELEVENTH, FeatureLevel.NEWEST)
+                    .get(random.nextInt(4));
             raisedAt = random.nextInt(STEPS);
             tester = new Tester(store, LIMITS, level);
             model.run(new Command.RaiseLevel(level));
