@@ -36,7 +36,13 @@ public enum Feature {
     /** There are hard links, special files, writes in place, leases, delegations and anchors. Directories count their subdirectories. */
     POSIX(11),
     /** Directories, users and groups have sums of their usage, and may have quotas. */
-    QUOTAS(11);
+    QUOTAS(11),
+    /** No user can take all of what the cluster has a fixed amount of. */
+    SHARES(12),
+    /** A file counts once for its owner and group. The locks above each of its names protect it. */
+    LINKED_FILES(12),
+    /** A token for a directory can't change the quota of that directory, or end a lock above it. */
+    TOKEN_LIMITS(12);
 
     private final int level;
 

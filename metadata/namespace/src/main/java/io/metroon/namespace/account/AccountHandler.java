@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AccountHandler implements AccountChange.Handler<Reply> {
     private static final int USERS_MAX = 10_000;
-    private static final int TOKENS_MAX = 10_000;
+
     private static final int TOKENS_OF_USER_MAX = 1_000;
     private static final int HASH_BYTES = 32;
     private static final int PASSWORD_BYTES_MAX = 1_024;
@@ -181,6 +181,7 @@ public final class AccountHandler implements AccountChange.Handler<Reply> {
 
     private void remove(Token token) {
         rows.remove(new AccountKey.OfToken(token.number()));
+        new Shares(tree).release(Pool.TOKENS, new AccountKey.OfToken(token.number()));
         unindex(new AccountKey.TokenCount(), AccountIndex.keys(token));
     }
 
@@ -209,6 +210,7 @@ public final class AccountHandler implements AccountChange.Handler<Reply> {
                 expiry(create.lifeMillis(), parent),
                 create.label(),
                 parent == null ? 0 : parent.number());
+        new Shares(tree).take(Pool.TOKENS, new AccountKey.OfToken(token.number()));
         rows.put(new AccountKey.OfToken(token.number()), Accounts.encode(token, rows.revision()));
         index(new AccountKey.TokenCount(), AccountIndex.keys(token));
         return new Reply.Done();
@@ -233,11 +235,19 @@ public final class AccountHandler implements AccountChange.Handler<Reply> {
         index.expired(tree.clockMillis()).forEach(this::remove);
         long all = index.tokens();
         long own = index.tokensOf(user);
-        if (all >= TOKENS_MAX || own >= TOKENS_OF_USER_MAX) {
+        if ((!tree.has(Feature.SHARES) && all >= Pool.TOKENS.size()) || own >= TOKENS_OF_USER_MAX) {
             throw new RefusedException(
                     ErrorCode.E2BIG,
                     user + " has " + own + " tokens of at most " + TOKENS_OF_USER_MAX + ", and the cluster " + all
-                            + " of at most " + TOKENS_MAX + ": revoke some");
+                            + " of at most " + Pool.TOKENS.size() + ": revoke some");
+        }
+        // The tenants that have tokens of one superuser also share that user's limit.
+        Shares shares = new Shares(tree);
+        if (tree.has(Feature.SHARES)
+                && tree.permissions().scope() != TreeView.ROOT
+                && !Pool.isFair(TOKENS_OF_USER_MAX, own + 1, shares.held(Pool.TOKENS, shares.caller()) + 1)) {
+            throw new RefusedException(
+                    ErrorCode.E2BIG, "this token has made its share of the tokens of " + user + ": revoke some");
         }
     }
 

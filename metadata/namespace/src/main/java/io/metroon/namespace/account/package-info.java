@@ -1,5 +1,5 @@
 /**
- * Users and tokens. Its rows are in {@link AccountKey}.
+ * Users, tokens, and the {@link Shares} of users in what all have in common. Its rows are in {@link AccountKey} and {@link ShareKey}.
  *
  * <p>A node checks a password or token against its hash before it proposes a command. The command names the user and the credential, and
  * {@link Accounts} checks at apply that both are still valid. So a revocation takes effect at the same revision on every replica.

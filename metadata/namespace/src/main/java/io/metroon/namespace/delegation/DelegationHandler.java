@@ -1,10 +1,13 @@
 package io.metroon.namespace.delegation;
 
 import io.metroon.namespace.Command;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
+import io.metroon.namespace.account.Pool;
+import io.metroon.namespace.account.Shares;
 import io.metroon.namespace.lease.LeaseKey;
 import io.metroon.namespace.lease.Leases;
 import io.metroon.namespace.lock.LockRules;
@@ -37,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Grants, recalls and ends delegations, and executes commands behind their {@link Barrier}. Apply thread only, except where it says so. */
 public final class DelegationHandler implements TreeObserver {
-    private static final int DELEGATIONS_MAX = 1_000;
+
     /** Each directory above a delegation has a row for it. */
     private static final int DEPTH_MAX = 64;
     /** A grant reads every entry that is there already. */
@@ -163,7 +166,11 @@ public final class DelegationHandler implements TreeObserver {
         // Listings of the parent wait for the holder, and no user may hold up those of /home or /tmp.
         require(tree.permissions().isOwner(tree.directory(place.directory())), path, "its parent is another user's");
         require(!tree.overlay().isPending(), path, "a large restore is being written");
-        require(rows.number(new LeaseKey.DelegationCount()) < DELEGATIONS_MAX, path, "there are too many delegations");
+        require(
+                tree.has(Feature.SHARES) || rows.number(new LeaseKey.DelegationCount()) < Pool.DELEGATIONS.size(),
+                path,
+                "there are too many delegations");
+        new Shares(tree).take(Pool.DELEGATIONS, new LeaseKey.Delegation(lease));
         List<Long> directories = new ArrayList<>();
         for (long at = directory.number(); at != TreeView.ROOT; at = tree.parent(at)) {
             require(directories.size() < DEPTH_MAX, path, "it lies too deep");
@@ -180,6 +187,7 @@ public final class DelegationHandler implements TreeObserver {
         locks.requireRemovable(place, directory);
         requirePlainTree(path, directory);
 
+        new Shares(tree).spend(Pool.DELEGATED_NUMBERS, FIRST_NUMBERS);
         long first = tree.reserve(FIRST_NUMBERS);
         DelegationRow held = new DelegationRow(lease, directories, false, first, first + FIRST_NUMBERS, FIRST_NUMBERS);
         noneFrom = Long.MAX_VALUE;
@@ -229,7 +237,10 @@ public final class DelegationHandler implements TreeObserver {
         DelegationRow held = delegations.of(lease);
         if (held != null && !held.recalled() && held.nextInode() == held.endInode()) {
             int count = Math.min(NUMBERS_MAX, NUMBERS_GROWTH * held.reserved());
-            save(held.withNumbers(tree.reserve(count), count));
+            save(
+                    new Shares(tree).trySpend(Pool.DELEGATED_NUMBERS, count)
+                            ? held.withNumbers(tree.reserve(count), count)
+                            : held.afterRecall());
         }
         return held == null || !held.recalled();
     }
@@ -250,6 +261,7 @@ public final class DelegationHandler implements TreeObserver {
         DelegationRow held = delegations.of(lease);
         if (held != null) {
             rows.remove(new LeaseKey.Delegation(lease));
+            new Shares(tree).release(Pool.DELEGATIONS, new LeaseKey.Delegation(lease));
             held.marks().forEach(rows::remove);
             rows.remove(new LeaseKey.Delegated(held.directory()));
             rows.add(new LeaseKey.DelegationCount(), -1);

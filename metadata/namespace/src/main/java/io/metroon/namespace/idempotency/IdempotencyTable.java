@@ -39,6 +39,12 @@ public final class IdempotencyTable {
      */
     static final int HELD_FOR_EACH_FREE = 3;
 
+    /** A client with more than this part of the table makes room only among its own keys. */
+    private static final int LARGE_PART = 10;
+
+    /** Keys of others that one request passes in search of its client's oldest. */
+    private static final int PASSED_MAX = 10_000;
+
     private static final byte[] NOBODY = {};
 
     /** How often the expiry of a lane in use is moved during the life of a key. */
@@ -174,14 +180,52 @@ public final class IdempotencyTable {
             throw new RefusedException(
                     ErrorCode.EKEYSFULL, "all " + limits.idempotencyKeysMax() + " idempotency keys are in use");
         }
-        if (!hasExpired(rows, clock.getAsLong() + limits.idempotencyKeyLifeMillis() - storedMillisMin())) {
+        boolean large = rows.has(Feature.SHARES) && held(client) > limits.idempotencyKeysMax() / LARGE_PART;
+        Row oldest = large
+                ? oldestOf(client)
+                : rows.scan(Table.EXPIRY, new byte[0], 0).peek();
+        if (oldest == null || !mayMakeRoom(oldest)) {
             String full = free > 0
                     ? "this client holds its share of the idempotency keys"
                     : "all idempotency keys are in use";
             throw new RefusedException(
                     ErrorCode.EKEYSFULL, full + ": retry in some minutes, or send fewer requests with a key");
         }
-        removeFirst();
+        remove(oldest);
+    }
+
+    private boolean mayMakeRoom(Row expiry) {
+        return expiry.keyNumber(0) <= clock.getAsLong() + limits.idempotencyKeyLifeMillis() - storedMillisMin();
+    }
+
+    /**
+     * The expiry of a client's oldest key; null if none that may make room is found yet. The search goes on where the last one ended, which
+     * saves an index. It misses only later refusals, which expire within minutes.
+     */
+    private @Nullable Row oldestOf(byte[] client) {
+        RowKey searched = new ReplyKey.Searched(client);
+        byte[] from = rows.get(searched);
+        Iterator<Row> expiries =
+                rows
+                        .scan(
+                                Table.EXPIRY,
+                                from == null
+                                        ? new byte[0]
+                                        : RowFormat.payload(from).rest(),
+                                0)
+                        .stream()
+                        .limit(PASSED_MAX)
+                        .takeWhile(this::mayMakeRoom)
+                        .iterator();
+        while (expiries.hasNext()) {
+            Row expiry = expiries.next();
+            boolean own = Arrays.equals(client(expiry), client);
+            if (own || !expiries.hasNext()) {
+                rows.putPayload(searched, expiry.key());
+                return own ? expiry : null;
+            }
+        }
+        return null;
     }
 
     private long held(byte[] client) {
@@ -227,6 +271,9 @@ public final class IdempotencyTable {
         rows.count(rows.counters().withKeys(rows.counters().keys() + change));
         if (client.length > 0) {
             rows.add(new ReplyKey.Share(client), change);
+            if (change < 0 && rows.has(Feature.SHARES) && held(client) == 0) {
+                rows.remove(new ReplyKey.Searched(client));
+            }
         }
     }
 

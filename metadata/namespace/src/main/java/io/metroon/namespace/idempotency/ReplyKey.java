@@ -45,6 +45,15 @@ public interface ReplyKey {
         }
     }
 
+    /** The {@link Expiry} at which the search for a client's oldest key goes on. */
+    record Searched(byte[] client) implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.COUNTER.keyOf(
+                    new ByteWriter(1 + client.length).int8('k').raw(client));
+        }
+    }
+
     /** When the row of a key or lane expires → the client that holds it. */
     record Expiry(long expiryMillis, byte[] rowKey) implements RowKey {
         @Override

@@ -6,7 +6,8 @@
  * <p>Keys expire by the log clock. At most {@code idempotencyKeysMax} are stored. When the table is full, the
  * key that expires first makes room if it is older than ten minutes; otherwise a new key is refused with
  * EKEYSFULL, which is not stored. The same happens to a client that holds three times as many
- * keys as are free, so that others always find room. Refusals are stored for ten minutes only, as long as
+ * keys as are free, so that others always find room. A client with more than a tenth of the table makes room only among its own
+ * keys, so that those of others live their full time. Refusals are stored for ten minutes only, as long as
  * the request may still be in flight, so they don't fill the table. (At the first feature level they are stored as
  * long as other replies, and no key makes room.)
  *

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** The advisory locks on one file, which are one row. Those of one owner and kind neither overlap, nor touch if they have the same type. */
 public record FileLocks(List<Held> all) {
     /** Each change rewrites all of them: 40 KiB at most. */
-    private static final int LOCKS_MAX = 1024;
+    public static final int LOCKS_MAX = 1024;
 
     /** A lock, and the lease that it hangs on. */
     public record Held(long lease, RangeLock lock) {

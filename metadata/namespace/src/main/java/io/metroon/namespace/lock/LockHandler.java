@@ -1,6 +1,7 @@
 package io.metroon.namespace.lock;
 
 import io.metroon.namespace.Command;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
@@ -30,7 +31,7 @@ public record LockHandler(Tree tree, LockTable locks, Function<LookupResult, Ino
             tree.permissions().requireLockable(lock.path(), inode);
         }
         LookupResult there = place.with(inode.dentry());
-        requireCompatible(lock, there);
+        requireCompatible(lock, created ? there : place);
         LockRow held = held(lock, there, inode);
         locks.add(held, there);
         return new Reply.Locked(tree.stat(lock.path(), inode), held.state(locks.clockMillis()), created);
@@ -63,9 +64,11 @@ public record LockHandler(Tree tree, LockTable locks, Function<LookupResult, Ino
 
     /** Two locks are compatible if both are shared or if they cover no common entry. */
     private void requireCompatible(Command.Lock lock, LookupResult place) {
-        for (LockRow held : locks.covering(place)) {
+        for (LockRow held : locks.coveringAnyName(place)) {
             if (conflict(lock, held)) {
-                throw LockRules.refused(tree, held);
+                throw locks.isLinked(place)
+                        ? LockRules.refusedLinked(tree, place, held)
+                        : LockRules.refused(tree, held);
             }
         }
         Dentry dentry = Checks.requireDentry(place);
@@ -102,6 +105,10 @@ public record LockHandler(Tree tree, LockTable locks, Function<LookupResult, Ino
 
     private void requireOwn(FilePath path, LockRow held) {
         tree.permissions().require(path, tree.permissions().mayUseLockOf(held.user()));
+        long scope = tree.permissions().scope();
+        if (tree.has(Feature.TOKEN_LIMITS) && held.infinite() && scope != TreeView.ROOT) {
+            tree.permissions().require(path, tree.isWithin(held.inode(), scope));
+        }
     }
 
     public Reply handle(Command.Unlock unlock) {

@@ -52,9 +52,35 @@ public final class LockRules {
 
     /** Checks a change of an entry's bytes or attributes. */
     public void requireUnlocked(LookupResult place) {
-        if (!locks.none() && place.hasPath()) {
+        if (locks.none() || !place.hasPath()) {
+            return;
+        }
+        if (locks.isLinked(place)) {
+            requireNamedUnderAllNames(place);
+        } else {
             requireNamed(locks.covering(place));
         }
+    }
+
+    /** Two directories with names of one file can both be locked exclusively. A change then needs both locks. */
+    private void requireNamedUnderAllNames(LookupResult place) {
+        Iterable<LockRow> all = locks.coveringAnyName(place);
+        LockRow missing = unnamed(all);
+        for (Iterator<LockRow> rest = all.iterator(); missing == null && rest.hasNext(); ) {
+            LockRow held = rest.next();
+            missing = held.exclusive() && !isNamed(held) ? held : null;
+        }
+        if (missing != null) {
+            throw refusedLinked(tree, place, missing);
+        }
+    }
+
+    /** Names the lock of a file with several names only if the caller could find its path by listing. */
+    static RefusedException refusedLinked(TreeView tree, LookupResult place, LockRow held) {
+        boolean known = held.directory() == 0
+                || (tree.isWithin(held.directory(), tree.permissions().scope())
+                        && tree.permissions().mayList(held.directory(), TreeView.ROOT));
+        return Checks.refused(ErrorCode.ELOCKED, known ? held.path() : place.path(), "locked");
     }
 
     /** Checks a change of a directory's names. */
@@ -144,7 +170,7 @@ public final class LockRules {
             return alternative.allOf().stream().allMatch(Guard.Term::negated);
         }
         Set<String> covering = new HashSet<>();
-        locks.covering(place).forEach(held -> covering.add(held.token()));
+        locks.coveringAnyName(place).forEach(held -> covering.add(held.token()));
         return alternative.allOf().stream().allMatch(term -> holds(term, place, covering) != term.negated());
     }
 

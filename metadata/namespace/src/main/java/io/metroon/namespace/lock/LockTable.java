@@ -1,5 +1,8 @@
 package io.metroon.namespace.lock;
 
+import io.metroon.namespace.Feature;
+import io.metroon.namespace.account.Pool;
+import io.metroon.namespace.account.Shares;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.run.Row;
@@ -10,21 +13,23 @@ import io.metroon.namespace.tree.Tree;
 
 /** The current locks, and the only way to change them. Apply thread only. */
 public final class LockTable extends LockView {
-    /** A lock takes 300 bytes, and up to 13 KiB with the longest owner and path. */
-    static final int LOCKS_MAX = 10_000;
+    static final int LOCKS_MAX = (int) Pool.LOCKS.size();
 
     /** Bounds the cost of a change, which reads all locks on the entry. */
     static final int SHARED_MAX = 100;
 
     private final Rows rows;
+    private final Shares shares;
 
     public LockTable(Tree tree) {
         super(tree, tree::clockMillis);
         rows = tree.rows();
+        shares = new Shares(tree);
     }
 
     void add(LockRow held, LookupResult place) {
-        if (rows.number(new LockKey.Count()) >= LOCKS_MAX) {
+        shares.take(Pool.LOCKS, held.key());
+        if (!rows.has(Feature.SHARES) && rows.number(new LockKey.Count()) >= LOCKS_MAX) {
             throw new RefusedException(ErrorCode.ENOSPC, "all " + LOCKS_MAX + " locks are in use");
         }
         if (allOn(held.inode()).count() >= SHARED_MAX) {
@@ -48,6 +53,7 @@ public final class LockTable extends LockView {
 
     void remove(LockRow held) {
         rows.remove(held.key());
+        shares.release(Pool.LOCKS, held.key());
         rows.remove(held.expiryKey());
         if (held.directory() != 0) {
             // Any name will do to find the directories above.

@@ -1,15 +1,21 @@
 package io.metroon.namespace.lock;
 
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.run.Lookahead;
 import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.RowKey;
 import io.metroon.namespace.store.View;
+import io.metroon.namespace.tree.Checks;
+import io.metroon.namespace.tree.FileNames;
+import io.metroon.namespace.tree.Inode;
 import io.metroon.namespace.tree.LookupResult;
 import io.metroon.namespace.tree.TreeView;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -113,5 +119,35 @@ public class LockView {
     public static @Nullable Row firstExpired(View view, long clockMillis) {
         Row first = view.scan(new LockKey.Expiry(0, 0, 0), 1).peek();
         return first != null && first.keyNumber(1) <= clockMillis ? first : null;
+    }
+
+    /** The locks that cover an entry under any of its names. Each directory is read once, however many names are below it. */
+    final Iterable<LockRow> coveringAnyName(LookupResult place) {
+        if (!isLinked(place) || none()) {
+            return covering(place);
+        }
+        long file = Checks.requireDentry(place).inode();
+        List<Long> locked = new ArrayList<>(List.of(file));
+        Set<Long> seen = new HashSet<>();
+        for (LookupResult name : new FileNames(view).of(place.path(), file)) {
+            // The root is its own parent. A deleted directory is no longer below the one that it names.
+            for (long at = name.directory();
+                    seen.add(at) && !tree.isDetached(at);
+                    at = tree.directory(at).parent()) {
+                if (allOn(at).findAny().isPresent()) {
+                    locked.add(at);
+                }
+            }
+        }
+        return () -> locked.stream()
+                .flatMap(inode -> on(inode).stream())
+                .filter(held -> held.infinite() || held.inode() == file)
+                .iterator();
+    }
+
+    /** Whether the entry has other names, and their locks count. */
+    final boolean isLinked(LookupResult place) {
+        Inode file = place.dentry() == null ? null : place.dentry().embedded();
+        return file != null && file.isLinked() && tree.has(Feature.LINKED_FILES);
     }
 }

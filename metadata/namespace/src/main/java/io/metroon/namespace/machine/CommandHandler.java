@@ -127,11 +127,15 @@ final class CommandHandler implements Command.Handler<Reply> {
         }
     }
 
-    /** Users can't use each other's keys, whatever the sender says. */
+    /** Users can't use each other's keys, whatever the sender says. An ordinary user has one share, from however many addresses. */
     private IdempotencyKey ofCaller(IdempotencyKey key) {
+        boolean byUser = tree.has(Feature.SHARES)
+                && accounts.any()
+                && !tree.permissions().isSuperuser();
+        String client = byUser ? "/" + tree.permissions().user() : key.client();
         return tree.permissions().caller() == null
                 ? key
-                : new IdempotencyKey(tree.permissions().user(), key.key(), key.fingerprint(), key.client());
+                : new IdempotencyKey(tree.permissions().user(), key.key(), key.fingerprint(), client);
     }
 
     private Reply decide(Command command) {
@@ -277,6 +281,7 @@ final class CommandHandler implements Command.Handler<Reply> {
         boolean indexed = tree.has(Feature.INDEXES);
         boolean summed = tree.has(Feature.QUOTAS);
         boolean posix = tree.has(Feature.POSIX);
+        boolean countedOnce = tree.has(Feature.LINKED_FILES);
         rows.count(rows.counters().withLevel(Math.max(level, tree.level())));
         if (!indexed && tree.has(Feature.INDEXES)) {
             copyOnWrite.buildIndex();
@@ -287,6 +292,9 @@ final class CommandHandler implements Command.Handler<Reply> {
         }
         if (!summed && tree.has(Feature.QUOTAS)) {
             sums.beginCounting(tree.limits().batchItemsMax());
+        }
+        if (!countedOnce && tree.has(Feature.LINKED_FILES)) {
+            sums.beginCountingLinks(tree.limits().batchItemsMax());
         }
         return new Reply.Done();
     }

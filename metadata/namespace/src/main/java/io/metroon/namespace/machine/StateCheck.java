@@ -1,6 +1,7 @@
 package io.metroon.namespace.machine;
 
 import io.metroon.namespace.account.AccountCheck;
+import io.metroon.namespace.account.ShareCheck;
 import io.metroon.namespace.delegation.DelegationCheck;
 import io.metroon.namespace.dump.SnapshotReader;
 import io.metroon.namespace.idempotency.IdempotencyCheck;
@@ -26,6 +27,7 @@ final class StateCheck implements SnapshotReader.RowCheck {
             snapshots,
             new RestoreCheck(tree, snapshots),
             new AccountCheck(tree),
+            new ShareCheck(tree),
             new TrashCheck(tree),
             new IdempotencyCheck(tree),
             new LockCheck(tree),

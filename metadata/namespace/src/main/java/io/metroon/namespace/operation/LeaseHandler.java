@@ -1,7 +1,10 @@
 package io.metroon.namespace.operation;
 
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Reply;
+import io.metroon.namespace.account.Pool;
+import io.metroon.namespace.account.Shares;
 import io.metroon.namespace.delegation.DelegationHandler;
 import io.metroon.namespace.delegation.Delegations;
 import io.metroon.namespace.lease.FileLocks;
@@ -32,8 +35,11 @@ import java.util.List;
 
 /** Grants, renews and ends leases, and opens, locks and closes their files. Apply thread only. */
 public final class LeaseHandler {
-    private static final int LEASES_MAX = 10_000;
+
     private static final int HANDLES_MAX = 100_000;
+
+    /** The step in which the handles of a lease count in {@link Pool#HANDLES}. */
+    private static final int HANDLES_STEP = 100;
 
     /** Handles that the end of a lease closes itself. Housekeeping closes the others. */
     private static final int CLOSED_AT_ONCE = 100;
@@ -42,6 +48,7 @@ public final class LeaseHandler {
     private final Tree tree;
     private final LockRules locks;
     private final Leases leases;
+    private final Shares shares;
     private final DelegationHandler delegations;
 
     public LeaseHandler(Tree tree, LockRules locks, DelegationHandler delegations) {
@@ -50,6 +57,7 @@ public final class LeaseHandler {
         this.tree = tree;
         this.locks = locks;
         leases = new Leases(rows);
+        shares = new Shares(tree);
     }
 
     public Reply handle(LeaseChange change) {
@@ -74,15 +82,38 @@ public final class LeaseHandler {
             end(tree.permissions().isOperator() ? leases.require(end.id()) : own(end.id()));
             closeEnded(end.id(), CLOSED_AT_ONCE);
         } else if (change instanceof LeaseChange.Lock lock) {
-            long inode = tree.permissions().requireHandle(lock.handle()).inode();
-            FileLocks.of(rows, inode)
-                    .with(new FileLocks.Held(lock.handle().lease(), lock.lock()))
-                    .save(rows, inode);
+            lock(lock);
         } else {
             Anchor.Handle handle = ((LeaseChange.Close) change).handle();
             close(handle, tree.permissions().requireHandle(handle));
         }
         return new Reply.Done();
+    }
+
+    private void lock(LeaseChange.Lock lock) {
+        long inode = tree.permissions().requireHandle(lock.handle()).inode();
+        FileLocks before = FileLocks.of(rows, inode);
+        FileLocks after = before.with(new FileLocks.Held(lock.handle().lease(), lock.lock()));
+        if (tree.has(Feature.SHARES) && after.all().size() > before.all().size() && !isWithinShare(after)) {
+            throw new RefusedException(
+                    ErrorCode.ENOLCK, "the other advisory locks of this file are kept for other users");
+        }
+        after.save(rows, inode);
+    }
+
+    /** Whoever may read a file may lock it, and must leave locks for its other readers. */
+    private boolean isWithinShare(FileLocks file) {
+        int all = file.all().size();
+        if (Pool.isFair(FileLocks.LOCKS_MAX, all, all) || tree.permissions().isOperator()) {
+            return true;
+        }
+        long own = file.all().stream()
+                .filter(held -> rows.contains(new LeaseKey.Held(held.lease()))
+                        && leases.require(held.lease())
+                                .user()
+                                .equals(tree.permissions().user()))
+                .count();
+        return Pool.isFair(FileLocks.LOCKS_MAX, all, own);
     }
 
     private LeaseRow own(long id) {
@@ -95,10 +126,11 @@ public final class LeaseHandler {
             throw Checks.invalid(
                     "the label of a lease has at most " + Lease.LABEL_BYTES_MAX + " bytes, and no control characters");
         }
-        if (rows.number(new LeaseKey.Count()) >= LEASES_MAX) {
-            throw new RefusedException(ErrorCode.ENOSPC, "all " + LEASES_MAX + " leases are in use");
+        if (!tree.has(Feature.SHARES) && rows.number(new LeaseKey.Count()) >= Pool.LEASES.size()) {
+            throw new RefusedException(ErrorCode.ENOSPC, "all " + Pool.LEASES.size() + " leases are in use");
         }
         long id = tree.reserve(1);
+        shares.take(Pool.LEASES, new LeaseKey.Held(id));
         Permissions caller = tree.permissions();
         LeaseRow lease = new LeaseRow(
                 id, caller.user(), caller.scope(), label, tree.clockMillis() + Lease.LIFE_MILLIS, false, 0);
@@ -149,6 +181,9 @@ public final class LeaseHandler {
             rows.put(new LeaseKey.Writer(file.number()), Leases.encodeWriter(open.handle(), rows.revision()));
         }
         save(lease.withHandles(lease.handles() + 1));
+        if ((lease.handles() + 1) % HANDLES_STEP == 0) {
+            shares.resize(Pool.HANDLES, new LeaseKey.Held(lease.id()), lease.handles() + 1);
+        }
         return new Reply.Stated(tree.stat(open.path(), file), creates);
     }
 
@@ -207,6 +242,10 @@ public final class LeaseHandler {
         if (rows.contains(new LeaseKey.Held(lease))) {
             LeaseRow holder = leases.require(lease);
             save(holder.withHandles(holder.handles() - 1));
+            // A lease of an earlier level may have no claim, and a close must not make one.
+            if (holder.handles() % HANDLES_STEP == 0 && shares.holder(Pool.HANDLES, new LeaseKey.Held(lease)) != null) {
+                shares.resize(Pool.HANDLES, new LeaseKey.Held(lease), holder.handles() - HANDLES_STEP);
+            }
         }
         if (opened.access() == LeaseChange.Access.SOLE_WRITE) {
             rows.remove(new LeaseKey.Writer(inode));
@@ -226,6 +265,7 @@ public final class LeaseHandler {
         rows.remove(new LeaseKey.Held(lease.id()));
         rows.remove(lease.expiryKey());
         rows.add(new LeaseKey.Count(), -1);
+        shares.release(Pool.LEASES, new LeaseKey.Held(lease.id()));
         rows.mark(new LeaseKey.Ended(lease.id()));
     }
 
@@ -239,6 +279,7 @@ public final class LeaseHandler {
         }
         if (!handles.hasNext()) {
             rows.remove(new LeaseKey.Ended(lease));
+            shares.release(Pool.HANDLES, new LeaseKey.Held(lease));
         }
         return closed;
     }
@@ -248,12 +289,15 @@ public final class LeaseHandler {
         for (int left = entriesMax; left > 0 && !rows.isSpent(); left--) {
             long ended = leases.firstEnded();
             LeaseRow late = leases.firstExpired(tree.clockMillis());
-            if (ended != 0) {
+            // Half of a step is for late leases, or the many handles of one lease would keep all others alive.
+            boolean lateFirst = tree.has(Feature.SHARES) && late != null && left > entriesMax / 2;
+            if (ended != 0 && !lateFirst) {
                 left -= closeEnded(ended, left);
             } else if (late == null) {
                 return;
             } else if (late.overdue()) {
                 end(late);
+                left -= lateFirst ? closeEnded(late.id(), Math.min(left, CLOSED_AT_ONCE)) : 0;
             } else {
                 extend(late, Lease.GRACE_MILLIS, true);
             }

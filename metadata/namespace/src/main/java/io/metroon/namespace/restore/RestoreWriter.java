@@ -1,6 +1,8 @@
 package io.metroon.namespace.restore;
 
 import io.metroon.namespace.Feature;
+import io.metroon.namespace.account.Pool;
+import io.metroon.namespace.account.Shares;
 import io.metroon.namespace.bytes.ByteReader;
 import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.model.ErrorCode;
@@ -70,6 +72,11 @@ final class RestoreWriter {
                 tree.nowNanos(),
                 new PendingRestore.Progress(0, search, false),
                 RestoredNumbers.allocate(rows, path, then.revision()));
+        new Shares(tree).take(Pool.RESTORES, new RestoreKey.Written(pending.slot()));
+        new Shares(tree)
+                .spend(
+                        Pool.RESTORED_NUMBERS,
+                        pending.numbers().end() - pending.numbers().first());
         SurvivingDirectories surviving = new SurvivingDirectories(pending.marks(rows), tree, then);
         for (long directory : snapshots.directoriesIn(target)) {
             if (!surviving.contains(directory)) {
@@ -144,6 +151,7 @@ final class RestoreWriter {
             if (next == null) {
                 if (marks.remove(rows, entriesMax)) {
                     Restores.removeFirst(rows);
+                    new Shares(tree).release(Pool.RESTORES, new RestoreKey.Written(pending.slot()));
                     snapshots.release(pending.top(), pending.revision());
                     return;
                 }

@@ -1,5 +1,6 @@
 package io.metroon.namespace.restore;
 
+import io.metroon.namespace.account.Pool;
 import io.metroon.namespace.bytes.ByteReader;
 import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.bytes.UnknownFormatException;
@@ -28,8 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param unwritten the same, without one that only has its marks left to remove
  */
 public record Restores(View view, List<PendingRestore> all, List<PendingRestore> unwritten) implements Overlay {
-    /** Each takes one bit of the inode numbers. */
-    private static final int PENDING_MAX = 8;
+    private static final int PENDING_MAX = (int) Pool.RESTORES.size();
 
     public static Restores of(View view) {
         List<PendingRestore> all = pending(view);

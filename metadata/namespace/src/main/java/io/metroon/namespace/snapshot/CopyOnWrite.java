@@ -1,6 +1,7 @@
 package io.metroon.namespace.snapshot;
 
 import io.metroon.namespace.Feature;
+import io.metroon.namespace.account.Pool;
 import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
@@ -37,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  * the revisions of all snapshots in memory, and caches the {@link Holders} of directories for one log entry. Apply thread only.
  */
 public final class CopyOnWrite implements TreeObserver {
-    /** Their revisions are on the heap. */
-    private static final int SNAPSHOTS_MAX = 10_000;
+    /** Only without {@link Feature#SHARES}. */
+    private static final long SNAPSHOTS_MAX = Pool.SNAPSHOTS.size();
 
     /** Directories whose holders are remembered, and the most holders that one of these has. */
     private static final int KNOWN_MAX = 4_096;
@@ -160,7 +161,7 @@ public final class CopyOnWrite implements TreeObserver {
 
     /** Whether there may be one more snapshot. */
     boolean hasRoom() {
-        return count() < SNAPSHOTS_MAX;
+        return tree.has(Feature.SHARES) || count() < SNAPSHOTS_MAX;
     }
 
     /** The number of snapshots. Thread-safe. */

@@ -3,6 +3,8 @@ package io.metroon.namespace.snapshot;
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.SnapshotChange;
+import io.metroon.namespace.account.Pool;
+import io.metroon.namespace.account.Shares;
 import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.model.DirectorySnapshot;
 import io.metroon.namespace.model.ErrorCode;
@@ -19,6 +21,7 @@ import io.metroon.namespace.tree.Tree;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /** Takes, renames, holds and deletes snapshots of directories. Apply thread only. */
@@ -27,14 +30,12 @@ public final class SnapshotHandler {
     private static final long EVERY_MILLIS_MAX = Duration.ofDays(366).toMillis();
     private static final int KEEP_MAX = 1_000;
 
-    /** Housekeeping looks at all of them each time. */
-    private static final int SCHEDULES_MAX = 1_000;
-
     private final Rows rows;
     private final Tree tree;
     private final CopyOnWrite copyOnWrite;
     private final Snapshots snapshots;
     private final Schedules schedules;
+    private final Shares shares;
 
     public SnapshotHandler(Tree tree, CopyOnWrite copyOnWrite) {
         this.tree = tree;
@@ -42,6 +43,7 @@ public final class SnapshotHandler {
         rows = tree.rows();
         snapshots = new Snapshots(rows);
         schedules = new Schedules(rows);
+        shares = new Shares(tree);
     }
 
     public Reply handle(SnapshotChange.Create create) {
@@ -53,6 +55,7 @@ public final class SnapshotHandler {
     public DirectorySnapshot take(FilePath path, long directory, Name name, boolean held) {
         requireFree(path, directory, name);
         copyOnWrite.requireRoom();
+        shares.take(Pool.SNAPSHOTS, item(rows.revision() - 1));
 
         DirectorySnapshot taken = new DirectorySnapshot(
                 name, rows.revision() - 1, tree.nowNanos(), tree.permissions().user(), held);
@@ -96,7 +99,13 @@ public final class SnapshotHandler {
         } else {
             rows.remove(new SnapshotKey.Changed(directory));
         }
+        shares.release(Pool.SNAPSHOTS, item(deleted.revision()));
         copyOnWrite.remove(directory, deleted.revision());
+    }
+
+    /** What a snapshot is known by in its pool: its name may change. */
+    private static RowKey item(long revision) {
+        return Table.SNAPSHOT.keyOf(revision);
     }
 
     public Reply handle(SnapshotChange.Schedule schedule) {
@@ -110,11 +119,17 @@ public final class SnapshotHandler {
                         ErrorCode.ENOENT, schedule.path(), "has no schedule " + schedule.name() + " for snapshots");
             }
             rows.remove(key);
+            shares.release(Pool.SCHEDULES, key);
             return new Reply.Done();
         }
         requireSensible(schedule);
         if (!exists) {
             requireFewSchedules(schedule.path());
+            shares.take(Pool.SCHEDULES, key);
+        } else if (!shares.caller().equals(shares.holder(Pool.SCHEDULES, key))) {
+            // Who changes a schedule pays for its snapshots from then on.
+            shares.release(Pool.SCHEDULES, key);
+            shares.take(Pool.SCHEDULES, key);
         }
         SnapshotSchedule wanted =
                 new SnapshotSchedule(schedule.name(), schedule.everyMillis(), schedule.keep(), nowMillis());
@@ -149,11 +164,11 @@ public final class SnapshotHandler {
     }
 
     private void requireFewSchedules(FilePath path) {
-        if (schedules.rows().stream().count() >= SCHEDULES_MAX) {
+        if (!tree.has(Feature.SHARES) && schedules.rows().stream().count() >= Pool.SCHEDULES.size()) {
             throw Checks.refused(
                     ErrorCode.E2BIG,
                     path,
-                    "there are " + SCHEDULES_MAX + " schedules for snapshots, which is the limit: end some");
+                    "there are " + Pool.SCHEDULES.size() + " schedules for snapshots, which is the limit: end some");
         }
     }
 
@@ -168,8 +183,10 @@ public final class SnapshotHandler {
             return false;
         }
         long directory = Schedules.directory(due);
+        RowKey key = new RowKey.Encoded(Table.SNAPSHOT, due.key());
         if (!VisibleTree.of(tree).hasPath(directory)) {
-            rows.remove(Table.SNAPSHOT, due.key());
+            rows.remove(key);
+            shares.release(Pool.SCHEDULES, key);
             return true;
         }
         SnapshotSchedule schedule = Schedules.decode(due);
@@ -188,10 +205,27 @@ public final class SnapshotHandler {
         int tooMany = Math.max(0, earlier.size() + 1 - schedule.keep());
         earlier.subList(0, tooMany).forEach(snapshot -> remove(directory, snapshot));
         // If there are too many snapshots, this one is left out.
-        if (copyOnWrite.hasRoom() && snapshots.get(directory, name.bytes()) == null) {
+        if (copyOnWrite.hasRoom()
+                && snapshots.get(directory, name.bytes()) == null
+                && claimFor(key, directory, tooMany > 0)) {
             take(FilePath.ROOT, directory, name, false);
         }
         return true;
+    }
+
+    /** Charges the next snapshot to the holder of its schedule, if that has room. One that replaces another always has. */
+    private boolean claimFor(RowKey schedule, long directory, boolean replaces) {
+        if (!tree.has(Feature.SHARES)) {
+            return true;
+        }
+        String holder = Objects.requireNonNullElse(
+                shares.holder(Pool.SCHEDULES, schedule),
+                VisibleTree.of(tree).directory(directory).owner());
+        boolean fits = replaces || shares.hasRoom(Pool.SNAPSHOTS, holder, 1);
+        if (fits) {
+            shares.charge(Pool.SNAPSHOTS, item(rows.revision() - 1), holder, 1);
+        }
+        return fits;
     }
 
     private void put(long directory, DirectorySnapshot snapshot) {

@@ -10,6 +10,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the names of a file by its number, if it has several or a handle. Reads the stored rows, so the names that a pending restore
@@ -28,6 +29,17 @@ public record FileNames(View view) {
             found = resolve(place(path, names.next()));
         }
         return found != null ? found : LookupResult.nameless(path, new TreeView(view).directory(inode));
+    }
+
+    /** The first such file from an inode number on; null if there is none. */
+    public @Nullable Inode firstFrom(long inode) {
+        Row row = view.scan(new TreeKey.NameOf(inode, 0, new byte[0]), 0).peek();
+        if (row == null) {
+            return null;
+        }
+        LookupResult name = place(FilePath.ROOT, row);
+        TreeView tree = new TreeView(view);
+        return tree.inode(Objects.requireNonNull(tree.lookup(name.directory(), Checks.requireName(name))));
     }
 
     private Stream<Row> rows(long inode) {

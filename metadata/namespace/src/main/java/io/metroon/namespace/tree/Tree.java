@@ -299,6 +299,9 @@ public final class Tree extends TreeView {
      * cause: these names may lie outside of what is restored or freed.
      */
     private void updateNames(List<LookupResult> names, Inode before, Inode.Draft after) {
+        if (!before.isDirectory() && Math.max(before.nlink(), after.nlink) > 1) {
+            observers.forEach(observer -> observer.linkedFile(before, after));
+        }
         for (LookupResult name : names) {
             during(Cause.REQUEST, () -> {
                 observers.forEach(observer -> observer.update(name, before, after));

@@ -22,6 +22,9 @@ public interface TreeObserver {
     /** An inode gets other attributes or content. A file is told under each of its names. */
     default void update(LookupResult place, Inode before, Inode.Draft after) {}
 
+    /** Told once for each change of a file that has or gets several names, also if it loses one. */
+    default void linkedFile(Inode before, Inode.Draft after) {}
+
     /** A file that only handles keep changes. {@code before} is absent when it has just been unlinked, and {@code after} when it is freed. */
     default void orphan(@Nullable Inode before, @Nullable Inode after) {}
 

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Counts the entries and their bytes in {@code Usage}, a file for each name. A deleted directory and its entries count until they are freed. */
 public record UsageCounter(Rows rows) implements TreeObserver {
-    /** Refuses a sum of sizes above 63 bits with ENOSPC, except for a restore that has taken effect already. */
+    /** Refuses a sum of sizes above 63 bits with ENOSPC, except for a restore that has taken effect already. Shares replace this rule. */
     public static void requireCountable(Tree tree, long growth) {
         long bytes = tree.rows().counters().usage().bytes();
         boolean granted = tree.cause() == Tree.Cause.BACKGROUND && tree.has(Feature.BOUNDED_RESTORES);
-        if (growth > 0 && bytes + growth < bytes && !granted) {
+        if (growth > 0 && bytes + growth < bytes && !granted && !tree.has(Feature.SHARES)) {
             throw new RefusedException(ErrorCode.ENOSPC, "the sizes of all files together would pass 2^63 bytes");
         }
     }

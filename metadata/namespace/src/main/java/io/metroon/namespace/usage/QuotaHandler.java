@@ -4,6 +4,7 @@ import io.metroon.namespace.Command;
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.Quota;
 import io.metroon.namespace.Reply;
+import io.metroon.namespace.account.Pool;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.RefusedException;
@@ -26,8 +27,6 @@ import java.util.Map;
 
 /** Sets quotas, and holds large restores to them. Apply thread only. */
 public record QuotaHandler(Tree tree, SumKeeper sums) {
-    /** The metrics read all of them. */
-    private static final int QUOTAS_MAX = 10_000;
 
     public Reply handle(Command.SetQuota set) {
         Quota quota = set.quota();
@@ -35,9 +34,9 @@ public record QuotaHandler(Tree tree, SumKeeper sums) {
             throw Checks.invalid("a quota is 0 or more");
         }
         sums.limit(keyOf(set.subject()), quota);
-        if (tree.rows().number(new UsageKey.Quotas()) > QUOTAS_MAX) {
+        if (!tree.has(Feature.SHARES) && tree.rows().number(new UsageKey.Quotas()) > Pool.QUOTAS.size()) {
             throw new RefusedException(
-                    ErrorCode.E2BIG, "there are " + QUOTAS_MAX + " quotas, which is the limit: remove some");
+                    ErrorCode.E2BIG, "there are " + Pool.QUOTAS.size() + " quotas, which is the limit: remove some");
         }
         return new Reply.Done();
     }
@@ -51,6 +50,11 @@ public record QuotaHandler(Tree tree, SumKeeper sums) {
         FilePath path = ((Quota.Directory) subject).path();
         long directory = Checks.requireDirectory(tree.open(path, true)).inode();
         tree.permissions().require(path, tree.permissions().isSuperuser());
+        if (tree.has(Feature.TOKEN_LIMITS)
+                && directory != TreeView.ROOT
+                && directory == tree.permissions().scope()) {
+            throw Checks.refused(ErrorCode.EPERM, path, "a token for this directory can't change its quota");
+        }
         return new UsageKey.OfDirectory(directory);
     }
 
@@ -97,23 +101,29 @@ public record QuotaHandler(Tree tree, SumKeeper sums) {
         }
     }
 
-    private static Usage count(TreeView tree, long top, boolean adds, Map<RowKey, Usage> owned) {
+    private Usage count(TreeView entries, long top, boolean adds, Map<RowKey, Usage> owned) {
         Usage all = Usage.NONE;
-        Deque<Iterator<Row>> open = new ArrayDeque<>(List.of(tree.children(top, new byte[0])));
+        Map<Long, Integer> namesSeen = new HashMap<>();
+        Deque<Iterator<Row>> open = new ArrayDeque<>(List.of(entries.children(top, new byte[0])));
         while (!open.isEmpty()) {
             if (!open.element().hasNext()) {
                 open.pop();
                 continue;
             }
-            Inode inode = tree.inode(Dentry.decode(open.element().next().value()));
+            Inode inode = entries.inode(Dentry.decode(open.element().next().value()));
             Usage one = adds
                     ? Usage.of(inode.type(), inode.size())
                     : Usage.NONE.minus(Usage.of(inode.type(), inode.size()));
             all = all.plus(one);
-            owned.merge(new UsageKey.OfOwner(false, inode.owner()), one, Usage::plus);
-            owned.merge(new UsageKey.OfOwner(true, inode.group()), one, Usage::plus);
+            // For its owners a file comes with its first name, and goes with its last.
+            if (!inode.isLinked()
+                    || !tree.has(Feature.LINKED_FILES)
+                    || namesSeen.merge(inode.number(), 1, Integer::sum) == (adds ? 1 : inode.nlink())) {
+                owned.merge(new UsageKey.OfOwner(false, inode.owner()), one, Usage::plus);
+                owned.merge(new UsageKey.OfOwner(true, inode.group()), one, Usage::plus);
+            }
             if (inode.isDirectory()) {
-                open.push(tree.children(inode.number(), new byte[0]));
+                open.push(entries.children(inode.number(), new byte[0]));
             }
         }
         return all;

@@ -45,7 +45,7 @@ public record Standings(TreeView tree) {
 
     /** Whether housekeeping has entries of an earlier release left to count. */
     public static boolean isCounting(View view) {
-        return view.contains(new UsageKey.Counting());
+        return view.contains(new UsageKey.Counting()) || view.contains(new UsageKey.CountingLinks());
     }
 
     /** How full each quota is, by its tighter limit: 1 if it is used up. Without those of deleted directories. */

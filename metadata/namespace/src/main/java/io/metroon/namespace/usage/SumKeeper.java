@@ -2,6 +2,8 @@ package io.metroon.namespace.usage;
 
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.Quota;
+import io.metroon.namespace.account.Pool;
+import io.metroon.namespace.account.Shares;
 import io.metroon.namespace.model.Usage;
 import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.RowFormat;
@@ -10,12 +12,14 @@ import io.metroon.namespace.store.Rows;
 import io.metroon.namespace.store.Table;
 import io.metroon.namespace.tree.Checks;
 import io.metroon.namespace.tree.Dentry;
+import io.metroon.namespace.tree.FileNames;
 import io.metroon.namespace.tree.Inode;
 import io.metroon.namespace.tree.LookupResult;
 import io.metroon.namespace.tree.Overlay;
 import io.metroon.namespace.tree.Tree;
 import io.metroon.namespace.tree.TreeKey;
 import io.metroon.namespace.tree.TreeObserver;
+import io.metroon.namespace.tree.TreeView;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -31,7 +35,10 @@ import org.jspecify.annotations.Nullable;
  * batch pays for the directories above its entries once. A directory adds its whole sum where it is linked, so a move costs the depth.
  *
  * <p>The entries of earlier releases are counted by a sweep over all names in the order of their keys. Until it ends, a change counts only
- * if the sweep has passed its name. Apply thread only.
+ * if the sweep has passed its name.
+ *
+ * <p>Each name is counted alike, and {@link #linkedFile} then takes a file's further names off the sums of its owners. A second sweep, by inode,
+ * does that for the files from before {@link Feature#LINKED_FILES}. Apply thread only.
  */
 public final class SumKeeper implements TreeObserver {
     private final Rows rows;
@@ -123,7 +130,7 @@ public final class SumKeeper implements TreeObserver {
 
     private void add(Line line, Usage more) {
         set(line, line.now.plus(more));
-        if (line.now.isLimited() && tree.cause() != Tree.Cause.BACKGROUND) {
+        if ((line.now.isLimited() || tree.has(Feature.SHARES)) && tree.cause() != Tree.Cause.BACKGROUND) {
             line.growth = line.growth.plus(more);
         } else if (line.now.reservedAt() != 0 && tree.overlay().isWriting(line.now.reservedAt())) {
             // What a restore adds was reserved. What it removes is no free room, since the reservation was less by
@@ -141,7 +148,10 @@ public final class SumKeeper implements TreeObserver {
     }
 
     private void addOwned(Inode inode, boolean adds) {
-        Usage usage = signed(Usage.of(inode.type(), inode.size()), adds);
+        addOwned(inode, signed(Usage.of(inode.type(), inode.size()), adds));
+    }
+
+    private void addOwned(Inode inode, Usage usage) {
         add(line(new UsageKey.OfOwner(false, inode.owner())), usage);
         add(line(new UsageKey.OfOwner(true, inode.group())), usage);
     }
@@ -225,7 +235,67 @@ public final class SumKeeper implements TreeObserver {
         Optional.ofNullable(after).ifPresent(file -> addOwned(file, true));
     }
 
-    // ---- the sweep ----
+    @Override
+    public void linkedFile(Inode before, Inode.Draft draft) {
+        if (!tree.has(Feature.LINKED_FILES)) {
+            return;
+        }
+        Inode after = draft.done();
+        if (tree.cause() != Tree.Cause.BACKGROUND) {
+            new SizeRules(tree)
+                    .requireLinkable(
+                            furtherNames(before).bytes(), furtherNames(after).bytes());
+        }
+        long unswept = rows.number(new UsageKey.CountingLinks());
+        if (unswept == 0 || before.number() < unswept) {
+            addOwned(before, furtherNames(before));
+            addOwned(after, signed(furtherNames(after), false));
+        }
+        if (after.size() > before.size()
+                && rows.contains(new UsageKey.Quotas())
+                && lastCounted().isEmpty()) {
+            new ForeignNames(tree).of(before).forEach(directory -> excuse(directory, after.size() - before.size()));
+        }
+    }
+
+    private static Usage furtherNames(Inode file) {
+        return Usage.NONE.plus(file.type(), file.nlink() - 1).plusBytes((file.nlink() - 1) * file.size());
+    }
+
+    /** Keeps so much growth below a directory from being refused. It still counts. */
+    private void excuse(long directory, long bytes) {
+        for (RowKey key : limitedFrom(directory)) {
+            Line line = line(key);
+            set(line, line.now);
+            line.growth = line.growth.plusBytes(-bytes);
+        }
+    }
+
+    // ---- the sweeps ----
+
+    /** Begins to count the files that exist once for their owners, and does so for so many. */
+    public void beginCountingLinks(int filesMax) {
+        rows.putNumber(new UsageKey.CountingLinks(), TreeView.ROOT);
+        countLinks(filesMax);
+    }
+
+    /** Waits for the first sweep: only what is counted can be taken off. */
+    private void countLinks(int filesMax) {
+        long next = tree.has(Feature.LINKED_FILES) && lastCounted().isEmpty()
+                ? rows.number(new UsageKey.CountingLinks())
+                : 0;
+        for (int left = filesMax; next != 0 && left > 0 && !rows.isSpent(); left--) {
+            Inode file = new FileNames(rows).firstFrom(next);
+            if (file != null) {
+                tree.during(Tree.Cause.BACKGROUND, () -> {
+                    addOwned(file, signed(furtherNames(file), false));
+                    return file;
+                });
+            }
+            next = file == null ? 0 : file.number() + 1;
+            rows.putNumber(new UsageKey.CountingLinks(), next);
+        }
+    }
 
     /** Begins to count the entries that exist, and counts so many of them. */
     public void beginCounting(int entriesMax) {
@@ -238,6 +308,7 @@ public final class SumKeeper implements TreeObserver {
     public void countSome(int entriesMax) {
         byte[] last = tree.has(Feature.QUOTAS) ? lastCounted().orElse(null) : null;
         if (last == null) {
+            countLinks(entriesMax);
             return;
         }
         Iterator<Row> entries = rows.scan(Table.DENTRY, Arrays.copyOf(last, last.length + 1));
@@ -281,9 +352,11 @@ public final class SumKeeper implements TreeObserver {
         boolean before = line.now.isLimited();
         set(line, line.now.with(quota));
         if (line.now.isLimited() && !before) {
+            new Shares(tree).take(Pool.QUOTAS, key);
             rows.mark(new UsageKey.Limited(key));
             rows.add(new UsageKey.Quotas(), 1);
         } else if (before && !line.now.isLimited()) {
+            new Shares(tree).release(Pool.QUOTAS, key);
             rows.remove(new UsageKey.Limited(key));
             rows.add(new UsageKey.Quotas(), -1);
         }
@@ -304,6 +377,9 @@ public final class SumKeeper implements TreeObserver {
     void reserve(RowKey key, Usage growth) {
         Line line = line(key);
         Sum sum = line.now;
+        if (growth.bytes() > 0) {
+            new SizeRules(tree).requireOwnable(key, sum.usage().plus(growth));
+        }
         if (sum.isLimited()) {
             Usage more = new Usage(Math.max(0, growth.entries()), 0, 0, Math.max(0, growth.bytes()));
             set(
@@ -323,6 +399,9 @@ public final class SumKeeper implements TreeObserver {
         for (Line line : changed) {
             if (line.now.isLimited() && !line.growth.equals(Usage.NONE)) {
                 new Standings(tree).requireWithin(line.key, line.now, line.growth);
+            }
+            if (line.growth.bytes() > 0) {
+                new SizeRules(tree).requireOwnable(line.key, line.now.usage());
             }
         }
     }

@@ -13,6 +13,8 @@ import io.metroon.namespace.tree.Inode;
 import io.metroon.namespace.tree.TreeCheck;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Recounts all sums, unless housekeeping is still counting. Each entry adds its usage with a random weight for its directory and for its
@@ -27,6 +29,12 @@ public final class UsageCheck implements SnapshotReader.RowCheck {
 
     /** The weights of the owners of directories, which count only for those with a name. */
     private final LongPairs ownersOfDirectory = new LongPairs();
+
+    /** How many names of a file are still to come. */
+    private final Map<Long, Integer> namesLeft = new HashMap<>();
+
+    /** What the names of files after their first would add to the sums of owners. */
+    private long furtherNames;
 
     private long unmatched;
     private long quotas;
@@ -118,12 +126,18 @@ public final class UsageCheck implements SnapshotReader.RowCheck {
 
     private void addFile(long directory, Inode file) {
         unmatched += (ofDirectory(directory) + ofOwners(file)) * weight(Usage.of(file.type(), file.size()));
+        if (file.isLinked()) {
+            furtherNames += namesLeft.containsKey(file.number())
+                    ? ofOwners(file) * weight(Usage.of(file.type(), file.size()))
+                    : 0;
+            namesLeft.merge(file.number(), file.nlink() - 1, (left, first) -> left == 1 ? null : left - 1);
+        }
     }
 
     private void addUsage(Row row) {
         any = true;
         switch ((char) row.key()[0]) {
-            case UsageKey.COUNTING -> counting = true;
+            case UsageKey.COUNTING, UsageKey.LINKS -> counting = true;
             case UsageKey.QUOTAS -> quotas -= RowFormat.payload(row.value()).int64() * tree.hash(UsageKey.QUOTAS);
             case UsageKey.QUOTA -> quotas += tree.hash(UsageKey.QUOTAS) - tree.hash(UsageKey.ofSum(row.key(), 1));
             default -> addSum(UsageKey.ofSum(row.key(), 0), Sum.decode(row.value()));
@@ -150,7 +164,8 @@ public final class UsageCheck implements SnapshotReader.RowCheck {
         boolean kept = Feature.QUOTAS.isIn(counters.level());
         TreeCheck.require(kept || !any, "there are sums of usage at feature level " + counters.level());
         TreeCheck.require(
-                !kept || counting || unmatched == 0, "the usage of a directory, user or group differs from a recount");
+                !kept || counting || unmatched == (Feature.LINKED_FILES.isIn(counters.level()) ? furtherNames : 0),
+                "the usage of a directory, user or group differs from a recount");
         TreeCheck.require(quotas == 0, "the index of quotas doesn't match them");
     }
 }

@@ -10,6 +10,7 @@ public interface UsageKey {
     char COUNTING = 'C';
     char DIRECTORY = 'D';
     char GROUP = 'G';
+    char LINKS = 'L';
     char QUOTA = 'Q';
     char QUOTAS = 'N';
     char USER = 'U';
@@ -19,6 +20,14 @@ public interface UsageKey {
         @Override
         public Encoded encode() {
             return Table.USAGE.tagged(COUNTING);
+        }
+    }
+
+    /** The inode from which on files still count for their owners once for each name, after the upgrade to {@code Feature.LINKED_FILES}. */
+    record CountingLinks() implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.USAGE.tagged(LINKS);
         }
     }
 

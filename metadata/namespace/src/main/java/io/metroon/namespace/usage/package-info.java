@@ -5,7 +5,8 @@
  * The sums are rows of their own: they change no version, and snapshots don't keep them.
  *
  * <p>Invariants between log entries, once everything is counted: the sum of a directory is that of its stored names and of the sums of its
- * subdirectories; the sum of an owner is that of the stored names, and the open files without one, that have this owner.
+ * subdirectories; the sum of an owner is that of its inodes with a stored name or a handle. Without {@code Feature.LINKED_FILES} it has a file
+ * once for each name.
  */
 @NullMarked
 package io.metroon.namespace.usage;

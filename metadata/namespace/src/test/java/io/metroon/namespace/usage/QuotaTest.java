@@ -19,6 +19,7 @@ import static io.metroon.namespace.machine.Tester.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.namespace.Command;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Query;
@@ -330,5 +331,71 @@ class QuotaTest {
         assertThat(first.standings().size() + second.standings().size()).isEqualTo(1_199);
         assertThat(second.cursor()).isNull();
         new Tester().load(tester.snapshot());
+    }
+
+    private void shareAFile() {
+        tester.must(
+                chmod("/", 0777),
+                by("ada", directory("/ada")),
+                by("bob", directory("/bob")),
+                by("ada", content("/ada/f", "1234")),
+                chmod("/ada/f", 0666));
+    }
+
+    @Test
+    void aFile_countsOnceForItsOwner_untilItsLastNameIsGone() {
+        shareAFile();
+        tester.must(
+                ownerQuota(false, "ada", 2, 5),
+                by("bob", hardLink("/ada/f", "/bob/1")),
+                by("bob", hardLink("/ada/f", "/bob/2")),
+                write("/ada/f", 4, "5"),
+                delete("/ada/f"));
+        assertThat(owned("ada")).isEqualTo(new Usage(1, 1, 0, 5));
+        assertThat(tester.refused(write("/bob/1", 5, "6")).code()).isEqualTo(ErrorCode.EDQUOT);
+
+        tester.must(chown("/bob/1", "eve"));
+        assertThat(owned("eve")).isEqualTo(new Usage(1, 0, 0, 5));
+        tester.must(deleteAll("/bob"), Tester.emptyTrash());
+        tester.reclaim();
+        assertThat(List.of(owned("ada"), owned("eve"))).containsExactly(Usage.ROOT_ONLY, Usage.NONE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0700, 0755})
+    void aLinkInAFullDirectory_stopsItsMaker_andNotTheFilesOwner(int mode) {
+        shareAFile();
+        tester.must(
+                chmod("/bob", mode), quota("/bob", 1, 4), quota("/ada", 1, 6), by("bob", hardLink("/ada/f", "/bob/f")));
+
+        tester.must(by("ada", write("/ada/f", 4, "5")), chmod("/bob", 0));
+
+        assertThat(tester.refused(by("bob", write("/ada/f", 5, "6"))).code()).isEqualTo(ErrorCode.EDQUOT);
+        assertThat(tester.refused(by("ada", write("/ada/f", 5, "67"))).path()).isEqualTo(path("/ada"));
+    }
+
+    @Test
+    void theLinksOfAnEarlierRelease_areCountedOnceWhileTheyChange() throws IOException {
+        for (int seed = 0; seed < 5; seed++) {
+            Random random = new Random(seed);
+            tester = new Tester(NamespaceStore.inMemory(), LIMITS, Feature.QUOTAS.level());
+            fill("/d", 60);
+            IntStream.range(0, 60).forEach(i -> tester.must(hardLink("/d/" + i, "/d/" + (60 + i))));
+            tester.must(new Command.RaiseLevel(FeatureLevel.NEWEST));
+            assertThat(tester.usage("/d").exact()).isFalse();
+            for (int step = 1; tester.hasReclaimable(); step++) {
+                String one = "/d/" + random.nextInt(150);
+                String other = "/d/" + random.nextInt(150);
+                List<Command> changes = List.of(
+                        hardLink(one, other),
+                        delete(one),
+                        write(one, step, "x"),
+                        chown(one, "u" + step % 3),
+                        rename(one, other, Command.RenameMode.REPLACE));
+                tester.run(step % 30 == 0 ? new Command.Reclaim(1) : changes.get(random.nextInt(changes.size())));
+            }
+            assertThat(tester.usage("/d").exact()).isTrue();
+            new Tester().load(tester.snapshot());
+        }
     }
 }
