@@ -1,5 +1,7 @@
 package io.metroon.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.metroon.node.config.NodeConfig;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
@@ -12,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The trash of a real node. */
+/** How a real node makes room. */
 @Tag("full")
 @ExtendWith(VertxExtension.class)
 class LowDiskTrashTest {
@@ -34,6 +36,25 @@ class LowDiskTrashTest {
                 nodes.deploy(new NodeConfig(1, node.data(), node.members(), Integer.MAX_VALUE, null, node.content()));
 
         soon.until(() -> nodes.send(node, "GET", "/v1/trash").body().contains("\"items\":[]"));
+        vertx.undeploy(low).await();
+    }
+
+    @Test
+    void onALowDisk_aFileCanBeShortened_butNotExtended(Vertx vertx, @TempDir Path directory) throws Exception {
+        InProcessNodes nodes = new InProcessNodes(vertx, directory);
+        NodeConfig node = nodes.found(1).get(0);
+        String deployed = nodes.deploy(node);
+        ConditionFactory soon = Awaitility.await().atMost(60, TimeUnit.SECONDS).ignoreExceptions();
+        soon.until(() -> nodes.send(node, "PUT", "/v1/content/f", "123456789").statusCode() < 300);
+        vertx.undeploy(deployed).await();
+        String low =
+                nodes.deploy(new NodeConfig(1, node.data(), node.members(), Integer.MAX_VALUE, null, node.content()));
+        soon.until(() -> nodes.send(node, "PUT", "/v1/content/new", "1").statusCode() == 507);
+
+        soon.until(() -> nodes.send(node, "PATCH", "/v1/fs/f", "{\"size\":5}").statusCode() == 200);
+        assertThat(nodes.send(node, "PATCH", "/v1/fs/f", "{\"size\":6}").statusCode())
+                .isEqualTo(507);
+        assertThat(nodes.send(node, "GET", "/v1/content/f").body()).isEqualTo("12345");
         vertx.undeploy(low).await();
     }
 }

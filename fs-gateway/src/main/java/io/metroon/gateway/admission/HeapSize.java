@@ -4,6 +4,7 @@ import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.ProblemException;
 import io.metroon.gateway.http.SlicedBody;
 import io.metroon.namespace.Command;
+import io.metroon.namespace.Kinds;
 import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
@@ -162,10 +163,7 @@ public final class HeapSize {
         } else if (reply instanceof Reply.Chunked chunked) {
             return toBeRead(chunked.stat());
         } else if (reply instanceof Reply.Range range) {
-            return toBeRead(range.stat())
-                    + sum(
-                            range.extent().pieces(),
-                            piece -> PIECE_BYTES + (piece instanceof Piece.Bytes ? piece.length() : 0L));
+            return toBeRead(range.stat()) + of(range.extent());
         } else if (reply instanceof Reply.Found page) {
             return sum(page.entries(), entry -> of(entry) + of(entry.path())) + sum(page.denied(), HeapSize::of);
         } else if (reply instanceof Reply.Standings page) {
@@ -200,7 +198,26 @@ public final class HeapSize {
                                     + of(token.user())
                                     + of(token.label())
                                     + of(token.scope().path()));
+        } else if (reply instanceof Reply.Extent extent) {
+            return sum(extent.pieces(), piece -> PIECE_BYTES + (piece instanceof Piece.Bytes ? piece.length() : 0L));
+        } else if (reply instanceof Reply.Results results) {
+            return sum(results.items(), result -> of(result.reply()));
+        } else if (reply instanceof Reply.Changes page) {
+            return sum(
+                    page.revisions(),
+                    revision -> RECORD_BYTES
+                            + sum(
+                                    revision.changes(),
+                                    change -> of(change.stat()) + of(change.from()) + of(change.to())));
         }
+        Kinds.requireAmong(
+                reply,
+                Reply.Done.class,
+                Reply.Counted.class,
+                Reply.Conflict.class,
+                Reply.Delegated.class,
+                Reply.Staged.class,
+                Reply.SnapshotCost.class);
         return RECORD_BYTES;
     }
 
@@ -288,8 +305,22 @@ public final class HeapSize {
             return names(stat.path());
         } else if (operation instanceof Query.GetContent content) {
             return names(content.path());
+        } else if (operation instanceof Query.GetPage page) {
+            return names(page.path());
+        } else if (operation instanceof Command.Lease lease) {
+            Kinds.requireAmong(
+                    lease.change(),
+                    LeaseChange.Acquire.class,
+                    LeaseChange.Renew.class,
+                    LeaseChange.End.class,
+                    LeaseChange.Close.class,
+                    LeaseChange.Lock.class,
+                    LeaseChange.Stamp.class,
+                    LeaseChange.Recall.class);
+        } else {
+            Kinds.requireAmong(operation, Query.GetConflict.class, Query.GetLease.class);
         }
-        return operation instanceof Query.GetPage page ? names(page.path()) : RECORD_BYTES;
+        return RECORD_BYTES;
     }
 
     private static long names(FilePath path) {

@@ -17,48 +17,7 @@ public sealed interface Command {
 
     /** The first {@link FeatureLevel} at which every member knows this command. */
     default int featureLevel() {
-        if (this instanceof As as) {
-            return Math.max(Feature.USERS.level(), as.command().featureLevel());
-        }
-        if (this instanceof Guarded guarded) {
-            return guarded.command().featureLevel();
-        }
-        if (this instanceof Snapshot) {
-            return Feature.SNAPSHOTS.level();
-        }
-        if (this instanceof Trash) {
-            return Feature.TRASH.level();
-        }
-        if (this instanceof SetQuota) {
-            return Feature.QUOTAS.level();
-        }
-        if (this instanceof Account) {
-            return Feature.USERS.level();
-        }
-        return needsPosix(this) ? Feature.POSIX.level() : FeatureLevel.FIRST;
-    }
-
-    /** Whether a command or an operation of a batch uses anything of {@link Feature#POSIX}. */
-    private static boolean needsPosix(Object part) {
-        if (part instanceof Batch batch) {
-            return batch.items().stream().anyMatch(item -> needsPosix(item.operation()));
-        } else if (part instanceof Transaction transaction) {
-            return transaction.commands().stream().anyMatch(Command::needsPosix);
-        } else if (part instanceof Create create && (create.type().isSpecial() || create.device() != 0)) {
-            return true;
-        } else if (part instanceof Rename rename) {
-            return rename.from().anchor() != null || rename.to().anchor() != null;
-        } else if (part instanceof Copy copy) {
-            return copy.from().anchor() != null || copy.to().anchor() != null;
-        }
-        return part instanceof Link
-                || part instanceof Write
-                || part instanceof Lease
-                || part instanceof Query.GetRange
-                || part instanceof Query.GetConflict
-                || part instanceof Query.GetWriter
-                || part instanceof Query.GetLease
-                || (part instanceof Operation.OnPath one && one.path().anchor() != null);
+        return dispatch(new CommandLevel());
     }
 
     /** Calls the handler's method for this kind of command. */

@@ -2,26 +2,21 @@ package io.metroon.node.namespace;
 
 import io.metroon.consensus.Hash128;
 import io.metroon.consensus.epoch.EpochConfig;
-import io.metroon.namespace.AccountChange;
 import io.metroon.namespace.ChangeWatch;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.IdempotencyKey;
-import io.metroon.namespace.LeaseChange;
+import io.metroon.namespace.LowDiskRules;
 import io.metroon.namespace.NamespaceService;
-import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.ServiceException;
-import io.metroon.namespace.SnapshotChange;
-import io.metroon.namespace.TrashChange;
 import io.metroon.namespace.batch.SplitBatch;
 import io.metroon.namespace.codec.CommandCodec;
-import io.metroon.namespace.delegation.DelegationHandler;
 import io.metroon.namespace.delegation.Recalls;
 import io.metroon.namespace.dump.SnapshotWriter;
 import io.metroon.namespace.machine.Namespace;
@@ -148,11 +143,10 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
         }
         long began = System.nanoTime();
         Supplier<CompletableFuture<RevisionedReply>> proposal =
-                () -> serving.propose(encode(command, key), need(command), timeout)
-                        .thenApply(committed -> {
-                            onCommitted.accept(System.nanoTime() - began);
-                            return committed.reply();
-                        });
+                () -> propose(serving, command, key, timeout).thenApply(reply -> {
+                    onCommitted.accept(System.nanoTime() - began);
+                    return reply;
+                });
         return translated(failures.confirmed(proposal, timeout, ServiceException.Kind.OUTCOME_UNKNOWN));
     }
 
@@ -168,39 +162,44 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
         return CommandCodec.encode(command, key, clockMillis, level);
     }
 
-    /** Only commands that remove entries shrink the state; any other may add a row. Clients keep their leases while the disk is full. */
-    static SpaceEffect need(Command command) {
-        if (command instanceof Command.As as) {
-            return need(as.command());
-        }
-        boolean shrinks = (command instanceof Operation operation && isHarmless(operation))
-                || (command instanceof Command.Account account && revokes(account.change()))
-                || (command instanceof Command.Snapshot snapshot && snapshot.change() instanceof SnapshotChange.Delete)
-                || (command instanceof Command.Trash trash && !(trash.change() instanceof TrashChange.Undelete))
-                || command instanceof Command.Reclaim
-                || command instanceof Command.SetQuota
-                || (command instanceof Command.Transaction all && isStampedRemoval(all.commands()))
-                || (command instanceof Command.Batch batch
-                        && batch.items().stream().allMatch(item -> isHarmless(item.operation())));
-        return shrinks ? SpaceEffect.SHRINKS : SpaceEffect.GROWS;
+    /** Whether a command frees space may depend on the state. That is read only after a low disk has refused the command. */
+    private CompletableFuture<RevisionedReply> propose(
+            Replica<RevisionedReply> serving, Command command, @Nullable IdempotencyKey key, Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        boolean frees = LowDiskRules.ALWAYS.accepts(command);
+        return serving.propose(encode(command, key), frees ? SpaceEffect.SHRINKS : SpaceEffect.GROWS, timeout)
+                .exceptionallyCompose(failure -> {
+                    if (frees || !isNoSpace(failure) || !LowDiskRules.AT_BEST.accepts(command)) {
+                        return CompletableFuture.failedFuture(failure);
+                    }
+                    return serving.position(ReadLevel.DEFAULT, until(deadline))
+                            .thenApplyAsync(
+                                    current -> new LowDiskRules(path -> sizeOf(path, command)).accepts(command),
+                                    readers)
+                            .exceptionally(unread -> false)
+                            .thenCompose(accepted -> accepted
+                                    ? serving.propose(encode(command, key), SpaceEffect.SHRINKS, until(deadline))
+                                    : CompletableFuture.failedFuture(failure));
+                })
+                .thenApply(committed -> committed.reply());
     }
 
-    private static boolean isStampedRemoval(List<Command> commands) {
-        return !commands.isEmpty()
-                && DelegationHandler.stamp(commands.get(0)) != null
-                && commands.stream().allMatch(one -> one instanceof Operation operation && isHarmless(operation));
+    private static boolean isNoSpace(Throwable failure) {
+        return translate(failure) instanceof ServiceException refused
+                && refused.kind() == ServiceException.Kind.NO_SPACE;
     }
 
-    private static boolean revokes(AccountChange change) {
-        return change instanceof AccountChange.DeleteUser || change instanceof AccountChange.RevokeToken;
+    /** The size of an entry as the sender of a command sees it. */
+    private long sizeOf(FilePath path, Command command) {
+        Query stat = new Query.GetStat(path, true, false);
+        Reply reply = namespace
+                .query(command instanceof Command.As as ? new Query.As(as.caller(), stat) : stat)
+                .reply();
+        return reply instanceof Reply.Stated found ? found.stat().size() : LowDiskRules.ABSENT;
     }
 
-    private static boolean isHarmless(Operation operation) {
-        return operation instanceof Query
-                || operation instanceof Command.Delete
-                || (operation instanceof Command.Lease lease
-                        && !(lease.change() instanceof LeaseChange.Delegate)
-                        && !(lease.change() instanceof LeaseChange.Open open && open.create() != null));
+    private static Duration until(long deadlineNanos) {
+        return Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime()));
     }
 
     @Override
@@ -251,8 +250,7 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
             Supplier<CompletableFuture<RevisionedReply>> read,
             ReadLevel level,
             long deadline) {
-        Duration left = Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
-        return serving.position(level, left)
+        return serving.position(level, until(deadline))
                 .thenCompose(position -> evaluate(serving, read)
                         .thenCompose(answer -> position.stillHolds()
                                 ? CompletableFuture.completedFuture(answer)

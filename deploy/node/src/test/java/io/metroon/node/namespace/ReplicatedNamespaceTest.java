@@ -2,8 +2,6 @@ package io.metroon.node.namespace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.metroon.namespace.machine.Tester;
-import io.metroon.replica.health.SpaceEffect;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -30,14 +28,5 @@ class ReplicatedNamespaceTest {
     void withFewReports_theEarliestCounts() {
         assertThat(ReplicatedNamespace.ofMajority(List.of(NOW + YEAR, NOW), 5)).isEqualTo(NOW);
         assertThat(ReplicatedNamespace.ofMajority(List.of(NOW), 5)).isEqualTo(NOW);
-    }
-
-    @Test
-    void onAFullDisk_aMountCanSendRemovals_butGetsNoDelegation() {
-        assertThat(ReplicatedNamespace.need(Tester.stamped(1, 0, 0, Tester.delete("/d/f"))))
-                .isEqualTo(SpaceEffect.SHRINKS);
-        assertThat(ReplicatedNamespace.need(Tester.stamped(1, 0, 0, Tester.file("/d/f"))))
-                .isEqualTo(SpaceEffect.GROWS);
-        assertThat(ReplicatedNamespace.need(Tester.delegate("/d"))).isEqualTo(SpaceEffect.GROWS);
     }
 }

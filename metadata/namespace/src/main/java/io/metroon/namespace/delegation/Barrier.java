@@ -1,11 +1,11 @@
 package io.metroon.namespace.delegation;
 
 import io.metroon.namespace.Command;
+import io.metroon.namespace.Kinds;
 import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Quota;
-import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.lease.LeaseKey;
 import io.metroon.namespace.lease.LeaseRow;
 import io.metroon.namespace.lease.Leases;
@@ -55,28 +55,12 @@ public record Barrier(
     /** The barrier for the paths of a command. One that concerns all delegations is stopped at once. */
     static Barrier of(Command command, Tree tree, @Nullable DelegationRow stamped) {
         // Whether a replica looks at all depends on what it remembers, so these reads must not count.
-        Barrier barrier = new Barrier(tree.rows().uncounted(), tree.permissions(), reachOf(command), stamped);
+        Barrier barrier =
+                new Barrier(tree.rows().uncounted(), tree.permissions(), command.dispatch(new CommandReach()), stamped);
         if (command instanceof Command.SetQuota set && set.subject() instanceof Quota.Owner) {
             barrier.requireNoneAt(TreeView.ROOT);
         }
         return barrier;
-    }
-
-    private static Reach reachOf(Command command) {
-        if (command instanceof Command.Snapshot snapshot) {
-            return snapshot.change() instanceof SnapshotChange.Alter
-                            || snapshot.change() instanceof SnapshotChange.Delete
-                    ? Reach.NONE
-                    : Reach.WHOLE;
-        }
-        if (command instanceof Command.Delete
-                || command instanceof Command.Rename
-                || command instanceof Command.Lock
-                || command instanceof Command.SetQuota) {
-            return Reach.WHOLE;
-        }
-        // Other permissions above could refuse what the holder has answered.
-        return command instanceof Command.SetAttributes ? Reach.BELOW : Reach.NONE;
     }
 
     /** Stops a query whose answer a holder may have changed. Later pages and earlier revisions show the past, and pass. */
@@ -105,7 +89,33 @@ public record Barrier(
             boolean sums = query instanceof Query.GetDirectoryUsage
                     || query instanceof Query.GetSubdirectoryUsage
                     || query instanceof Query.GetSnapshotCost;
+            if (!sums) {
+                Kinds.requireAmong(
+                        query,
+                        Query.GetContent.class,
+                        Query.GetRange.class,
+                        Query.GetWriter.class,
+                        Query.CheckAccess.class,
+                        Query.GetLocks.class,
+                        Query.CheckQuota.class,
+                        Query.GetSnapshots.class);
+            }
             walk(tree, one.path(), true, sums ? Reach.BELOW : Reach.NONE);
+        } else {
+            Kinds.requireAmong(
+                    query,
+                    Query.Find.class,
+                    Query.GetDifferences.class,
+                    Query.At.class,
+                    Query.GetConflict.class,
+                    Query.GetLeases.class,
+                    Query.GetLease.class,
+                    Query.GetTrash.class,
+                    Query.GetUsage.class,
+                    Query.GetExtent.class,
+                    Query.GetChanges.class,
+                    Query.Account.class,
+                    Query.As.class);
         }
     }
 

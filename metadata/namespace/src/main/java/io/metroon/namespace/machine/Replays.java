@@ -1,5 +1,6 @@
 package io.metroon.namespace.machine;
 
+import io.metroon.namespace.Kinds;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
@@ -65,6 +66,27 @@ record Replays(Tree tree) {
                     && maySee(listed.path(), true, 0, Permissions.SEARCH);
             return listable ? reply : withheld(listed.path(), revision);
         }
+        // These show no entry, or are the reply to no command.
+        Kinds.requireAmong(
+                reply,
+                Refusal.class,
+                Reply.Done.class,
+                Reply.EncodedPage.class,
+                Reply.Locks.class,
+                Reply.Counted.class,
+                Reply.Standings.class,
+                Reply.Found.class,
+                Reply.Extent.class,
+                Reply.Leases.class,
+                Reply.Conflict.class,
+                Reply.Delegated.class,
+                Reply.Staged.class,
+                Reply.Accounts.class,
+                Reply.Snapshots.class,
+                Reply.SnapshotCost.class,
+                Reply.Trash.class,
+                Reply.Differences.class,
+                Reply.Changes.class);
         return reply;
     }
 

@@ -1,5 +1,6 @@
 package io.metroon.namespace.query;
 
+import io.metroon.namespace.Kinds;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
@@ -126,13 +127,29 @@ final class RevisionReads {
     }
 
     private static boolean needsMoreThanTheTree(Query query) {
-        return UsageQueries.answers(query)
+        if (UsageQueries.answers(query)
                 || query instanceof Query.GetTrash
                 || query instanceof Query.GetLeases
                 || query instanceof Query.GetLease
                 || query instanceof Query.GetSnapshots
                 || query instanceof Query.GetSnapshotCost
-                || query instanceof Query.GetDifferences;
+                || query instanceof Query.GetDifferences) {
+            return true;
+        }
+        Kinds.requireAmong(
+                query,
+                Query.GetStat.class,
+                Query.GetPage.class,
+                Query.GetEncodedPage.class,
+                Query.GetContent.class,
+                Query.GetRange.class,
+                Query.GetExtent.class,
+                Query.GetConflict.class,
+                Query.GetWriter.class,
+                Query.GetLocks.class,
+                Query.CheckAccess.class,
+                Query.Find.class);
+        return false;
     }
 
     private NamespaceState find(long revision, NamespaceState newest) {

@@ -1,0 +1,192 @@
+package io.metroon.namespace;
+
+import io.metroon.namespace.model.FilePath;
+
+/** The first {@link FeatureLevel} that knows a command. Replicas refuse by it, so the answers for released commands never change. */
+final class CommandLevel implements Command.Handler<Integer> {
+    @Override
+    public Integer handle(Command.Create command) {
+        return command.type().isSpecial() || command.device() != 0 ? Feature.POSIX.level() : of(command.path());
+    }
+
+    @Override
+    public Integer handle(Command.PutContent command) {
+        return of(command.path());
+    }
+
+    @Override
+    public Integer handle(Command.SetAttributes command) {
+        return of(command.path());
+    }
+
+    @Override
+    public Integer handle(Command.Delete command) {
+        return of(command.path());
+    }
+
+    @Override
+    public Integer handle(Command.Rename command) {
+        return Math.max(of(command.from()), of(command.to()));
+    }
+
+    @Override
+    public Integer handle(Command.Batch command) {
+        int level = FeatureLevel.FIRST;
+        for (Command.Keyed item : command.items()) {
+            level = Math.max(level, of(item.operation()));
+        }
+        return level;
+    }
+
+    @Override
+    public Integer handle(Command.Reclaim command) {
+        return FeatureLevel.FIRST;
+    }
+
+    @Override
+    public Integer handle(Command.Lock command) {
+        return FeatureLevel.FIRST;
+    }
+
+    @Override
+    public Integer handle(Command.RefreshLock command) {
+        return FeatureLevel.FIRST;
+    }
+
+    @Override
+    public Integer handle(Command.Unlock command) {
+        return FeatureLevel.FIRST;
+    }
+
+    @Override
+    public Integer handle(Command.Copy command) {
+        return Math.max(of(command.from()), of(command.to()));
+    }
+
+    @Override
+    public Integer handle(Command.Guarded command) {
+        return command.command().dispatch(this);
+    }
+
+    @Override
+    public Integer handle(Command.StageChunks command) {
+        return FeatureLevel.FIRST;
+    }
+
+    @Override
+    public Integer handle(Command.PutChunks command) {
+        return of(command.path());
+    }
+
+    @Override
+    public Integer handle(Command.Transaction command) {
+        int level = FeatureLevel.FIRST;
+        for (Command part : command.commands()) {
+            // Other parts are refused at every level, and that refusal is stored under the idempotency key.
+            if (part instanceof Operation
+                    || part instanceof Command.PutChunks
+                    || part instanceof Command.Batch
+                    || part instanceof Command.Transaction) {
+                level = Math.max(level, part.dispatch(this));
+            }
+        }
+        return level;
+    }
+
+    @Override
+    public Integer handle(Command.RaiseLevel command) {
+        return FeatureLevel.FIRST;
+    }
+
+    @Override
+    public Integer handle(Command.Account command) {
+        Kinds.requireAmong(
+                command.change(),
+                AccountChange.PutUser.class,
+                AccountChange.DeleteUser.class,
+                AccountChange.CreateToken.class,
+                AccountChange.RevokeToken.class);
+        return Feature.USERS.level();
+    }
+
+    @Override
+    public Integer handle(Command.Snapshot command) {
+        Kinds.requireAmong(
+                command.change(),
+                SnapshotChange.Create.class,
+                SnapshotChange.Alter.class,
+                SnapshotChange.Delete.class,
+                SnapshotChange.Rollback.class,
+                SnapshotChange.Restore.class,
+                SnapshotChange.Schedule.class);
+        return Feature.SNAPSHOTS.level();
+    }
+
+    @Override
+    public Integer handle(Command.Trash command) {
+        Kinds.requireAmong(
+                command.change(),
+                TrashChange.Undelete.class,
+                TrashChange.Empty.class,
+                TrashChange.SetLimits.class,
+                TrashChange.MakeRoom.class);
+        return Feature.TRASH.level();
+    }
+
+    @Override
+    public Integer handle(Command.As command) {
+        return Math.max(Feature.USERS.level(), command.command().dispatch(this));
+    }
+
+    @Override
+    public Integer handle(Command.Link command) {
+        return Feature.POSIX.level();
+    }
+
+    @Override
+    public Integer handle(Command.Write command) {
+        Kinds.requireAmong(
+                command.data(), Command.Data.Bytes.class, Command.Data.Chunks.class, Command.Data.Hole.class);
+        return Feature.POSIX.level();
+    }
+
+    @Override
+    public Integer handle(Command.Lease command) {
+        Kinds.requireAmong(
+                command.change(),
+                LeaseChange.Acquire.class,
+                LeaseChange.Renew.class,
+                LeaseChange.End.class,
+                LeaseChange.Open.class,
+                LeaseChange.Close.class,
+                LeaseChange.Recover.class,
+                LeaseChange.Lock.class,
+                LeaseChange.Delegate.class,
+                LeaseChange.Stamp.class,
+                LeaseChange.Recall.class);
+        return Feature.POSIX.level();
+    }
+
+    @Override
+    public Integer handle(Command.SetQuota command) {
+        return Feature.QUOTAS.level();
+    }
+
+    private int of(Operation operation) {
+        if (operation instanceof Command command) {
+            return command.dispatch(this);
+        }
+        if (operation instanceof Query.GetStat
+                || operation instanceof Query.GetPage
+                || operation instanceof Query.GetContent) {
+            return of(((Operation.OnPath) operation).path());
+        }
+        Kinds.requireAmong(
+                operation, Query.GetRange.class, Query.GetConflict.class, Query.GetWriter.class, Query.GetLease.class);
+        return Feature.POSIX.level();
+    }
+
+    private static int of(FilePath path) {
+        return path.anchor() == null ? FeatureLevel.FIRST : Feature.POSIX.level();
+    }
+}

@@ -1,0 +1,79 @@
+package io.metroon.namespace.machine;
+
+import static io.metroon.namespace.machine.Tester.delegate;
+import static io.metroon.namespace.machine.Tester.directory;
+import static io.metroon.namespace.machine.Tester.take;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.metroon.namespace.Command;
+import io.metroon.namespace.FeatureLevel;
+import io.metroon.namespace.Kinds;
+import io.metroon.namespace.LowDiskRules;
+import io.metroon.namespace.Operation;
+import io.metroon.namespace.Query;
+import io.metroon.namespace.Refusal;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.RevisionedReply;
+import io.metroon.namespace.Samples;
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.Limits;
+import io.metroon.namespace.store.NamespaceStore;
+import io.metroon.namespace.store.Rows;
+import io.metroon.namespace.tree.Overlay;
+import io.metroon.namespace.tree.Principal;
+import io.metroon.namespace.tree.Tree;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Passes every kind of command, query and reply through the rules that end in {@link Kinds}, which throws for a kind without a rule. */
+class EveryKindTest {
+    private final Tester tester = new Tester();
+
+    @Test
+    void aKindWithoutARule_throws() {
+        assertThatThrownBy(() -> Kinds.requireAmong(new Reply.Done(), Refusal.class))
+                .hasMessageContaining("Done");
+    }
+
+    @Test
+    void everyCommand_hasALevel_aRuleForLowDisks_andAReach() {
+        tester.must(directory("/d"), delegate("/d"));
+        assertThat(Samples.of(Command.class)).allSatisfy(command -> {
+            assertThat(command.featureLevel()).matches(FeatureLevel::isKnown);
+            assertThatCode(() -> LowDiskRules.ALWAYS.accepts(command)).doesNotThrowAnyException();
+            assertThatCode(() -> tester.run(command)).doesNotThrowAnyException();
+        });
+        assertThat(Samples.of(Operation.class))
+                .allMatch(operation -> FeatureLevel.isKnown(
+                        new Command.Batch(List.of(new Command.Keyed(operation, null))).featureLevel()));
+    }
+
+    @Test
+    void everyQuery_hasAReach_andARuleForSnapshotsOfTheRoot() {
+        long snapshot = tester.namespace.revision();
+        tester.must(take("/", "s"), directory("/d"), delegate("/d"));
+        for (Query query : Samples.of(Query.class)) {
+            assertThatCode(() -> tester.askFresh(query)).doesNotThrowAnyException();
+            if (!Set.of(Query.As.class, Query.At.class, Query.Account.class, Query.GetChanges.class)
+                    .contains(query.getClass())) {
+                assertThatCode(() -> tester.ask(new Query.At(snapshot, query))).doesNotThrowAnyException();
+            }
+        }
+    }
+
+    @Test
+    void everyReply_hasARuleForReplays() {
+        Tree tree = new Tree(new Rows(NamespaceStore.inMemory()), Limits.DEFAULT, () -> Overlay.NONE);
+        tree.format();
+        tree.serve(new Principal(new Caller(Caller.ROOT, List.of()), null));
+        for (Reply reply : Samples.of(Reply.class)) {
+            assertThat(new Replays(tree)
+                            .checked(new RevisionedReply(1, reply, true))
+                            .reply())
+                    .isEqualTo(reply);
+        }
+    }
+}
