@@ -117,7 +117,9 @@ public final class ContentReader {
                 file.stat(),
                 revision,
                 (offset, length) -> query(
-                                new Query.GetExtent(file.number(), offset, length, revision), here, EXTENT_TIMEOUT)
+                                new Query.GetExtent(file.number(), offset, length, revision, file.pin()),
+                                here,
+                                EXTENT_TIMEOUT)
                         .map(answer -> (Reply.Extent) answer.reply()));
     }
 

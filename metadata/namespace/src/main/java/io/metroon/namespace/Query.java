@@ -197,8 +197,18 @@ public sealed interface Query {
      * @param number of the content, from {@link Reply.Chunked}
      * @param length at least 1, and not beyond the end of the file
      * @param revision of that reply
+     * @param pin of that reply. Without one, a change in place may end the read with ESTALE
      */
-    record GetExtent(long number, long offset, long length, long revision) implements Query {}
+    record GetExtent(
+            long number,
+            long offset,
+            long length,
+            long revision,
+            @Nullable ContentPin pin) implements Query {
+        public GetExtent(long number, long offset, long length, long revision) {
+            this(number, offset, length, revision, null);
+        }
+    }
 
     /**
      * The snapshots of a directory, by name. Their entries are below {@code .snapshot} in the directory, for all other queries.

@@ -110,8 +110,13 @@ public sealed interface Reply
      *
      * @param stat its attributes
      * @param number of its content, for {@link Query.GetExtent}
+     * @param pin for the same queries; absent if the content can't change in place, and in the reply to a command
      */
-    record Chunked(Stat stat, long number) implements Reply {}
+    record Chunked(Stat stat, long number, @Nullable ContentPin pin) implements Reply {
+        public Chunked(Stat stat, long number) {
+            this(stat, number, null);
+        }
+    }
 
     /**
      * The beginning of the part of a content that was asked for: all of it, or about 1,024 pieces, or about 1 MiB of {@link Piece.Bytes}.

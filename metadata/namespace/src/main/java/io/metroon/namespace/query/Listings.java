@@ -64,7 +64,9 @@ final class Listings {
         List<Reply.Entry> entries = page.read(start.tree());
         long revision = start.state.revision();
         return new RevisionedReply(
-                revision, new Reply.Listed(query.path(), revision, entries, cursor(start, page.end())), false);
+                revision,
+                new Reply.Listed(query.path(), revision, entries, cursor(start, principal, page.end())),
+                false);
     }
 
     /** The same for a page as bytes. */
@@ -75,7 +77,7 @@ final class Listings {
         long revision = start.state.revision();
         return new RevisionedReply(
                 revision,
-                new Reply.EncodedPage(wanted.path(), revision, page.entries(), cursor(start, page.end())),
+                new Reply.EncodedPage(wanted.path(), revision, page.entries(), cursor(start, principal, page.end())),
                 false);
     }
 
@@ -113,12 +115,9 @@ final class Listings {
     }
 
     /** The cursor for the next page, whose state is pinned; absent if there is none. */
-    private @Nullable String cursor(Start start, byte @Nullable [] end) {
-        if (end == null) {
-            return null;
-        }
-        pinned.pin(start.state);
-        return new Cursor(start.state.revision(), start.directory(), end).encode();
+    private @Nullable String cursor(Start start, Principal principal, byte @Nullable [] end) {
+        pinned.pinPage(start.state, principal, start.directory(), start.after == null, end == null);
+        return end == null ? null : new Cursor(start.state.revision(), start.directory(), end).encode();
     }
 
     /** Answers a page of differences. Without a cursor the given state is the current one. */
@@ -143,9 +142,7 @@ final class Listings {
                 cursor == null ? TreeView.ROOT : cursor.directory(),
                 cursor == null ? null : cursor.after(),
                 (last, name) -> new Cursor(state.revision(), last, name).encode());
-        if (page.cursor() != null) {
-            pinned.pin(state);
-        }
+        pinned.pinPage(state, principal, directory, cursor == null, page.cursor() == null);
         return new RevisionedReply(state.revision(), page, false);
     }
 
@@ -167,9 +164,7 @@ final class Listings {
                 top,
                 cursor == null ? null : cursor.after(),
                 position -> new Cursor(state.revision(), top.number(), position).encode());
-        if (page.cursor() != null) {
-            pinned.pin(state);
-        }
+        pinned.pinPage(state, principal, top.number(), cursor == null, page.cursor() == null);
         return new RevisionedReply(state.revision(), page, false);
     }
 

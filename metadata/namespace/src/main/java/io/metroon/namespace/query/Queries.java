@@ -54,7 +54,7 @@ public final class Queries {
             return revisions.answer(earlier, principal, at);
         }
         if (query instanceof Query.GetExtent extent) {
-            return new RevisionedReply(at.revision(), revisions.answer(extent, at.view()), false);
+            return new RevisionedReply(at.revision(), revisions.answer(extent, at), false);
         }
         if (query instanceof Query.Find find) {
             return listings.answer(find, principal, at);
@@ -87,7 +87,7 @@ public final class Queries {
         }
         Reply reply = new QueryHandler(newest, at.revision(), at.head().logClockMillis()).answer(query);
         if (reply instanceof Reply.Chunked file && ExtentReader.changed(at.view(), file.number()) != 0) {
-            pinned.pin(at);
+            reply = new Reply.Chunked(file.stat(), file.number(), pinned.carry(at));
         }
         return new RevisionedReply(at.revision(), reply, false);
     }

@@ -83,7 +83,11 @@ final class RevisionReads {
     /** Answers a caller whom the newest state has let in. */
     RevisionedReply answer(Query.At at, Principal principal, NamespaceState newest) {
         NamespaceState state = find(at.revision(), newest);
-        pinned.pin(state);
+        pinned.pin(
+                state,
+                principal,
+                at.revision() == Query.At.NOW ? PinnedRevisions.AT_NOW : PinnedRevisions.AT_REVISION,
+                0);
         if (state.view() instanceof TreeOnly && needsMoreThanTheTree(at.query())) {
             throw new RefusedException(
                     ErrorCode.ESTALE, "of revision " + at.revision() + " only the entries are kept, in a snapshot");
@@ -110,12 +114,13 @@ final class RevisionReads {
     }
 
     /** Reads content from the newest state, or from the pinned one if it was changed in place since. */
-    Reply.Extent answer(Query.GetExtent wanted, View newest) {
+    Reply.Extent answer(Query.GetExtent wanted, NamespaceState state) {
+        View newest = state.view();
         long changed = ExtentReader.changed(newest, wanted.number());
-        NamespaceState then = changed == 0 || changed > wanted.revision() ? pinned.at(wanted.revision()) : null;
+        NamespaceState then =
+                changed == 0 || changed > wanted.revision() ? pinned.of(wanted.pin(), wanted.revision()) : null;
         long to = wanted.offset() + wanted.length();
         if (then != null && ExtentReader.changed(then.view(), wanted.number()) != 0) {
-            pinned.pin(then);
             Reply.Extent extent = ExtentReader.read(then.view(), wanted.number(), wanted.offset(), to);
             ExtentReader.requireKept(newest, extent);
             return extent;
@@ -123,6 +128,7 @@ final class RevisionReads {
         if (changed > wanted.revision()) {
             throw ExtentReader.gone();
         }
+        pinned.advance(wanted.pin(), state);
         return ExtentReader.read(newest, wanted.number(), wanted.offset(), to);
     }
 

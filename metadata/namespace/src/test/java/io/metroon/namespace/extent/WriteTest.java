@@ -8,7 +8,6 @@ import static io.metroon.namespace.machine.Tester.take;
 import static io.metroon.namespace.machine.Tester.truncate;
 import static io.metroon.namespace.machine.Tester.write;
 import static org.assertj.core.api.Assertions.assertThat;
-
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
@@ -25,7 +24,6 @@ import io.metroon.namespace.model.UploadId;
 import io.metroon.namespace.store.Table;
 import io.metroon.namespace.tree.Checks;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -181,10 +179,17 @@ class WriteTest {
     }
 
     @Test
-    void aRunningRead_keepsItsBytes_untilTheirChunksAreFreed() {
+    void aRunningRead_keepsItsBytes_whateverOthersRead_untilTheirChunksAreFreed() {
         tester.must(file("/f"), write(FILE, 0, chunks(1, 1, 1_000)));
         RevisionedReply opened = tester.namespace.query(new Query.GetContent(FILE));
-        Query rest = new Query.GetExtent(((Reply.Chunked) opened.reply()).number(), 0, 1_000, opened.revision());
+        Reply.Chunked file = (Reply.Chunked) opened.reply();
+        Query rest = new Query.GetExtent(file.number(), 0, 1_000, opened.revision(), file.pin());
+        tester.must(file("/other"));
+        for (int i = 0; i < 1_100; i++) {
+            tester.must(write("/other", 1 << 20, "x"));
+            tester.ask(new Query.At(Query.At.NOW, new Query.GetContent(path("/other"))));
+        }
+        assertThat(tester.ask(rest)).isInstanceOf(Reply.Extent.class);
         byte[] before = tester.range("/f");
         tester.must(write(FILE, 0, bytes(1_000)));
         tester.pass(Command.Reclaim.RETENTION_MILLIS - 1);
@@ -197,11 +202,12 @@ class WriteTest {
     }
 
     @Test
-    void aReadWhoseStateIsNoLongerPinned_isRefusedAndNotMixed() {
+    void aReadWhoseStateIsNoLongerPinned_isRefusedAndNotMixed() throws IOException {
         tester.must(file("/f"), write(FILE, 0, chunks(1, 1, 1_000)));
         RevisionedReply opened = tester.namespace.query(new Query.GetContent(FILE));
-        Query rest = new Query.GetExtent(((Reply.Chunked) opened.reply()).number(), 0, 1_000, opened.revision());
-        tester.nanos.addAndGet(Duration.ofHours(1).toNanos());
+        Reply.Chunked file = (Reply.Chunked) opened.reply();
+        Query rest = new Query.GetExtent(file.number(), 0, 1_000, opened.revision(), file.pin());
+        tester.load(tester.snapshot());
 
         assertThat(tester.ask(rest)).isInstanceOf(Reply.Extent.class);
         tester.must(write("/f", 0, "x"));

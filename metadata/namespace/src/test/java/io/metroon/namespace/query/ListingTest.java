@@ -154,7 +154,7 @@ class ListingTest {
         makeFiles(300);
         String oldest = listed(page(100, null)).cursor();
         String second = null;
-        for (int i = 0; i < PinnedRevisions.STATES_MAX; i++) {
+        for (int i = 0; i < PinnedRevisions.PINS_MAX; i++) {
             tester.must(file("/x" + i));
             String cursor = listed(page(100, null)).cursor();
             second = second == null ? cursor : second;
