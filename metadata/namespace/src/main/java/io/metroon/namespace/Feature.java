@@ -42,7 +42,15 @@ public enum Feature {
     /** A file counts once for its owner and group. The locks above each of its names protect it. */
     LINKED_FILES(12),
     /** A token for a directory can't change the quota of that directory, or end a lock above it. */
-    TOKEN_LIMITS(12);
+    TOKEN_LIMITS(12),
+    /** A change of a file with several names reads no paths, and preserves the file's rows once. Sums count towards the budget. */
+    BOUNDED_LINKS(12),
+    /** Every duty of housekeeping ends with the budget of its entry, and none spends that before its first change. */
+    BOUNDED_HOUSEKEEPING(12),
+    /** The preimages of names are indexed by snapshot. */
+    PREIMAGE_INDEX(12),
+    /** A write into content of many chunks turns only the extents that it touches into pieces. */
+    SPANS(12);
 
     private final int level;
 

@@ -23,6 +23,14 @@ public interface ExtentKey {
         }
     }
 
+    /** A node that is still a {@link Span}. */
+    record Pending(long number) implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.SPAN.keyOf(number);
+        }
+    }
+
     /** How many extents and pieces name a chunk, and its length. */
     record References(Chunk chunk) implements RowKey {
         @Override
@@ -47,7 +55,7 @@ public interface ExtentKey {
         }
     }
 
-    /** How many inodes, preimages and nodes have a content or a node, without the first. */
+    /** How many inodes, preimages, nodes and spans have a content or a node, without the first. */
     record Sharers(long content) implements RowKey {
         @Override
         public Encoded encode() {

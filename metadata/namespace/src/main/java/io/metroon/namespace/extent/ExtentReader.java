@@ -64,8 +64,25 @@ public final class ExtentReader {
         for (PieceNode.Child child : node.children()) {
             if (child.end() > from && child.start() < to) {
 
-                addBelow(PieceNode.read(view, child.number()));
+                addBelow(child.number());
             }
+        }
+    }
+
+    private void addBelow(long number) {
+        PieceNode node = PieceNode.find(view, number);
+        if (node != null) {
+            addBelow(node);
+            return;
+        }
+        Span span = Span.find(view, number);
+        if (span == null) {
+            throw PieceNode.missing(number);
+        }
+        for (long at = Math.max(from, span.from()); at < Math.min(to, span.to()); ) {
+            Row extent = span.extentAt(view, at);
+            addChunks(extent);
+            at = extent.lastKeyNumber();
         }
     }
 
@@ -75,6 +92,10 @@ public final class ExtentReader {
             throw gone();
         }
         to = Math.min(to, extent.lastKeyNumber());
+        addChunks(extent);
+    }
+
+    private void addChunks(Row extent) {
         Extents.slices(Extents.start(extent.value()), Extents.chunks(extent.value()))
                 .forEach(this::add);
     }

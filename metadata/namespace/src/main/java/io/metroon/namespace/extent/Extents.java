@@ -104,26 +104,36 @@ public final class Extents {
         return pieces;
     }
 
-    /** The number of a new content with these bytes, for {@link #write}. */
-    public long editable(byte[] bytes) {
+    /** A new content with these bytes, for {@link #write}. */
+    public Whole editable(byte[] bytes) {
         List<Piece> pieces = bytes.length == 0 ? List.of() : List.of(new Piece.Bytes(0, bytes));
-        return new PieceTree(rows, this, 0, bytes.length).replace(0, pieces).number();
+        return new Whole(
+                new PieceTree(rows, this, 0, bytes.length).replace(0, pieces).number(), bytes.length, 0);
     }
 
     /**
      * Replaces the bytes from one offset up to another by pieces and holes. The result takes the place of the caller's share in the
-     * content. One in extents becomes a {@link PieceTree} first, at about 3 microseconds a chunk.
+     * content. One in extents becomes a {@link PieceTree} first.
      *
      * @param size of the result
      */
-    public Whole write(long number, long from, long to, List<Piece> pieces, long size) {
-        long root = rows.contains(new ExtentKey.Node(number))
-                ? number
-                : new PieceTree(rows, this, 0, size)
-                        .replace(0, dissolve(number, 0, size))
-                        .number();
+    public Whole write(Whole content, long from, long to, List<Piece> pieces, long size) {
+        long root = rows.contains(new ExtentKey.Node(content.number())) ? content.number() : asTree(content, size);
         PieceNode.Child written = new PieceTree(rows, this, from, to).replace(root, pieces);
         return new Whole(written.number(), size, size - written.dataBytes());
+    }
+
+    /** The root of a tree with at least the first bytes of a content in extents. */
+    private long asTree(Whole content, long length) {
+        PieceTree tree = new PieceTree(rows, this, 0, length);
+        Span all = new Span(content.number(), 0, content.size());
+        boolean large = rows.has(Feature.SPANS) && all.extentAt(rows, 0).lastKeyNumber() < content.size();
+        return (large ? tree.expand(0, all) : tree.replace(0, dissolve(content.number(), 0, length))).number();
+    }
+
+    /** The span with the number of a node; null if there is none. */
+    @Nullable Span span(long number) {
+        return rows.has(Feature.SPANS) ? Span.find(rows, number) : null;
     }
 
     /** A content with the same bytes. Copies only references. */
@@ -245,7 +255,23 @@ public final class Extents {
             left -= free(deleted);
             deleted = firstDeleted(rows, clockMillis - retentionMillis);
         }
+        // The chunks that writes have dropped are freed only after the last span of their content.
+        while (left > 0 && rows.has(Feature.SPANS) && !rows.isSpent() && expandSpan()) {
+            left -= CHUNKS_MAX;
+        }
         return Math.max(0, left);
+    }
+
+    private boolean expandSpan() {
+        Row first = firstSpan(rows);
+        if (first != null) {
+            new PieceTree(rows, this, 0, 0).expand(first.keyNumber(0), Span.decode(first.value()));
+        }
+        return first != null;
+    }
+
+    private static @Nullable Row firstSpan(View view) {
+        return view.scan(Table.SPAN.keyOf(), 0).peek();
     }
 
     private boolean expireUpload() {
@@ -270,6 +296,11 @@ public final class Extents {
             rows.remove(Table.DOOMED, deleted.key());
             return 1 + node.chunks().size() + node.children().size();
         }
+        Span span = span(number);
+        if (span != null) {
+            rows.remove(new ExtentKey.Pending(number));
+            release(span.content());
+        }
         Row extent = extentAt(rows, number, 0);
         if (extent == null) {
             rows.remove(Table.DOOMED, deleted.key());
@@ -293,7 +324,9 @@ public final class Extents {
 
     /** Whether {@link #reclaim} has something to free at a time of the log clock. */
     public static boolean hasReclaimable(View view, long clockMillis, long retentionMillis) {
-        return firstExpired(view, clockMillis) != null || firstDeleted(view, clockMillis - retentionMillis) != null;
+        return firstSpan(view) != null
+                || firstExpired(view, clockMillis) != null
+                || firstDeleted(view, clockMillis - retentionMillis) != null;
     }
 
     private static @Nullable Row firstExpired(View view, long clockMillis) {

@@ -32,9 +32,13 @@ public record PieceNode(List<Piece> pieces, List<Child> children) {
     static PieceNode read(View view, long number) {
         PieceNode node = find(view, number);
         if (node == null) {
-            throw new IllegalStateException("node " + number + " of a content is missing");
+            throw missing(number);
         }
         return node;
+    }
+
+    static IllegalStateException missing(long number) {
+        return new IllegalStateException("node " + number + " of a content is missing");
     }
 
     public static PieceNode decode(byte[] value) {

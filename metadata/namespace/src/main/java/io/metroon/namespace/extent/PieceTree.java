@@ -2,6 +2,7 @@ package io.metroon.namespace.extent;
 
 import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.extent.PieceNode.Child;
+import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.model.Piece;
 import io.metroon.namespace.store.Rows;
 import java.util.ArrayList;
@@ -61,8 +62,33 @@ final class PieceTree {
         return level.isEmpty() ? new Child(store(0, PieceNode.EMPTY), 0, 0, 0) : level.get(0);
     }
 
+    /** Stores a span as a node with a number, or with a new one for 0, and gives up its share in the extents. */
+    Child expand(long number, Span span) {
+        List<Span> parts = span.parts(rows);
+        List<Child> children = new ArrayList<>();
+        if (parts.size() == 1) {
+            List<Chunk> chunks = Extents.chunks(span.extentAt(rows, span.from()).value());
+            chunks.forEach(extents::take);
+            children.addAll(leaves(0, Extents.slices(span.from(), chunks)));
+        } else {
+            for (Span part : parts) {
+                long child = extents.newNumber();
+                rows.put(new ExtentKey.Pending(child), part.encode(rows.revision()));
+                extents.share(span.content());
+                children.add(part.as(child));
+            }
+        }
+        rows.remove(new ExtentKey.Pending(number));
+        extents.release(span.content());
+        return span.as(store(number, new PieceNode(List.of(), children)));
+    }
+
     /** Returns the nodes that take the place of one. */
     private List<Child> replaceBelow(long number, List<Piece> pieces) {
+        Span span = extents.span(number);
+        if (span != null) {
+            expand(number, span);
+        }
         PieceNode node = PieceNode.read(rows, number);
         long own = number;
         if (extents.isShared(number)) {

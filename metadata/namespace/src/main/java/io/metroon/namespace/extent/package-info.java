@@ -6,7 +6,7 @@
  * A content that loses its last inode stays for the retention time, so that readers can finish.
  *
  * <p>Invariants between commands: the extents of a content are contiguous from offset 0; a content belongs to one upload, is marked as
- * deleted, or belongs to inodes and preimages; the count of a chunk is the number of extents and pieces that name it.
+ * deleted, or belongs to inodes, preimages and {@link Span}s; the count of a chunk is the number of extents and pieces that name it.
  * So a chunk without a row is unused.
  */
 @NullMarked

@@ -279,9 +279,13 @@ public final class IdempotencyTable {
 
     /** Removes at most {@code keysMax} expired keys. */
     public void expire(int keysMax) {
-        for (int i = 0; i < keysMax && firstExpiryMillis <= clock.getAsLong(); i++) {
+        for (int i = 0; i < keysMax && !rows.endsDuty() && firstExpiryMillis <= clock.getAsLong(); i++) {
             if (hasExpired(rows, clock.getAsLong())) {
-                removeFirst();
+                // A stored reply may have megabytes. Which ones are removed depends on no cache.
+                rows.counted(rows.has(Feature.BOUNDED_HOUSEKEEPING), () -> {
+                    removeFirst();
+                    return true;
+                });
             } else {
                 firstExpiryMillis = firstExpiry(rows);
             }

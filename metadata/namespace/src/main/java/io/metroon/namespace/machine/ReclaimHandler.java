@@ -43,6 +43,9 @@ record ReclaimHandler(
     /** Counting a name takes about this part of the time of freeing one. */
     private static final int COUNTED_PER_ENTRY = 10;
 
+    /** Names that are read before the first is freed. With the longest symlinks they take a fifth of the budget. */
+    private static final int LISTED_MAX = 1_000;
+
     Reply handle(Command.Reclaim reclaim) {
         requireReclaimBound(reclaim.entriesMax());
         requireRetention(reclaim.retentionMillis());
@@ -71,7 +74,8 @@ record ReclaimHandler(
         Restores pending = Restores.of(tree.rows());
         OptionalLong detached = firstDetached(pending);
         while (left > 0 && detached.isPresent() && !tree.rows().isSpent()) {
-            left -= free(detached.getAsLong(), left);
+            left -= free(
+                    detached.getAsLong(), tree.has(Feature.BOUNDED_HOUSEKEEPING) ? Math.min(left, LISTED_MAX) : left);
             detached = firstDetached(pending);
         }
         left = preimages.reclaim(left);

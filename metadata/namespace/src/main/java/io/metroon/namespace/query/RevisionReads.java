@@ -66,7 +66,7 @@ final class RevisionReads {
 
         /** Content that a snapshot shares doesn't change. */
         private static boolean isContent(Table table) {
-            return table == Table.EXTENT || table == Table.PIECE;
+            return table == Table.EXTENT || table == Table.PIECE || table == Table.SPAN;
         }
     }
 

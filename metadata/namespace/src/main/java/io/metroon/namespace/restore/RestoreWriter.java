@@ -185,9 +185,12 @@ final class RestoreWriter {
         Lookahead<Row> wanted = !tree.has(Feature.BOUNDED_RESTORES)
                 ? then.children(source, from)
                 : new SnapshotView(rows, pending.revision()).allNames(source, from);
-        while (current.hasNext() || wanted.hasNext()) {
+        // Finding one name among its versions in thousands of snapshots can spend the budget.
+        for (boolean first = tree.has(Feature.BOUNDED_HOUSEKEEPING);
+                current.hasNext() || wanted.hasNext();
+                first = false) {
             byte[] name = firstName(current, wanted);
-            if (!mayGoOn()) {
+            if (!first && !mayGoOn()) {
                 enqueue(rows, pending, directory, source, name);
                 return;
             }

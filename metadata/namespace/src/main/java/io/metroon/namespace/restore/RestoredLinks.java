@@ -1,6 +1,7 @@
 package io.metroon.namespace.restore;
 
 import io.metroon.namespace.Command;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.snapshot.SnapshotTree;
 import io.metroon.namespace.tree.Checks;
@@ -96,25 +97,30 @@ final class RestoredLinks {
     void finish(long top) {
         for (Missing file : missing.values()) {
             LookupResult first = survivor(file, top);
-            for (LookupResult name : file.names) {
-                if (first == null) {
-                    restorer.copyAlone(file.source, name, 0);
-                    first = name;
-                } else {
-                    tree.link(first, current(first), name);
-                }
+            List<LookupResult> names = file.names;
+            if (first == null) {
+                first = names.get(0);
+                names = names.subList(1, names.size());
+                restorer.copyAlone(file.source, first, 0);
+            }
+            int atOnce = tree.has(Feature.BOUNDED_LINKS) ? names.size() : 1;
+            for (int at = 0; at < names.size(); at += atOnce) {
+                tree.link(first, current(first), names.subList(at, at + atOnce));
             }
         }
     }
 
     private @Nullable LookupResult survivor(Missing file, long top) {
-        return new FileNames(tree.rows())
-                .of(FilePath.ROOT, file.source.number()).stream()
-                        .filter(name -> tree.isAttached(name.directory(), top))
-                        .findFirst()
-                        .filter(name -> current(name).version() == file.source.version())
-                        .filter(name -> current(name).nlink() + file.names.size() <= Command.Link.NAMES_MAX)
-                        .orElse(null);
+        FileNames names = new FileNames(tree.rows());
+        return names.of(FilePath.ROOT, file.source.number()).stream()
+                .filter(
+                        tree.has(Feature.BOUNDED_LINKS)
+                                ? names.below(top)
+                                : name -> tree.isAttached(name.directory(), top))
+                .findFirst()
+                .filter(name -> current(name).version() == file.source.version())
+                .filter(name -> current(name).nlink() + file.names.size() <= Command.Link.NAMES_MAX)
+                .orElse(null);
     }
 
     private Inode current(LookupResult name) {

@@ -1,5 +1,6 @@
 package io.metroon.namespace.restore;
 
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.run.Row;
 import io.metroon.namespace.snapshot.CopyOnWrite;
@@ -223,8 +224,10 @@ final class Rollback {
             tree.move(new LookupResult(path, inode.parent(), name, inode.dentry()), inode, to);
             tree.touch(inode.parent(), 0);
         } else {
-            // No snapshot needs this preimage, but replicas of the second release write it.
-            snapshots.preserveEntry(inode.parent(), Checks.requireName(to));
+            // No snapshot needs this preimage, but replicas of earlier releases write it.
+            if (!tree.has(Feature.BOUNDED_LINKS)) {
+                snapshots.preserveEntry(inode.parent(), Checks.requireName(to));
+            }
             tree.link(to, inode);
         }
     }

@@ -41,7 +41,7 @@ public final class CopyOnWrite implements TreeObserver {
     /** Only without {@link Feature#SHARES}. */
     private static final long SNAPSHOTS_MAX = Pool.SNAPSHOTS.size();
 
-    /** Directories whose holders are remembered, and the most holders that one of these has. */
+    /** Directories whose holders are remembered, and how many holders each of these may always have. */
     private static final int KNOWN_MAX = 4_096;
 
     private static final int KNOWN_HOLDERS_MAX = 32;
@@ -60,6 +60,9 @@ public final class CopyOnWrite implements TreeObserver {
     private final Map<Long, Holders> known = new HashMap<>();
 
     private long knownRevision;
+
+    /** The sizes of the distinct values of {@link #known}, together. */
+    private int knownHolders;
 
     public CopyOnWrite(Tree tree) {
         this.tree = tree;
@@ -242,12 +245,22 @@ public final class CopyOnWrite implements TreeObserver {
             at = topFirst.element().parent();
             found = top ? Holders.NONE : known.get(at);
         }
-        while (!topFirst.isEmpty() && found.revisions().size() <= KNOWN_HOLDERS_MAX) {
+        knownHolders = known.isEmpty() ? 0 : knownHolders;
+        while (!topFirst.isEmpty() && mayRemember(found)) {
             Inode inode = topFirst.pop();
             found = withOwn(found, List.of(inode));
+            // Any other directory shares the holders of its parent.
+            if (snapshots.containsKey(inode.number()) || !inode.holders().isEmpty()) {
+                knownHolders += found.revisions().size();
+            }
             known.put(inode.number(), found);
         }
         return withOwn(found, topFirst);
+    }
+
+    private boolean mayRemember(Holders holders) {
+        return holders.revisions().size() <= KNOWN_HOLDERS_MAX
+                || (tree.has(Feature.BOUNDED_LINKS) && knownHolders <= KNOWN_MAX * KNOWN_HOLDERS_MAX);
     }
 
     private Holders withOwn(Holders above, Collection<Inode> directories) {
@@ -342,20 +355,22 @@ public final class CopyOnWrite implements TreeObserver {
         }
         Holders holders = holders(directory);
         long snapshot = holders.newest();
-        RowKey preimage = new SnapshotKey.Preimage(key, snapshot);
+        SnapshotKey.Preimage preimage = new SnapshotKey.Preimage(key, snapshot);
         if (holders.isEmpty() || RowFormat.revision(value) > snapshot || rows.contains(preimage)) {
             return;
         }
         rows.put(preimage, value);
-        remember(directory, holders);
+        remember(preimage, directory, holders);
         Inode inode = inodeOf.apply(value);
         if (inode != null) {
             PreimageSum.add(rows, snapshot, inode, 1);
-            rowsOf(inode)
-                    .forEach(row ->
-                            rows.put(new SnapshotKey.Preimage(row, snapshot), Objects.requireNonNull(rows.get(row))));
-            if (inode.isLinked()) {
-                rows.add(new SnapshotKey.Names(inode.number(), snapshot), 1);
+            if (inode.isLinked() && tree.has(Feature.BOUNDED_LINKS)) {
+                new LinkedPreimages(rows).add(inode, value);
+            } else {
+                copyRows(rows, inode, snapshot);
+                if (inode.isLinked()) {
+                    rows.add(new SnapshotKey.Names(inode.number(), snapshot), 1);
+                }
             }
             if (inode.isChunked()) {
                 tree.extents().share(inode.contentNumber());
@@ -363,11 +378,15 @@ public final class CopyOnWrite implements TreeObserver {
         }
     }
 
-    /** Notes that a directory has preimages. */
-    void remember(long directory, Holders holders) {
+    /** Lists a new preimage under its directory and snapshot. */
+    void remember(SnapshotKey.Preimage preimage, long directory, Holders holders) {
         RowKey key = new SnapshotKey.Directory(holders.newest(), directory);
         byte[] before = rows.get(key);
-        PreimageDirectory stored = before == null ? PreimageDirectory.NEW : PreimageDirectory.decode(before);
+        PreimageDirectory empty = tree.has(Feature.PREIMAGE_INDEX) ? PreimageDirectory.INDEXED : PreimageDirectory.NEW;
+        PreimageDirectory stored = before == null ? empty : PreimageDirectory.decode(before);
+        if (stored.isIndexed() && preimage.table() == Table.DENTRY) {
+            rows.mark(new SnapshotKey.Indexed(preimage.snapshot(), preimage.key()));
+        }
         Holders all = stored.holders().and(holders);
         if (!all.equals(stored.holders())) {
             rows.put(key, new PreimageDirectory(all, stored.freed()).encode(rows.revision()));
@@ -381,5 +400,11 @@ public final class CopyOnWrite implements TreeObserver {
             keys.add(new TreeKey.Attributes(inode.number()));
         }
         return keys;
+    }
+
+    static void copyRows(Rows rows, Inode inode, long revision) {
+        rowsOf(inode)
+                .forEach(row ->
+                        rows.put(new SnapshotKey.Preimage(row, revision), Objects.requireNonNull(rows.get(row))));
     }
 }

@@ -1,5 +1,6 @@
 package io.metroon.namespace.snapshot;
 
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.extent.Extents;
 import io.metroon.namespace.run.Row;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Frees the preimages of deleted snapshots, or hands them to older snapshots that show them too. Apply thread only. */
 public record PreimageReclaimer(Rows rows, CopyOnWrite snapshots, Extents extents) {
+    /** Without an index, passing so many preimages of other snapshots counts as freeing one. */
+    private static final int PASSED_PER_FREED = 32;
+
     /** Looks at about {@code rowsMax} rows. Returns how much of {@code rowsMax} is left. */
     public int reclaim(int rowsMax) {
         int left = rowsMax;
@@ -45,7 +49,11 @@ public record PreimageReclaimer(Rows rows, CopyOnWrite snapshots, Extents extent
         long directory = row.lastKeyNumber();
         PreimageDirectory stored = PreimageDirectory.decode(row.value());
         Holders heirs = stored.holders().map(snapshots::floor);
+        if (stored.isIndexed()) {
+            return freeIndexed(directory, snapshot, heirs, rowsMax);
+        }
         int visited = 0;
+        int passed = 0;
         byte[] last = stored.freed();
         if (last.length == 0) {
             last = Preimage.from(Table.DENTRY, ByteWriter.key(directory)).bytes();
@@ -55,10 +63,12 @@ public record PreimageReclaimer(Rows rows, CopyOnWrite snapshots, Extents extent
         Iterator<Row> entries = rows.scan(Table.PREIMAGE, Arrays.copyOf(last, last.length + 1), 1 + Long.BYTES);
         while (visited < rowsMax && !rows.isSpent() && entries.hasNext()) {
             Row entry = entries.next();
-            visited++;
             last = entry.key();
             if (entry.lastKeyNumber() == snapshot) {
+                visited++;
                 free(Preimage.of(entry), directory, heirs);
+            } else if (!rows.has(Feature.PREIMAGE_INDEX) || ++passed % PASSED_PER_FREED == 0) {
+                visited++;
             }
         }
         RowKey key = new SnapshotKey.Directory(snapshot, directory);
@@ -70,6 +80,22 @@ public record PreimageReclaimer(Rows rows, CopyOnWrite snapshots, Extents extent
         return visited;
     }
 
+    private int freeIndexed(long directory, long snapshot, Holders heirs, int rowsMax) {
+        Iterator<Preimage> names = Snapshots.indexedPreimages(rows, directory, snapshot);
+        int freed = 0;
+        while (names.hasNext()) {
+            Preimage name = names.next();
+            free(name, directory, heirs);
+            rows.remove(new SnapshotKey.Indexed(snapshot, name.key()));
+            if (++freed == rowsMax || rows.isSpent()) {
+                return freed;
+            }
+        }
+        free(new Preimage(new TreeKey.Attributes(directory), snapshot), directory, heirs);
+        rows.remove(new SnapshotKey.Directory(snapshot, directory));
+        return freed + 1;
+    }
+
     /** Frees a preimage with those of its inode, or hands them on. */
     private void free(Preimage key, long directory, Holders heirs) {
         byte[] value = rows.get(key);
@@ -79,8 +105,12 @@ public record PreimageReclaimer(Rows rows, CopyOnWrite snapshots, Extents extent
         long heir = isInherited(rows, key, value, heirs) ? heirs.newest() : 0;
         Inode inode = inode(rows, key, value);
         if (inode != null) {
-            boolean last = !inode.isLinked() || moveName(inode.number(), key.snapshot(), heir);
-            CopyOnWrite.rowsOf(inode).forEach(row -> move(new Preimage(row, key.snapshot()), heir, last));
+            if (!hasVersion(inode, key.snapshot())) {
+                boolean last = !inode.isLinked() || moveName(inode.number(), key.snapshot(), heir);
+                CopyOnWrite.rowsOf(inode).forEach(row -> move(new Preimage(row, key.snapshot()), heir, last));
+            } else if (heir == 0) {
+                new LinkedPreimages(rows).remove(inode, value);
+            }
             PreimageSum.add(rows, key.snapshot(), inode, -1);
             if (heir != 0) {
                 PreimageSum.add(rows, heir, inode, 1);
@@ -90,8 +120,15 @@ public record PreimageReclaimer(Rows rows, CopyOnWrite snapshots, Extents extent
         }
         move(key, heir, true);
         if (heir != 0) {
-            snapshots.remember(directory, heirs);
+            snapshots.remember(key.in(heir), directory, heirs);
         }
+    }
+
+    /** Whether the other rows of a preserved inode are in {@link LinkedPreimages}, and not under its snapshot. */
+    private boolean hasVersion(Inode inode, long snapshot) {
+        return inode.isLinked()
+                && rows.has(Feature.BOUNDED_LINKS)
+                && !rows.contains(new SnapshotKey.Names(inode.number(), snapshot));
     }
 
     /** Whether the newest of the heirs needs a preimage once its snapshot is deleted. */

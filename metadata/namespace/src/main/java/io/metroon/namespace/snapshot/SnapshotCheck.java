@@ -12,7 +12,9 @@ import io.metroon.namespace.tree.Inode;
 import io.metroon.namespace.tree.TreeCheck;
 import io.metroon.namespace.tree.TreeView;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 
 /** Checks that snapshots belong to directories, preimages to snapshots, and that the index matches them. */
@@ -20,7 +22,12 @@ public final class SnapshotCheck implements SnapshotReader.RowCheck {
     private final TreeCheck tree;
     private final Set<Long> snapshots = new HashSet<>();
     private final Set<Long> directories = new HashSet<>();
-    private final Set<Long> preimageDirectories = new HashSet<>();
+
+    /** Whether each is indexed, by the hash of its key. */
+    private final Map<Long, Boolean> preimageDirectories = new HashMap<>();
+
+    private long unindexed;
+
     private long lastDirectory;
     private long unmatched;
 
@@ -36,10 +43,12 @@ public final class SnapshotCheck implements SnapshotReader.RowCheck {
                 TreeCheck.require(
                         has(row.keyNumber(0)),
                         "rows are kept for revision " + row.keyNumber(0) + ", without a snapshot");
-                PreimageDirectory.decode(row.value());
-                preimageDirectories.add(tree.hash(table, row));
+                preimageDirectories.put(
+                        tree.hash(table, row),
+                        PreimageDirectory.decode(row.value()).isIndexed());
             }
             case PREIMAGE -> addPreimage(SnapshotKey.Preimage.of(row), row.value());
+            case PREIMAGE_INDEX -> unindexed -= tree.hash(table, row);
             case PREIMAGE_SUM -> PreimageSum.decode(row.value());
             case NEW_NAME -> tree.requireDirectory(row.keyNumber(0));
             case SNAPSHOT_BELOW -> unmatched -= tree.hash(table, row);
@@ -71,11 +80,14 @@ public final class SnapshotCheck implements SnapshotReader.RowCheck {
         if (key.table() == Table.DENTRY) {
             Name.of(Dentry.name(key.key()));
             Dentry.decode(value);
+            if (preimageDirectories.getOrDefault(tree.hash(new SnapshotKey.Directory(key.snapshot(), number)), false)) {
+                unindexed += tree.hash(new SnapshotKey.Indexed(key.snapshot(), key.key()));
+            }
         }
         if (key.table() == Table.DENTRY
                 || (key.table() == Table.INODE && Inode.decode(number, value).isDirectory())) {
             TreeCheck.require(
-                    preimageDirectories.contains(tree.hash(new SnapshotKey.Directory(key.snapshot(), number))),
+                    preimageDirectories.containsKey(tree.hash(new SnapshotKey.Directory(key.snapshot(), number))),
                     "a row of directory " + number + " is kept for no snapshot");
         }
     }
@@ -85,6 +97,7 @@ public final class SnapshotCheck implements SnapshotReader.RowCheck {
         TreeCheck.require(
                 snapshots.isEmpty() || Feature.SNAPSHOTS.isIn(counters.level()),
                 "there are snapshots at feature level " + counters.level());
+        TreeCheck.require(unindexed == 0, "the index of preimages doesn't match them");
         BitSet indexed = new BitSet();
         for (long directory : directories) {
             for (long at = directory;

@@ -41,9 +41,7 @@ public final class SnapshotCost {
         Iterator<Row> directories = view.scan(new SnapshotKey.Directory(snapshot, 0), Long.BYTES);
         while (directories.hasNext() && ++visited <= ROWS_MAX) {
             Row row = directories.next();
-            addDirectory(
-                    row.lastKeyNumber(),
-                    PreimageDirectory.decode(row.value()).holders().map(this::heir));
+            addDirectory(row.lastKeyNumber(), PreimageDirectory.decode(row.value()));
         }
         return new Reply.SnapshotCost(entries, bytes, visited <= ROWS_MAX);
     }
@@ -60,11 +58,20 @@ public final class SnapshotCost {
         return Objects.requireNonNullElse(revisions.floor(revision), 0L);
     }
 
-    private void addDirectory(long directory, Holders heirs) {
+    private void addDirectory(long directory, PreimageDirectory stored) {
+        Holders heirs = stored.holders().map(this::heir);
         SnapshotKey.Preimage own = new SnapshotKey.Preimage(new TreeKey.Attributes(directory), snapshot);
         byte[] attributes = view.get(own);
         if (attributes != null) {
             add(own, attributes, heirs);
+        }
+        if (stored.isIndexed()) {
+            Iterator<SnapshotKey.Preimage> names = Snapshots.indexedPreimages(view, directory, snapshot);
+            while (names.hasNext() && ++visited <= ROWS_MAX) {
+                SnapshotKey.Preimage name = names.next();
+                add(name, Objects.requireNonNull(view.get(name)), heirs);
+            }
+            return;
         }
         Iterator<Row> preimages = Snapshots.entryPreimages(view, directory, new byte[0]);
         while (preimages.hasNext() && ++visited <= ROWS_MAX) {

@@ -91,11 +91,27 @@ public interface SnapshotKey {
         }
     }
 
-    /** How many preimages of names share the other rows of a file that had several names. */
+    /** How many preimages of names share the other rows of a file that had several names, before {@link Version}. */
     record Names(long inode, long snapshot) implements RowKey {
         @Override
         public Encoded encode() {
             return Table.PREIMAGE_NAMES.keyOf(inode, snapshot);
+        }
+    }
+
+    /** A file with several names as one revision wrote it → how many names have preimages, and where: {@link LinkedPreimages}. */
+    record Version(long inode, long revision) implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.PREIMAGE_VERSION.keyOf(inode, revision);
+        }
+    }
+
+    /** Marks the preimage of a name, given as the key of its entry, if its {@link PreimageDirectory} is indexed. */
+    record Indexed(long snapshot, byte[] entry) implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.PREIMAGE_INDEX.keyOf(snapshot, entry);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.metroon.namespace.snapshot;
 
 import io.metroon.namespace.bytes.ByteReader;
+import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.model.DirectorySnapshot;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.Name;
@@ -14,6 +15,8 @@ import io.metroon.namespace.tree.Checks;
 import io.metroon.namespace.tree.Dentry;
 import io.metroon.namespace.tree.PathWalk;
 import io.metroon.namespace.tree.TreeKey;
+import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +77,14 @@ public record Snapshots(View view) {
     public static Lookahead<Row> entryPreimages(View view, long directory, byte[] from) {
         return view.scan(
                 SnapshotKey.Preimage.from(Table.DENTRY, new TreeKey.Entry(directory, from).bytes()), 1 + Long.BYTES);
+    }
+
+    /** Those of one snapshot, if its {@link PreimageDirectory} is indexed. */
+    static Iterator<SnapshotKey.Preimage> indexedPreimages(View view, long directory, long snapshot) {
+        return view.scan(new SnapshotKey.Indexed(snapshot, ByteWriter.key(directory)), 2 * Long.BYTES).stream()
+                .map(row -> new SnapshotKey.Preimage(
+                        Table.DENTRY, Arrays.copyOfRange(row.key(), Long.BYTES, row.key().length), snapshot))
+                .iterator();
     }
 
     /** The revision of the first deleted snapshot whose preimages can be freed. */

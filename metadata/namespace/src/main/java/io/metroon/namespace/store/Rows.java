@@ -91,6 +91,11 @@ public final class Rows implements View {
         return read > Budget.STEP.rows() || written > Budget.STEP.bytes();
     }
 
+    /** The same for the duties of housekeeping that had only a bound of items before {@link Feature#BOUNDED_HOUSEKEEPING}. */
+    public boolean endsDuty() {
+        return isSpent() && has(Feature.BOUNDED_HOUSEKEEPING);
+    }
+
     /** What the current entry has used so far. */
     public Budget spent() {
         return new Budget(read, written);
@@ -101,9 +106,19 @@ public final class Rows implements View {
         return store;
     }
 
+    /** Counts work in memory as so many rows read and bytes written. It must be the same on every replica. */
+    public void charge(int rows, int bytes) {
+        countRead(rows);
+        countWritten(bytes);
+    }
+
     private void countRead(byte @Nullable [] value) {
+        countRead(value == null ? 1 : 1 + value.length / Budget.BYTES_PER_ROW);
+    }
+
+    private void countRead(int rows) {
         if (counting) {
-            read += value == null ? 1 : 1 + value.length / Budget.BYTES_PER_ROW;
+            read += rows;
             if (read > readMax) {
                 throw new OverBudgetException();
             }

@@ -60,7 +60,12 @@ public enum Table {
     /** {@code SnapshotKey}. */
     PREIMAGE_NAMES(61, 31),
     /** {@code UsageKey}. */
-    USAGE(62, 32);
+    USAGE(62, 32),
+    /** {@code SnapshotKey}, as the next. */
+    PREIMAGE_INDEX(63, 33),
+    PREIMAGE_VERSION(64, 34),
+    /** {@code ExtentKey}. */
+    SPAN(65, 35);
 
     /** Every snapshot has the tables up to this code. Later tables are left out while they are empty. */
     private static final int FIRST_VERSION_CODES = 8;

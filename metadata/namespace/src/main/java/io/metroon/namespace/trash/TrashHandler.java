@@ -174,7 +174,7 @@ public final class TrashHandler implements TrashChange.Handler<Reply> {
 
     /** Deletes some of the items that are due. */
     public void expire() {
-        for (int purged = 0; purged < PURGED_MAX; purged++) {
+        for (int purged = 0; purged < PURGED_MAX && !rows.endsDuty(); purged++) {
             Optional<TrashItem> due = trash.firstDue(tree.clockMillis());
             if (due.isEmpty()) {
                 return;
@@ -186,7 +186,7 @@ public final class TrashHandler implements TrashChange.Handler<Reply> {
     /** Counts about {@code entriesMax} entries. Returns how much of {@code entriesMax} is left. */
     public int count(int entriesMax) {
         int left = entriesMax;
-        while (left > 0) {
+        while (left > 0 && !rows.endsDuty()) {
             Row next = trash.firstUncounted();
             if (next == null) {
                 return left;

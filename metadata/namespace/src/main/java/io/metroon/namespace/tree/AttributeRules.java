@@ -79,8 +79,8 @@ public record AttributeRules(Tree tree) {
             return;
         }
         Extents extents = tree.extents();
-        long number = before.isChunked() ? before.contentNumber() : extents.editable(tree.content(before));
-        setChunked(draft, extents.write(number, from, to, pieces, size));
+        Extents.Whole content = before.isChunked() ? before.chunks() : extents.editable(tree.content(before));
+        setChunked(draft, extents.write(content, from, to, pieces, size));
         // The new content has taken the place of the old one.
         draft.releasedContent = 0;
     }

@@ -1,14 +1,18 @@
 package io.metroon.namespace.tree;
 
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.View;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * removes are among them. As thread-safe as its view.
  */
 public record FileNames(View view) {
+    private static final int KNOWN_MAX = 65_536;
+
     /** The names of a file, without their entries and real paths. */
     public List<LookupResult> of(FilePath path, long inode) {
         return rows(inode).map(row -> place(path, row)).toList();
@@ -24,9 +30,14 @@ public record FileNames(View view) {
 
     /** One of them, with its entry and its real path as far as there is one. One in a deleted directory only if there is no other. */
     LookupResult first(FilePath path, long inode) {
+        Predicate<LookupResult> attached =
+                new TreeView(view).has(Feature.BOUNDED_LINKS) ? below(TreeView.ROOT) : name -> true;
         LookupResult found = null;
         for (Iterator<Row> names = rows(inode).iterator(); names.hasNext() && (found == null || !found.hasPath()); ) {
-            found = resolve(place(path, names.next()));
+            LookupResult name = place(path, names.next());
+            if (found == null || attached.test(name) || !names.hasNext()) {
+                found = resolve(name);
+            }
         }
         return found != null ? found : LookupResult.nameless(path, new TreeView(view).directory(inode));
     }
@@ -40,6 +51,24 @@ public record FileNames(View view) {
         LookupResult name = place(FilePath.ROOT, row);
         TreeView tree = new TreeView(view);
         return tree.inode(Objects.requireNonNull(tree.lookup(name.directory(), Checks.requireName(name))));
+    }
+
+    /** Tests whether names are attached below a directory. A search for the first that is reads the directories of the others once. */
+    public Predicate<LookupResult> below(long top) {
+        TreeView tree = new TreeView(view);
+        Set<Long> outside = new HashSet<>();
+        return name -> {
+            if (outside.size() > KNOWN_MAX) {
+                outside.clear();
+            }
+            for (long at = name.directory(); at != top; at = tree.parent(at)) {
+                if (at == TreeView.ROOT || !outside.add(at) || tree.isDetached(at)) {
+                    return false;
+                }
+            }
+            outside.clear();
+            return true;
+        };
     }
 
     private Stream<Row> rows(long inode) {

@@ -236,10 +236,18 @@ public final class Tree extends TreeView {
 
     /** Gives a file a free name besides those that it has. */
     public Inode link(LookupResult from, Inode file, LookupResult to) {
-        Inode linked = update(from, file, draft -> draft.nlink++);
+        return link(from, file, List.of(to));
+    }
+
+    /** The same for several names, which rewrites the existing ones only once. */
+    public Inode link(LookupResult from, Inode file, List<LookupResult> names) {
+        Inode linked = update(from, file, draft -> draft.nlink += names.size());
         rows.mark(nameOf(from, file));
-        rows.mark(nameOf(to, file));
-        return link(to, null, linked.draft());
+        for (LookupResult to : names) {
+            rows.mark(nameOf(to, file));
+            linked = link(to, null, linked.draft());
+        }
+        return linked;
     }
 
     private Inode link(LookupResult to, @Nullable Inode before, Inode.Draft after) {
@@ -282,16 +290,20 @@ public final class Tree extends TreeView {
         return new TreeKey.NameOf(file.number(), place.directory(), Checks.requireName(place));
     }
 
-    /** The names of a file apart from one. */
+    /** The names of a file apart from one, without entries and real paths: those could have a million directories. */
     private List<LookupResult> otherNames(LookupResult place, Inode inode) {
         if (!inode.isLinked()) {
             return List.of();
         }
         FileNames names = new FileNames(rows);
-        return names.of(place.path(), inode.number()).stream()
+        List<LookupResult> others = names.of(place.path(), inode.number()).stream()
                 .filter(other -> other.directory() != place.directory() || !Arrays.equals(other.name(), place.name()))
-                .map(names::resolve)
                 .toList();
+        if (!has(Feature.BOUNDED_LINKS)) {
+            // These reads count towards the budget, so they decide replies.
+            others.forEach(names::resolve);
+        }
+        return others;
     }
 
     /**

@@ -19,7 +19,7 @@ public interface TreeObserver {
     /** Precedes an {@link #update}, before even the draft is edited, which may change content in place. */
     default void willUpdate(LookupResult place, Inode before) {}
 
-    /** An inode gets other attributes or content. A file is told under each of its names. */
+    /** An inode gets other attributes or content. A file is told under each of its names, the others without entry and real path. */
     default void update(LookupResult place, Inode before, Inode.Draft after) {}
 
     /** Told once for each change of a file that has or gets several names, also if it loses one. */

@@ -41,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  * does that for the files from before {@link Feature#LINKED_FILES}. Apply thread only.
  */
 public final class SumKeeper implements TreeObserver {
+    /** The heap of a {@link Line} and of its row. Both last until the entry ends, so they count as written. */
+    private static final int LINE_BYTES = 512;
+
     private final Rows rows;
     private final Tree tree;
 
@@ -113,7 +116,12 @@ public final class SumKeeper implements TreeObserver {
     }
 
     private Line line(RowKey key) {
-        return lines.computeIfAbsent(key, absent -> new Line(key, Sum.of(rows, key)));
+        return lines.computeIfAbsent(key, absent -> {
+            if (tree.has(Feature.BOUNDED_LINKS)) {
+                rows.charge(0, LINE_BYTES);
+            }
+            return new Line(key, Sum.of(rows, key));
+        });
     }
 
     private Line directory(long number) {
@@ -139,12 +147,15 @@ public final class SumKeeper implements TreeObserver {
         }
     }
 
-    private void addBelow(long directory, Usage more) {
-        for (long at = directory; at != 0; ) {
+    /** Returns how many sums it has changed. */
+    private int addBelow(long directory, Usage more) {
+        int depth = 0;
+        for (long at = directory; at != 0; depth++) {
             Line line = directory(at);
             add(line, more);
             at = line.now.parent();
         }
+        return depth;
     }
 
     private void addOwned(Inode inode, boolean adds) {
@@ -225,7 +236,12 @@ public final class SumKeeper implements TreeObserver {
         if (before.isDirectory() ? directory(before.number()).now.parent() != 0 : isCounted(place)) {
             addOwned(before, false);
             addOwned(after.done(), true);
-            addBelow(before.isDirectory() ? 0 : place.directory(), Usage.NONE.plusBytes(after.size - before.size()));
+            int depth = addBelow(
+                    before.isDirectory() ? 0 : place.directory(), Usage.NONE.plusBytes(after.size - before.size()));
+            if (before.isLinked() && tree.has(Feature.BOUNDED_LINKS)) {
+                // No path lookup has paid for the depth of the other names.
+                rows.charge(depth, 0);
+            }
         }
     }
 

@@ -2,12 +2,15 @@ package io.metroon.namespace.watch;
 
 import io.metroon.namespace.model.Change.Kind;
 import io.metroon.namespace.model.Name;
+import io.metroon.namespace.store.OverBudgetException;
 import io.metroon.namespace.tree.Acl;
 import io.metroon.namespace.tree.Checks;
+import io.metroon.namespace.tree.Dentry;
 import io.metroon.namespace.tree.Inode;
 import io.metroon.namespace.tree.LookupResult;
 import io.metroon.namespace.tree.Permissions;
 import io.metroon.namespace.tree.Tree;
+import io.metroon.namespace.tree.TreeKey;
 import io.metroon.namespace.tree.TreeObserver;
 import io.metroon.namespace.tree.TreeView;
 import io.metroon.namespace.watch.ChangeEvent.Spot;
@@ -15,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +43,9 @@ final class ChangeRecorder implements TreeObserver {
 
     private final List<ChangeEvent> changes = new ArrayList<>();
     private long directoryBytes;
+
+    /** Absent until this log entry needs it. */
+    private @Nullable RealPaths paths;
     /** The last list that was read. Directories that inherit their lists have equal ones. */
     private @Nullable Acl lastAcl;
 
@@ -60,10 +67,14 @@ final class ChangeRecorder implements TreeObserver {
             heapBytes = 0;
             messageBytes = 0;
             dropped = false;
+            paths = null;
             if (step == Step.RESET || directoryBytes > DIRECTORY_BYTES_MAX) {
                 directories.clear();
                 directoryBytes = 0;
             }
+        }
+        if (step == Step.ROLLBACK && paths != null) {
+            paths.forget();
         }
         if (step == Step.ROLLBACK && changes.size() > savedChanges) {
             changes.subList(savedChanges, changes.size()).clear();
@@ -88,6 +99,9 @@ final class ChangeRecorder implements TreeObserver {
 
     @Override
     public void link(LookupResult to, @Nullable Inode before, Inode.Draft after) {
+        if (before != null && paths != null) {
+            paths.forget();
+        }
         note(before == null ? Kind.CREATED : Kind.MOVED, null, to, after::done);
     }
 
@@ -105,7 +119,33 @@ final class ChangeRecorder implements TreeObserver {
 
     @Override
     public void update(LookupResult place, Inode before, Inode.Draft after) {
-        note(Kind.UPDATED, place, place, after::done);
+        if (cause.get().isVisible()) {
+            withPath(place).ifPresent(real -> note(Kind.UPDATED, real, real, after::done));
+        }
+    }
+
+    private Optional<LookupResult> withPath(LookupResult place) {
+        if (place.hasPath()) {
+            return Optional.of(place);
+        }
+        if (dropped || place.name() == null) {
+            return Optional.empty();
+        }
+        paths = paths == null ? new RealPaths(tree.view()) : paths;
+        try {
+            return paths.of(place.directory(), place.name());
+        } catch (OverBudgetException e) {
+            dropped = true;
+            changes.clear();
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public void entryWritten(TreeKey.Entry key, byte @Nullable [] before, boolean exists) {
+        if (paths != null && before != null && Dentry.decode(before).isDirectory()) {
+            paths.forget();
+        }
     }
 
     /** One entry leaves and comes back, so that whoever repeats the changes can do it one by one. */
@@ -127,7 +167,7 @@ final class ChangeRecorder implements TreeObserver {
     }
 
     private void note(Kind kind, @Nullable LookupResult from, @Nullable LookupResult to, Supplier<Inode> inode) {
-        if (cause.get().isVisible() && (kind != Kind.UPDATED || to == null || to.hasPath())) {
+        if (cause.get().isVisible()) {
             ChangeEvent change =
                     new ChangeEvent(kind, from == null ? null : spot(from), to == null ? null : spot(to), inode.get());
             add(change);

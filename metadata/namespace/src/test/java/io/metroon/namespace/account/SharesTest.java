@@ -391,7 +391,7 @@ class SharesTest {
     /** The line of the page that says how users share a table. A new table doesn't compile until it has one. */
     private static String lineOf(Table table) {
         return switch (table) {
-            case DENTRY, INODE, CONTENT, XATTR, LAYOUT, DETACHED, EXTENT, CHUNK, DOOMED, SHARED, PIECE ->
+            case DENTRY, INODE, CONTENT, XATTR, LAYOUT, DETACHED, EXTENT, CHUNK, DOOMED, SHARED, PIECE, SPAN ->
                 "entries and content";
             case KEY, EXPIRY -> "idempotency keys and lanes of sessions";
             case UPLOAD -> "unfinished uploads";
@@ -399,8 +399,15 @@ class SharesTest {
             case LOCK -> Pool.LOCKS.noun;
             case USER, ACCOUNT_INDEX -> "users";
             case TOKEN -> Pool.TOKENS.noun;
-            case SNAPSHOT, PREIMAGE_DIRECTORY, PREIMAGE, PREIMAGE_SUM, NEW_NAME, SNAPSHOT_BELOW, PREIMAGE_NAMES ->
-                Pool.SNAPSHOTS.noun;
+            case SNAPSHOT,
+                    PREIMAGE_DIRECTORY,
+                    PREIMAGE,
+                    PREIMAGE_SUM,
+                    NEW_NAME,
+                    SNAPSHOT_BELOW,
+                    PREIMAGE_NAMES,
+                    PREIMAGE_INDEX,
+                    PREIMAGE_VERSION -> Pool.SNAPSHOTS.noun;
             case TRASH -> "trash";
             case RESTORE, RESTORE_MARK -> Pool.RESTORES.noun;
             case COUNTER -> Pool.RESTORED_NUMBERS.noun;

@@ -8,16 +8,20 @@ import static io.metroon.namespace.machine.Tester.take;
 import static io.metroon.namespace.machine.Tester.truncate;
 import static io.metroon.namespace.machine.Tester.write;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.metroon.namespace.Command;
+import io.metroon.namespace.Condition;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.machine.Tester;
+import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.Piece;
 import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.model.UploadId;
@@ -29,8 +33,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -58,7 +64,7 @@ class WriteTest {
     private void requireNothingLeft() {
         tester.pass(Command.Reclaim.RETENTION_MILLIS);
         tester.pass(Command.Reclaim.RETENTION_MILLIS);
-        assertThat(Stream.of(Table.PIECE, Table.EXTENT, Table.CHUNK, Table.SHARED, Table.DOOMED)
+        assertThat(Stream.of(Table.PIECE, Table.SPAN, Table.EXTENT, Table.CHUNK, Table.SHARED, Table.DOOMED)
                         .filter(table -> tester.bytesIn(table) > 0))
                 .isEmpty();
     }
@@ -247,5 +253,70 @@ class WriteTest {
                         .map(command -> tester.refused(command).code().name()))
                 .containsExactly(
                         "ENOENT", "EISDIR", "ENODATA", "EINVAL", "EINVAL", "EFBIG", "EFBIG", "EFBIG", "EACCES");
+    }
+
+    /** Uploads the file in extents, with so many chunks of 10 bytes in each. */
+    private void upload(int... extents) {
+        UploadId upload = null;
+        long seed = 0;
+        for (int count : extents) {
+            List<Chunk> chunks = ((Command.Data.Chunks) chunks(seed, count, 10)).chunks();
+            upload = ((Reply.Staged) tester.run(new Command.StageChunks(upload, chunks))).upload();
+            seed += count;
+        }
+        tester.must(new Command.PutChunks(FILE, upload, List.of(), Attributes.NONE, Condition.NONE));
+    }
+
+    @Test
+    @Tag("full")
+    void theFirstAppendToAMillionChunks_touchesOneExtent() {
+        upload(IntStream.generate(() -> Extents.CHUNKS_MAX).limit(4_000).toArray());
+
+        assertThat(tester.must(write("/f", Command.Write.APPEND, "x")).size()).isEqualTo(10_240_001);
+        assertThat(tester.spent().rows()).isLessThan(5_000);
+        assertThat(tester.spent().bytes()).isLessThan(64 << 10);
+    }
+
+    @Test
+    void truncatingAnUploadedFile_freesTheChunksBehindItsEnd() {
+        upload(IntStream.generate(() -> 5).limit(100).toArray());
+        tester.must(truncate(FILE, 1_230));
+        tester.reclaim();
+        tester.pass(Command.Reclaim.RETENTION_MILLIS);
+
+        assertThat(tester.held()).hasSize(123);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4})
+    void writesIntoAnUploadedFile_meetSnapshotsCopiesAndHousekeeping(long seed) throws IOException {
+        Random random = new Random(seed);
+        upload(random.ints(300, 0, 100)
+                .map(draw -> draw == 0 ? 256 : 1 + draw % 3)
+                .toArray());
+        byte[] expected = tester.range(FILE);
+        Map<String, byte[]> frozen = new TreeMap<>();
+        for (int step = 0; step < 30; step++) {
+            if (step == 5 || random.nextInt(5) == 0) {
+                tester.must(step == 5 ? take("/", "s") : new Command.Copy(FILE, false, path("/c" + step), false));
+                frozen.put(step == 5 ? "/.snapshot/s/f" : "/c" + step, expected.clone());
+            }
+            int from = random.nextInt(expected.length);
+            int length = Math.min(1 + random.nextInt(1 << random.nextInt(12)), expected.length - from);
+            boolean hole = random.nextBoolean();
+            tester.must(write(FILE, from, hole ? new Command.Data.Hole(length) : bytes(length)));
+            Arrays.fill(expected, from, from + length, (byte) (hole ? 0 : 'x'));
+            expected = Arrays.copyOf(expected, expected.length + 50 - random.nextInt(200));
+            tester.stampMillis += random.nextInt(2) * Command.Reclaim.RETENTION_MILLIS;
+            tester.must(truncate(FILE, expected.length), new Command.Reclaim(1 + random.nextInt(500)));
+            assertThat(tester.range(FILE)).isEqualTo(expected);
+        }
+        tester.load(tester.snapshot());
+        frozen.forEach((name, bytes) -> assertThat(tester.range(name)).isEqualTo(bytes));
+
+        tester.must(new Command.Snapshot(new SnapshotChange.Delete(FilePath.ROOT, Name.of("s"))));
+        tester.names("/").forEach(name -> tester.must(delete("/" + name)));
+        tester.pass(Command.Reclaim.RETENTION_MILLIS);
+        requireNothingLeft();
     }
 }

@@ -6,6 +6,7 @@ import static io.metroon.namespace.machine.Tester.content;
 import static io.metroon.namespace.machine.Tester.delete;
 import static io.metroon.namespace.machine.Tester.deleteAll;
 import static io.metroon.namespace.machine.Tester.directory;
+import static io.metroon.namespace.machine.Tester.emptyTrash;
 import static io.metroon.namespace.machine.Tester.file;
 import static io.metroon.namespace.machine.Tester.path;
 import static io.metroon.namespace.machine.Tester.take;
@@ -16,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.metroon.namespace.AccountChange;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
+import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
@@ -26,10 +28,13 @@ import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Lease;
+import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.TrashLimits;
 import io.metroon.namespace.restore.RollbackTest;
 import io.metroon.namespace.store.Budget;
+import io.metroon.namespace.store.Table;
 import io.metroon.namespace.tree.Checks;
 import java.io.IOException;
 import java.util.List;
@@ -269,5 +274,56 @@ class EntryBudgetTest {
         long rows = costOf(RollbackTest.back("/d", "s", "kept")).rows();
         assertThat(tester.stat("/d/links/too7").nlink()).isEqualTo(2);
         return rows;
+    }
+
+    @Test
+    void freeingASnapshot_costsTheSameBesideManyOthers() {
+        assertThat(growth(100, others -> {
+                    for (int i = 0; i <= others; i++) {
+                        tester.must(batch(100, name -> content("/" + name, "x")), take("/", "s" + i));
+                    }
+                    tester.must(new Command.Snapshot(new SnapshotChange.Delete(FilePath.ROOT, Name.of("s50"))));
+                    long rows = costOf(new Command.Reclaim(200)).rows();
+                    assertThat(tester.hasReclaimable()).isFalse();
+                    return rows;
+                }))
+                .isEqualTo(1);
+    }
+
+    @Test
+    void aStepFreesSomething_evenIfItsNamesAloneExceedTheBudget() {
+        tester.must(directory("/d"));
+        create(7_000, i -> Tester.link("/d/" + i, "x".repeat(4_000)));
+        tester.must(deleteAll("/d"), emptyTrash(), new Command.Reclaim(10_000));
+
+        assertThat(tester.namespace.usage().entries()).isLessThan(7_000);
+    }
+
+    @Test
+    void largeStoredReplies_expireWithinTheBudget() {
+        tester.must(content("/f", LARGE));
+        for (int i = 0; i < 20; i++) {
+            tester.apply(batch(40, item -> new Query.GetContent(path("/f"))), Tester.key("k" + i));
+        }
+        tester.stampMillis += Limits.DEFAULT.idempotencyKeyLifeMillis() + 1;
+
+        tester.must(new Command.Reclaim(200));
+        assertThat(tester.keys()).isBetween(1L, 19L);
+        tester.reclaim();
+        assertThat(tester.keys()).isZero();
+    }
+
+    @Test
+    void leasesThatExpireTogether_endInBoundedSteps() {
+        create(2_000, i -> new Command.Lease(new LeaseChange.Acquire("")));
+        int steps = 0;
+        for (long millis : List.of(Lease.LIFE_MILLIS, Lease.GRACE_MILLIS)) {
+            for (tester.stampMillis += millis + 1; tester.hasReclaimable(); steps++) {
+                assertThat(costOf(new Command.Reclaim(200)).rows()).isLessThan(5_000);
+            }
+        }
+
+        assertThat(steps).isLessThan(40);
+        assertThat(tester.bytesIn(Table.LEASE)).isZero();
     }
 }
