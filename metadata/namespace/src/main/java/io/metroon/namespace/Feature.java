@@ -41,6 +41,8 @@ public enum Feature {
     SHARES(12),
     /** A file counts once for its owner and group. The locks above each of its names protect it. */
     LINKED_FILES(12),
+    /** Sums, quotas and snapshots above a delegation go on without a holder that ignores recalls. */
+    SILENT_HOLDERS(12),
     /** A token for a directory can't change the quota of that directory, or end a lock above it. */
     TOKEN_LIMITS(12),
     /** A change of a file with several names reads no paths, and preserves the file's rows once. Sums count towards the budget. */

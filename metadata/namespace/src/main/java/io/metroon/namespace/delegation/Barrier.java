@@ -1,15 +1,18 @@
 package io.metroon.namespace.delegation;
 
 import io.metroon.namespace.Command;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.Kinds;
 import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Quota;
+import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.lease.LeaseKey;
 import io.metroon.namespace.lease.LeaseRow;
 import io.metroon.namespace.lease.Leases;
 import io.metroon.namespace.model.Anchor;
+import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.RefusedException;
@@ -22,18 +25,28 @@ import io.metroon.namespace.tree.PathWalk;
 import io.metroon.namespace.tree.Permissions;
 import io.metroon.namespace.tree.Tree;
 import io.metroon.namespace.tree.TreeView;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Stops the paths of one request at the delegations that it concerns, with a {@link DelegatedException}.
  *
+ * @param concerned which of the delegations within the reach matter to the request
+ * @param snapshotted a path that a restore opens only to take a snapshot there
  * @param stamped the delegation whose holder has answered the request; absent for any other request
  */
 public record Barrier(
         View view,
         Permissions caller,
         Reach reach,
-        @Nullable DelegationRow stamped) implements PathGuard {
+        Predicate<DelegationRow> concerned,
+        @Nullable FilePath snapshotted,
+        @Nullable DelegationRow stamped)
+        implements PathGuard {
     /** The delegations that a request concerns if its path ends at a directory, by their depth below that. */
     enum Reach {
         NONE(1, 0),
@@ -41,7 +54,11 @@ public record Barrier(
         ENTRIES(1, 1),
         BELOW(1, LeaseChange.Recall.ALL),
         /** Also that of the directory itself, even if the request is its holder's. */
-        WHOLE(0, LeaseChange.Recall.ALL);
+        WHOLE(0, LeaseChange.Recall.ALL),
+        /** As {@link #BELOW}, for a sum, which takes what a silent holder has sent so far. */
+        ANSWERING_BELOW(1, LeaseChange.Recall.ALL),
+        /** As {@link #WHOLE}, for a snapshot, a pinned revision or a quota. These change nothing in a silent holder's tree. */
+        ANSWERING(0, LeaseChange.Recall.ALL);
 
         private final int from;
         private final int to;
@@ -50,15 +67,31 @@ public record Barrier(
             this.from = from;
             this.to = to;
         }
+
+        boolean passesSilent() {
+            return this == ANSWERING || this == ANSWERING_BELOW;
+        }
     }
 
     /** The barrier for the paths of a command. One that concerns all delegations is stopped at once. */
     static Barrier of(Command command, Tree tree, @Nullable DelegationRow stamped) {
         // Whether a replica looks at all depends on what it remembers, so these reads must not count.
-        Barrier barrier =
-                new Barrier(tree.rows().uncounted(), tree.permissions(), command.dispatch(new CommandReach()), stamped);
-        if (command instanceof Command.SetQuota set && set.subject() instanceof Quota.Owner) {
-            barrier.requireNoneAt(TreeView.ROOT);
+        View view = tree.rows().uncounted();
+        Quota.Owner owner =
+                command instanceof Command.SetQuota set && set.subject() instanceof Quota.Owner one ? one : null;
+        FilePath snapshotted = command instanceof Command.Snapshot snapshot
+                        && snapshot.change() instanceof SnapshotChange.Restore restore
+                        && restore.to() == null
+                        && !restore.entry().isRoot()
+                ? restore.path()
+                : null;
+        Predicate<DelegationRow> concerned = owner != null && !owner.group() && tree.has(Feature.SILENT_HOLDERS)
+                ? mayWriteAs(view, owner.name())
+                : held -> true;
+        Barrier barrier = new Barrier(
+                view, tree.permissions(), command.dispatch(new CommandReach()), concerned, snapshotted, stamped);
+        if (owner != null) {
+            barrier.requireNoneAt(TreeView.ROOT, barrier.reach);
         }
         return barrier;
     }
@@ -80,8 +113,12 @@ public record Barrier(
         } else if (query instanceof Query.GetOwnerUsage
                 || query instanceof Query.GetQuotas
                 || (query instanceof Query.At at && at.revision() == Query.At.NOW)) {
-            new Barrier(tree.view(), tree.permissions(), Reach.WHOLE, null)
-                    .requireNoneAt(tree.permissions().scope());
+            Predicate<DelegationRow> concerned =
+                    query instanceof Query.GetOwnerUsage usage && !usage.group() && usage.only() != null
+                            ? mayWriteAs(tree.view(), usage.only())
+                            : openTo(tree);
+            new Barrier(tree.view(), tree.permissions(), Reach.ANSWERING, concerned, null, null)
+                    .requireNoneAt(tree.permissions().scope(), Reach.ANSWERING);
             if (query instanceof Query.At now) {
                 check(now.query(), tree);
             }
@@ -100,7 +137,7 @@ public record Barrier(
                         Query.CheckQuota.class,
                         Query.GetSnapshots.class);
             }
-            walk(tree, one.path(), true, sums ? Reach.BELOW : Reach.NONE);
+            walk(tree, one.path(), true, sums ? Reach.ANSWERING_BELOW : Reach.NONE);
         } else {
             Kinds.requireAmong(
                     query,
@@ -121,7 +158,8 @@ public record Barrier(
 
     private static void walk(VisibleTree tree, FilePath path, boolean follow, Reach reach) {
         try {
-            PathWalk.Found unused = tree.find(path, follow, new Barrier(tree.view(), tree.permissions(), reach, null));
+            PathWalk.Found unused = tree.find(
+                    path, follow, new Barrier(tree.view(), tree.permissions(), reach, openTo(tree), null, null));
         } catch (RefusedException leftToTheQuery) {
             // The path ends before any delegation, or is that of a handle.
         }
@@ -151,7 +189,7 @@ public record Barrier(
             throw Checks.refused(ErrorCode.EINVAL, place.path(), "not in the directory of lease " + stamped.lease());
         }
         if (reach != Reach.NONE && place.dentry() != null && place.dentry().isDirectory()) {
-            requireNoneAt(place.dentry().inode());
+            requireNoneAt(place.dentry().inode(), place.path().equals(snapshotted) ? Reach.ANSWERING : reach);
         }
     }
 
@@ -164,10 +202,40 @@ public record Barrier(
         return false;
     }
 
-    private void requireNoneAt(long directory) {
-        LeaseChange.Recall recall = new LeaseChange.Recall(directory, reach.to);
-        if (new Delegations(view).leases(recall, reach.from).findAny().isPresent()) {
-            throw new DelegatedException(recall);
+    /** Recalls all holders that still answer at once, and then waits for each silent one that the request needs. */
+    private void requireNoneAt(long directory, Reach wanted) {
+        LeaseChange.Recall recall = new LeaseChange.Recall(directory, wanted.to);
+        DelegationRow silent = null;
+        for (Iterator<DelegationRow> all = new Delegations(view)
+                        .within(recall, wanted.from)
+                        .filter(concerned)
+                        .iterator();
+                all.hasNext(); ) {
+            DelegationRow held = all.next();
+            if (!held.isSilent() || held.directory() == directory) {
+                throw new DelegatedException(recall);
+            }
+            silent = held;
         }
+        if (silent != null && !wanted.passesSilent()) {
+            throw new DelegatedException(new LeaseChange.Recall(silent.directory(), 0));
+        }
+    }
+
+    /** The delegations in which entries of a user can come and go: that user's, and those that may be a superuser's. */
+    private static Predicate<DelegationRow> mayWriteAs(View view, String user) {
+        boolean onlyRoot = new TreeView(view).permissions().superusers() == null;
+        return held -> !onlyRoot
+                || List.of(user, Caller.ROOT, "")
+                        .contains(new Leases(view).require(held.lease()).user());
+    }
+
+    /** The delegations that are not behind a directory which is closed to the caller. */
+    private static Predicate<DelegationRow> openTo(VisibleTree tree) {
+        Map<Long, Boolean> open = new HashMap<>();
+        return held -> held.directories().stream()
+                .skip(1)
+                .allMatch(above -> open.computeIfAbsent(
+                        above, number -> tree.permissions().allows(tree.directory(number), Permissions.SEARCH)));
     }
 }

@@ -101,12 +101,10 @@ final class CommandReach implements Command.Handler<Reach> {
         if (change instanceof SnapshotChange.Alter || change instanceof SnapshotChange.Delete) {
             return Reach.NONE;
         }
-        Kinds.requireAmong(
-                change,
-                SnapshotChange.Create.class,
-                SnapshotChange.Rollback.class,
-                SnapshotChange.Restore.class,
-                SnapshotChange.Schedule.class);
+        if (change instanceof SnapshotChange.Create || change instanceof SnapshotChange.Schedule) {
+            return Reach.ANSWERING;
+        }
+        Kinds.requireAmong(change, SnapshotChange.Rollback.class, SnapshotChange.Restore.class);
         return Reach.WHOLE;
     }
 
@@ -155,6 +153,6 @@ final class CommandReach implements Command.Handler<Reach> {
 
     @Override
     public Reach handle(Command.SetQuota command) {
-        return Reach.WHOLE;
+        return Reach.ANSWERING;
     }
 }

@@ -142,7 +142,7 @@ public final class DelegationHandler implements TreeObserver {
         if (inode != 0 && (inode < held.nextInode() || inode >= held.endInode())) {
             throw Checks.invalid("lease " + held.lease() + " has no unused inode number " + inode);
         }
-        return inode == 0 ? held : held.afterUseOf(inode);
+        return held.afterUseOf(inode);
     }
 
     private static void requireStampable(Command change) {
@@ -179,7 +179,10 @@ public final class DelegationHandler implements TreeObserver {
         }
         directories.add(TreeView.ROOT);
         require(
-                !delegations.holdUp(new LeaseChange.Recall(directory.number(), LeaseChange.Recall.ALL)),
+                delegations
+                        .leases(new LeaseChange.Recall(directory.number(), LeaseChange.Recall.ALL), 0)
+                        .findAny()
+                        .isEmpty(),
                 path,
                 "a part is delegated already");
         require(!new Pauses(rows, tree.clockMillis()).cover(directories), path, "another client is using it");
@@ -189,7 +192,8 @@ public final class DelegationHandler implements TreeObserver {
 
         new Shares(tree).spend(Pool.DELEGATED_NUMBERS, FIRST_NUMBERS);
         long first = tree.reserve(FIRST_NUMBERS);
-        DelegationRow held = new DelegationRow(lease, directories, false, first, first + FIRST_NUMBERS, FIRST_NUMBERS);
+        DelegationRow held =
+                new DelegationRow(lease, directories, false, first, first + FIRST_NUMBERS, FIRST_NUMBERS, 0, 0);
         noneFrom = Long.MAX_VALUE;
         save(held);
         held.marks().forEach(rows::mark);
@@ -249,8 +253,10 @@ public final class DelegationHandler implements TreeObserver {
         tree.permissions().requireOperator();
         for (long lease : delegations.leases(recall, 0).toList()) {
             DelegationRow held = Objects.requireNonNull(delegations.of(lease));
-            if (!held.recalled()) {
-                save(held.afterRecall());
+            DelegationRow recalled =
+                    tree.has(Feature.SILENT_HOLDERS) ? held.afterRecall(tree.clockMillis()) : held.afterRecall();
+            if (!recalled.equals(held)) {
+                save(recalled);
             }
         }
         new Pauses(rows, tree.clockMillis()).add(recall);

@@ -8,6 +8,7 @@ import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.View;
 import io.metroon.namespace.tree.TreeView;
 import io.metroon.namespace.usage.Standings;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,9 +29,14 @@ public record Delegations(View view) {
                 .map(Row::lastKeyNumber);
     }
 
-    /** Whether a recall has anything to wait for. */
+    /** The same delegations themselves. */
+    Stream<DelegationRow> within(LeaseChange.Recall recall, int fromDepth) {
+        return leases(recall, fromDepth).map(lease -> Objects.requireNonNull(of(lease)));
+    }
+
+    /** Whether a recall has anything to wait for. It waits for a silent holder only if it names that holder's directory. */
     public boolean holdUp(LeaseChange.Recall recall) {
-        return leases(recall, 0).findAny().isPresent();
+        return within(recall, 0).anyMatch(held -> !held.isSilent() || held.directory() == recall.directory());
     }
 
     /** A lease with its delegation, if it has one. */

@@ -7,6 +7,9 @@
  * executed nor refused: its node sends a recall, waits until the lease has ended, and tries again ({@link Recalls}). A recalled lease can't be
  * renewed, which bounds the wait.
  *
+ * <p>Only who needs the tree waits that long. Reads ignore delegations behind directories that are closed to their caller. A holder that sends
+ * nothing through three seconds of recalls is silent: sums, quotas and snapshots above it go on with the stored rows, as after its crash.
+ *
  * <p>The holder passes by naming its lease: in a stamp for the changes that it has answered, and in an anchor for any other request.
  *
  * <p>Invariants: delegations don't nest; a delegated directory and those above it keep their places and attributes, apart from what the holder

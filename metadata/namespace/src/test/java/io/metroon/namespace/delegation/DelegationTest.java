@@ -32,10 +32,14 @@ import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Lease;
 import io.metroon.namespace.model.Name;
+import io.metroon.namespace.restore.RestoreTest;
 import io.metroon.namespace.store.Digest;
+import io.metroon.namespace.tree.TreeView;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -225,5 +229,86 @@ class DelegationTest {
         assertThat(tester.refused(delegate("/a/b/d")).detail()).contains("quota");
         tester.must(new Command.SetQuota(new Quota.Owner(true, "dev"), new Quota(5, 5)));
         assertThat(tester.refused(delegate("/other")).detail()).contains("quota");
+    }
+
+    private static final LeaseChange.Recall EVERYTHING = new LeaseChange.Recall(TreeView.ROOT, LeaseChange.Recall.ALL);
+
+    private void recall(int times, long apartMillis) {
+        for (int i = 0; i < times; i++) {
+            tester.stampMillis += apartMillis;
+            tester.must(new Command.Lease(EVERYTHING));
+        }
+    }
+
+    private boolean holdsUp(LeaseChange.Recall recall) {
+        return new Delegations(tester.namespace.state().view()).holdUp(recall);
+    }
+
+    private static Stream<Query> readsFromAbove() {
+        return Stream.of(
+                new Query.GetDirectoryUsage(path("/")),
+                new Query.GetOwnerUsage(false, "bob", null),
+                new Query.GetQuotas(null),
+                new Query.At(Query.At.NOW, new Query.GetStat(path("/"), false, false)));
+    }
+
+    @Test
+    void aSilentHolder_holdsUpOnlyWhoNeedsItsTree() throws IOException {
+        recall(4, 1_000);
+        tester.load(tester.snapshot());
+
+        assertThat(holdsUp(EVERYTHING)).isFalse();
+        assertThat(readsFromAbove().map(tester::askFresh))
+                .doesNotHaveAnyElementsOfTypes(Reply.Delegated.class, Refusal.class);
+        assertThat(Stream.of(
+                                take("/", "s"),
+                                RestoreTest.restore("/.snapshot/s/other", null),
+                                quota("/a", 99, 99),
+                                new Command.SetQuota(new Quota.Owner(true, "dev"), new Quota(1, 1)))
+                        .map(tester::run))
+                .doesNotHaveAnyElementsOfTypes(Reply.Delegated.class, Refusal.class);
+        assertThat(Stream.concat(
+                        Stream.of(
+                                        file("/way/f"),
+                                        chmod("/a", 0),
+                                        deleteAll("/a/b"),
+                                        take("/a/b/d", "s"),
+                                        RestoreTest.restore("/a/.snapshot/s/b", null))
+                                .map(tester::run),
+                        Stream.of(
+                                        new Query.GetPage(path("/a/b"), 9, null, null),
+                                        new Query.Find(path("/"), Search.ALL, 9, null))
+                                .map(tester::askFresh)))
+                .allMatch(reply -> reply instanceof Reply.Delegated stopped && holdsUp(stopped.recall()));
+
+        tester.must(stamped(lease, inode, 0, file("/a/b/d/late")));
+        assertThat(tester.names("/.snapshot/s/a/b/d")).isEmpty();
+        assertThat(tester.run(take("/", "t"))).isInstanceOf(Reply.Delegated.class);
+    }
+
+    @Test
+    void neitherManyRecallsAtOnceNorAnOutage_makeAHolderSilent() {
+        recall(10, 1);
+        recall(1, 60_000);
+
+        assertThat(readsFromAbove().map(tester::askFresh)).hasOnlyElementsOfType(Reply.Delegated.class);
+    }
+
+    @Test
+    void aDelegationInAClosedHome_holdsUpNoOtherUser() {
+        end();
+        tester.must(
+                chmod("/other", 0777),
+                by("ada", directory("/other/ada")),
+                chmod("/other/ada", 0700),
+                by("ada", directory("/other/ada/build")),
+                by("ada", delegate("/other/ada/build")));
+
+        assertThat(Stream.concat(readsFromAbove(), Stream.of(new Query.Find(path("/"), Search.ALL, 9, null)))
+                        .map(query -> tester.askFresh(new Query.As(new Caller("bob", List.of()), query))))
+                .doesNotHaveAnyElementsOfTypes(Reply.Delegated.class, Refusal.class);
+        assertThat(tester.run(new Command.SetQuota(new Quota.Owner(false, "bob"), new Quota(1, 1))))
+                .isInstanceOf(Reply.Done.class);
+        assertThat(tester.askFresh(new Query.GetOwnerUsage(false, "ada", null))).isInstanceOf(Reply.Delegated.class);
     }
 }

@@ -209,9 +209,14 @@ class AllCommandsTest {
                         || query instanceof Query.GetChanges
                         || query instanceof Query.GetUsage))
                 .limit(6)
-                // The rights to a snapshot follow the stored directories.
+                // The rights to a snapshot follow the stored directories, and so do sums behind closed ones.
                 .<Query>map(query -> new Query.As(
-                        new Caller(query.toString().contains(".snapshot") ? "root" : pick(USERS), List.of()), query))
+                        new Caller(
+                                query.toString().matches("(?s).*(\\.snapshot|Usage|GetQuotas|GetSnapshotCost).*")
+                                        ? "root"
+                                        : pick(USERS),
+                                List.of()),
+                        query))
                 .toList();
         List<Reply> before = queries.stream().map(tester::askFresh).toList();
         long revision = tester.namespace.revision();
