@@ -14,6 +14,7 @@ import io.metroon.namespace.tree.TreeView;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The locks at one revision. An expired lock has no effect, even while its rows exist. As thread-safe as its view. */
 public class LockView {
+    /** Directories that a walk from all names of a file remembers. There may be a million. */
+    private static final int SEEN_MAX = 10_000;
+
     private final View view;
     private final TreeView tree;
     private final LongSupplier clockMillis;
@@ -121,15 +125,18 @@ public class LockView {
         return first != null && first.keyNumber(1) <= clockMillis ? first : null;
     }
 
-    /** The locks that cover an entry under any of its names. Each directory is read once, however many names are below it. */
+    /** The locks that cover an entry under any of its names. */
     final Iterable<LockRow> coveringAnyName(LookupResult place) {
         if (!isLinked(place) || none()) {
             return covering(place);
         }
         long file = Checks.requireDentry(place).inode();
-        List<Long> locked = new ArrayList<>(List.of(file));
+        Set<Long> locked = new LinkedHashSet<>(List.of(file));
         Set<Long> seen = new HashSet<>();
         for (LookupResult name : new FileNames(view).of(place.path(), file)) {
+            if (seen.size() > SEEN_MAX) {
+                seen.clear();
+            }
             // The root is its own parent. A deleted directory is no longer below the one that it names.
             for (long at = name.directory();
                     seen.add(at) && !tree.isDetached(at);

@@ -18,6 +18,9 @@ import java.util.Map;
  * or anybody who may link a file could keep its owner from writing it. For one change.
  */
 final class ForeignNames {
+    /** Directories that are remembered. The names of a file may have a million above them. */
+    private static final int KNOWN_MAX = 10_000;
+
     private final Tree tree;
     private final Map<Long, Boolean> reachable = new HashMap<>(Map.of(TreeView.ROOT, true));
 
@@ -54,7 +57,9 @@ final class ForeignNames {
             at = tree.parent(at);
         }
         boolean open = reachable.getOrDefault(at, false);
-        way.forEach(passed -> reachable.put(passed, open));
+        if (reachable.size() < KNOWN_MAX) {
+            way.forEach(passed -> reachable.put(passed, open));
+        }
         return open;
     }
 

@@ -36,9 +36,11 @@ import io.metroon.namespace.restore.RestoreTest;
 import io.metroon.namespace.store.Digest;
 import io.metroon.namespace.tree.TreeView;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -310,5 +312,21 @@ class DelegationTest {
         assertThat(tester.run(new Command.SetQuota(new Quota.Owner(false, "bob"), new Quota(1, 1))))
                 .isInstanceOf(Reply.Done.class);
         assertThat(tester.askFresh(new Query.GetOwnerUsage(false, "ada", null))).isInstanceOf(Reply.Delegated.class);
+    }
+
+    @Test
+    void aWaitingSnapshot_goesOnWhenTheHolderFallsSilent() {
+        recall(3, 1_000);
+        tester.stampMillis += 1_000;
+        Recalls recalls = new Recalls(
+                (command, key, timeout) -> CompletableFuture.completedFuture(tester.apply(command, key)),
+                tester.namespace::state,
+                Runnable::run);
+
+        assertThat(recalls.append(take("/", "s"), null, Duration.ofMinutes(1))
+                        .toCompletableFuture()
+                        .join()
+                        .reply())
+                .isInstanceOf(Reply.Snapshots.class);
     }
 }

@@ -398,4 +398,29 @@ class QuotaTest {
             new Tester().load(tester.snapshot());
         }
     }
+
+    @Test
+    void anOpenFileThatLostItsNamesAroundTheUpgrade_leavesNoUsageBehind() {
+        tester = new Tester(NamespaceStore.inMemory(), LIMITS, Feature.QUOTAS.level());
+        shareAFile();
+        Anchor.Handle handle = new Anchor.Handle(
+                ((Reply.Leases) tester.run(new Command.Lease(new LeaseChange.Acquire(""))))
+                        .leases()
+                        .get(0)
+                        .id(),
+                1);
+        tester.must(
+                hardLink("/ada/f", "/g"),
+                new Command.Lease(
+                        new LeaseChange.Open(handle, path("/g"), LeaseChange.Access.READ, null, false, false)),
+                delete("/g"),
+                new Command.RaiseLevel(FeatureLevel.NEWEST),
+                delete("/ada/f"),
+                ownerQuota(false, "ada", 9, 9));
+        assertThat(owned("ada")).isEqualTo(new Usage(1, 1, 0, 4));
+
+        tester.must(new Command.Lease(new LeaseChange.Close(handle)));
+
+        assertThat(owned("ada")).isEqualTo(Usage.ROOT_ONLY);
+    }
 }
