@@ -45,7 +45,8 @@ import org.junit.jupiter.api.Test;
  *
  * <p>The simulator checks that all replies are linearizable by the log. This test adds the changes that the log doesn't have yet: each takes
  * effect in an ideal file when the mount answers it. At every moment, a read of the newest state must wait or show the ideal file, and an
- * append must land at its end. Only a lease that expires may take an end of the mount's changes along. One seed again:
+ * append must land at its end. Only a lease that expires may take an end of the mount's changes along, and only a sum above a mount
+ * that has ignored four recalls may show the stored file. One seed again:
  * {@code -Dsimulation.seed=N}; more: {@code -Dsimulation.seeds=N}.
  */
 @Tag("full")
@@ -101,6 +102,7 @@ class DelegationSimulationTest {
         private String granted = "";
         private boolean returning;
         private boolean dead;
+        private int ignoredRecalls;
         /** Is repeated until it is applied. */
         private byte @Nullable [] inFlight;
 
@@ -193,6 +195,11 @@ class DelegationSimulationTest {
             if (answer.replayed() || !newest.exists(FILE)) {
                 return;
             }
+            if (command instanceof Command.Lease change && change.change() instanceof LeaseChange.Recall) {
+                ignoredRecalls++;
+            } else if (answer.reply() instanceof Reply.Results || answer.reply() instanceof Reply.Leases) {
+                ignoredRecalls = 0;
+            }
             if (answer.reply() instanceof Reply.Delegated stopped) {
                 wanted = stopped.recall();
                 seen.add(Event.WAITED);
@@ -225,8 +232,10 @@ class DelegationSimulationTest {
 
         private void check() {
             for (Query read : READS) {
+                String expected =
+                        ignoredRecalls >= 4 && read instanceof Query.GetDirectoryUsage ? newest.read(FILE) : ideal;
                 size(newest.namespace, read)
-                        .ifPresent(size -> require(size == ideal.length(), read + " shows " + size + " bytes"));
+                        .ifPresent(size -> require(size == expected.length(), read + " shows " + size + " bytes"));
             }
         }
 
