@@ -16,10 +16,12 @@ import io.metroon.namespace.bytes.UnknownFormatException;
 import io.metroon.namespace.codec.CommandCodec;
 import io.metroon.namespace.codec.ReplyCodec;
 import io.metroon.namespace.machine.Namespace;
+import io.metroon.namespace.machine.RecordedLog;
 import io.metroon.namespace.machine.Tester;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.store.NamespaceStore;
+import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.security.MessageDigest;
@@ -99,6 +101,15 @@ class FeatureLevelTest {
                 assertThat(namespace.featureLevel()).isEqualTo(FeatureLevel.TENTH);
                 assertThat(namespace.digest().digest()).as("log %d", log).hasToString(in.readUTF());
             }
+        }
+    }
+
+    /** The logs of this module's tests at c496e8fc, both random and directed. */
+    @Test
+    void logsOfTheEleventhLevel_giveTheDigestsRepliesAndBudgetsOfItsRelease() throws IOException {
+        try (DataInputStream in = new DataInputStream(new BufferedInputStream(
+                new GZIPInputStream(FeatureLevelTest.class.getResourceAsStream("level-11-logs.gz"))))) {
+            assertThat(RecordedLog.requireSameOutcomes(in)).isGreaterThan(10_000);
         }
     }
 

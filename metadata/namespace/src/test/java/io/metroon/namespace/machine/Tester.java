@@ -53,6 +53,7 @@ public final class Tester {
     public final AtomicLong nanos = new AtomicLong();
     public final Namespace namespace;
     public long stampMillis = STAMP;
+    private final RecordedLog log = new RecordedLog();
 
     public Tester() {
         this(Limits.DEFAULT);
@@ -94,7 +95,10 @@ public final class Tester {
     }
 
     public RevisionedReply apply(Command command, @Nullable IdempotencyKey key) {
-        return namespace.apply(namespace.revision() + 1, stampMillis, CommandCodec.encode(command, key, stampMillis));
+        byte[] entry = CommandCodec.encode(command, key, stampMillis);
+        RevisionedReply reply = namespace.apply(namespace.revision() + 1, stampMillis, entry);
+        log.add(namespace, stampMillis, entry);
+        return reply;
     }
 
     public Reply run(Command command) {
