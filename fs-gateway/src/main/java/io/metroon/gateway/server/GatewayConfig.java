@@ -74,28 +74,23 @@ public record GatewayConfig(
         }
     }
 
-    /**
-     * Names of this gateway, and the proxies and origins that it trusts.
-     *
-     * @param publicUrls names behind a reverse proxy: {@code scheme://host[:port]}. The first is used in responses when
-     *     the request doesn't tell by which name it came
-     * @param trustedProxies addresses and networks whose {@code Forwarded} and {@code X-Forwarded-*} are trusted
-     * @param cors origins besides the cluster's own whose pages may read responses and change files: {@code
-     *     scheme://host[:port]}
-     */
-    public record Origins(List<URI> publicUrls, List<String> trustedProxies, Set<String> cors) {
+    /** Names of this gateway, and the proxies and origins that it trusts. */
+    public static final class Origins extends io.metroon.gateway.http.GatewayConfig.Origins {
         /** Trusts proxies on this machine, and no origins but the cluster's own. */
         public static final Origins DEFAULT = new Origins(List.of(), List.of("127.0.0.0/8", "::1"), Set.of());
 
         /**
          * Copies the lists.
          *
+         * @param publicUrls names behind a reverse proxy: {@code scheme://host[:port]}. The first is used in responses when
+         *     the request doesn't tell by which name it came
+         * @param trustedProxies addresses and networks whose {@code Forwarded} and {@code X-Forwarded-*} are trusted
+         * @param cors origins besides the cluster's own whose pages may read responses and change files: {@code
+         *     scheme://host[:port]}
          * @throws IllegalArgumentException naming an invalid URL, address or origin
          */
-        public Origins {
-            publicUrls = List.copyOf(publicUrls);
-            trustedProxies = List.copyOf(trustedProxies);
-            cors = Set.copyOf(cors);
+        public Origins(List<URI> publicUrls, List<String> trustedProxies, Set<String> cors) {
+            super(publicUrls, trustedProxies, cors);
             publicUrls.forEach(url -> requireOrigin(url.toString()));
             cors.forEach(Origins::requireOrigin);
             trustedProxies.forEach(ProxyRules::subnet);

@@ -53,7 +53,8 @@ public record HttpSettings(
         @Nullable Integer watchersMax,
         @Nullable Integer watchersOfClientMax,
         @Nullable TlsFiles tls,
-        @Nullable IdentitySettings identityProvider) {
+        @Nullable IdentitySettings identityProvider)
+        implements ReleasedHttpSettings {
     /** All defaults. */
     public static final HttpSettings DEFAULT =
             new HttpSettings(null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
@@ -97,6 +98,7 @@ public record HttpSettings(
     }
 
     /** The URLs of the gateway, and the trusted proxies and origins. */
+    @Override
     public Origins origins() {
         return origins(publicUrls, trustedProxies, corsOrigins);
     }
@@ -110,6 +112,7 @@ public record HttpSettings(
     }
 
     /** The limits for clients. */
+    @Override
     public Bounds bounds() {
         int requests = or(requestsMax, Bounds.DEFAULT.requestsInFlightMax());
         int waiting = or(waitingReadsMax, Math.max(1, requests / 4));
