@@ -58,7 +58,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Counting what tests reach takes a search of states seven times as long: -Pcoverage counts. -->
     <jacoco.skip>true</jacoco.skip>
-    <!-- Tests that take long, or need packages or root, have the tag "full". -Pfull runs them, and no others. -->
+    <!-- Tests that take long, or need packages or root, have the tag "full". -Pfull runs them, and those with "scaled". -->
     <excludedGroups>full</excludedGroups>
     <!-- Arabic digits, the Turkish i, a decimal sign that is no point, a time zone with 45 minutes: whatever depends on the
          default locale or time zone fails in every run. -->
@@ -68,6 +68,13 @@
     <!-- With "concurrent", this many test classes of a module run at once. -->
     <test.mode>same_thread</test.mode>
     <test.classes>4</test.classes>
+    <!-- The percentage of seeds and kills: see the class Effort. -->
+    <test.effort>0</test.effort>
+    <!-- After this time all threads are printed, and the test is interrupted. If it ignores that, its JVM has a limit too. -->
+    <test.timeout>5 m</test.timeout>
+    <test.jvm.seconds>1200</test.jvm.seconds>
+    <!-- With "test", -Pfull repeats the fast tests of a module as on eight processors. -->
+    <test.processors.phase>none</test.processors.phase>
     <!-- Replaced by the agent that counts covered lines, unless that is skipped. -->
     <argLine/>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -549,6 +556,7 @@
           <version>3.6.1</version>
           <configuration>
             <argLine>@{argLine} ${test.jvm} ${test.locale}</argLine>
+            <forkedProcessTimeoutInSeconds>${test.jvm.seconds}</forkedProcessTimeoutInSeconds>
             <systemPropertyVariables>
               <!-- Without the second compiler, a password takes over a second. -->
               <metroon.password.iterations>10000</metroon.password.iterations>
@@ -560,6 +568,9 @@
               <junit.jupiter.execution.parallel.config.strategy>fixed</junit.jupiter.execution.parallel.config.strategy>
               <junit.jupiter.execution.parallel.config.fixed.parallelism>${test.classes}</junit.jupiter.execution.parallel.config.fixed.parallelism>
               <junit.jupiter.execution.parallel.config.fixed.max-pool-size>${test.classes}</junit.jupiter.execution.parallel.config.fixed.max-pool-size>
+              <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
+              <test.effort>${test.effort}</test.effort>
             </systemPropertyVariables>
             <!-- Messages of the system in German, where its translations are installed (Debian: libc-l10n). -->
             <environmentVariables>
@@ -574,6 +585,20 @@
           <version>3.6.1</version>
           <configuration>
             <argLine>@{argLine} ${test.jvm}</argLine>
+            <forkedProcessTimeoutInSeconds>${test.jvm.seconds}</forkedProcessTimeoutInSeconds>
+            <systemPropertyVariables>
+              <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
+              <junit.jupiter.extensions.autodetection.include>io.metroon.testing.*</junit.jupiter.extensions.autodetection.include>
+              <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
+              <junit.jupiter.execution.parallel.config.executor-service>worker_thread_pool</junit.jupiter.execution.parallel.config.executor-service>
+              <junit.jupiter.execution.parallel.mode.classes.default>${test.mode}</junit.jupiter.execution.parallel.mode.classes.default>
+              <junit.jupiter.execution.parallel.config.strategy>fixed</junit.jupiter.execution.parallel.config.strategy>
+              <junit.jupiter.execution.parallel.config.fixed.parallelism>${test.classes}</junit.jupiter.execution.parallel.config.fixed.parallelism>
+              <junit.jupiter.execution.parallel.config.fixed.max-pool-size>${test.classes}</junit.jupiter.execution.parallel.config.fixed.max-pool-size>
+              <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
+              <test.effort>${test.effort}</test.effort>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -702,16 +727,42 @@
   </build>
   <profiles>
     <profile>
-      <!-- What `mvn verify` leaves out, and nothing that it runs. -->
+      <!-- What `mvn verify` leaves out, or runs with few seeds. -->
       <id>full</id>
       <modules>
         <module>testing/hadoop-tests</module>
         <module>testing/nio-tests</module>
       </modules>
       <properties>
-        <groups>full</groups>
+        <groups>full,scaled</groups>
         <excludedGroups/>
+        <test.effort>100</test.effort>
+        <test.timeout>20 m</test.timeout>
+        <test.jvm.seconds>7200</test.jvm.seconds>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- From three processors on, CompletableFuture uses the bounded common pool instead of a thread for each task. -->
+                <id>eight-processors</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <phase>${test.processors.phase}</phase>
+                <configuration>
+                  <argLine>@{argLine} ${test.jvm} ${test.locale} -XX:ActiveProcessorCount=8</argLine>
+                  <groups>!full</groups>
+                  <reportNameSuffix>eight-processors</reportNameSuffix>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- With "full": Spark and Iceberg on the Hadoop plugin. -->

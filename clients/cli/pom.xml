@@ -11,6 +11,7 @@
   <properties>
     <!-- The tests wait for sockets, disks and timers more than they compute. -->
     <test.mode>concurrent</test.mode>
+    <test.processors.phase>test</test.processors.phase>
   </properties>
   <dependencies>
     <dependency>

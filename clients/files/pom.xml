@@ -9,6 +9,9 @@
   </parent>
   <artifactId>metroon-files</artifactId>
   <name>metroon-files</name>
+  <properties>
+    <test.processors.phase>test</test.processors.phase>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.metroon</groupId>

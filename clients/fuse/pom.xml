@@ -8,6 +8,9 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>metroon-fuse</artifactId>
+  <properties>
+    <test.processors.phase>test</test.processors.phase>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.metroon</groupId>

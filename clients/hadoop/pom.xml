@@ -9,6 +9,9 @@
   </parent>
   <artifactId>metroon-hadoop</artifactId>
   <name>metroon-hadoop</name>
+  <properties>
+    <test.processors.phase>test</test.processors.phase>
+  </properties>
   <dependencies>
     <!-- Inside the jar, so that nobody inherits it. -->
     <dependency>

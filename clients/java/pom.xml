@@ -13,6 +13,7 @@
     <!-- The tests wait for sockets, disks and timers more than they compute. -->
     <test.mode>concurrent</test.mode>
     <relocated>false</relocated>
+    <test.processors.phase>test</test.processors.phase>
   </properties>
   <dependencies>
     <dependency>

@@ -10,7 +10,7 @@
   <artifactId>metroon-simulator</artifactId>
   <properties>
     <simulation.seconds>0</simulation.seconds>
-    <simulation.seeds>150</simulation.seeds>
+    <simulation.seeds>15</simulation.seeds>
     <simulation.long>0</simulation.long>
     <!-- Many short-lived objects, few that stay, two busy threads: the serial collector takes the least of the cores. -->
     <!-- With less inlining the second compiler is done sooner. -->
@@ -61,6 +61,7 @@
       <properties>
         <simulation.seeds>2000</simulation.seeds>
         <simulation.long>4</simulation.long>
+        <test.timeout>80 m</test.timeout>
         <!-- Minutes of one loop: here the second compiler pays. -->
         <test.jvm>-XX:+UseSerialGC</test.jvm>
       </properties>
@@ -71,6 +72,8 @@
       <properties>
         <simulation.seconds>3600</simulation.seconds>
         <simulation.long>20</simulation.long>
+        <test.timeout>365 d</test.timeout>
+        <test.jvm.seconds>0</test.jvm.seconds>
         <test.jvm>-XX:+UseSerialGC</test.jvm>
       </properties>
     </profile>

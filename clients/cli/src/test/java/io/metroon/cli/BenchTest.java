@@ -40,6 +40,7 @@ class BenchTest {
     }
 
     @Test
+    @Tag("full")
     void json_containsPercentilesAndSettings() {
         assertThat(metroon.run(
                         "bench",

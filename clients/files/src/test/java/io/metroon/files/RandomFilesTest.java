@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.metroon.client.Attributes;
 import io.metroon.client.MetroonPath;
 import io.metroon.embedded.InMemoryNode;
+import io.metroon.testing.Effort;
+import io.metroon.testing.Seeds;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,12 +26,12 @@ class RandomFilesTest {
     private static final MetroonPath PATH = MetroonPath.of("/file");
 
     static LongStream seeds() {
-        return LongStream.range(1, 1 + Long.getLong("seeds", 4));
+        return Seeds.of("files", Effort.of(1, 4));
     }
 
     @Test
     void oneSeed() {
-        run(0, 200);
+        run(Seeds.one("files"), 200);
     }
 
     @Tag("full")

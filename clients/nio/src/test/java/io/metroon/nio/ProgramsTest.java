@@ -55,6 +55,7 @@ class ProgramsTest {
     }
 
     @Test
+    @Tag("full")
     void lucene_commitsMergesAndSearches_withOneWriter() throws IOException {
         try (FileSystem here = ProviderTest.open(node, "127.0.0.1");
                 FileSystem there = ProviderTest.open(node, "localhost");

@@ -2,6 +2,8 @@ package io.metroon.hadoop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.metroon.testing.Effort;
+import io.metroon.testing.Seeds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.PrivilegedExceptionAction;
@@ -117,7 +119,7 @@ class HdfsComparisonTest {
     }
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Integer.getInteger("hadoop.seeds", 4));
+        return Seeds.of("hadoop", Effort.of(1, 4));
     }
 
     @ParameterizedTest

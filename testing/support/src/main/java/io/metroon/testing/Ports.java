@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
@@ -18,6 +20,9 @@ public final class Ports {
 
     private static final int TRIES = 1_000;
 
+    /** The ports of a killed node look free, but its test will need them again. */
+    private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();
+
     private Ports() {}
 
     /** The first of {@code nodes} free ports in a row whose peer ports are free as well. */
@@ -26,7 +31,9 @@ public final class Ports {
             int base = ThreadLocalRandom.current().nextInt(FIRST, LAST);
             boolean free =
                     IntStream.range(base, base + nodes).allMatch(port -> isFree(port) && isFree(port + PEER_OFFSET));
-            if (free) {
+            if (free
+                    && IntStream.range(base, base + nodes)
+                            .allMatch(port -> GIVEN.add(port) && GIVEN.add(port + PEER_OFFSET))) {
                 return base;
             }
         }

@@ -444,14 +444,17 @@ class WriteAheadLogTest {
     }
 
     @Test
-    void largeBatches_doNotOutrunTheSpare_whichWouldLookLikeAFullDisk() throws IOException {
-        WriteAheadLog.format(disk, DIRECTORY, LogSettings.DEFAULT, META);
-        WriteAheadLog log = WriteAheadLog.open(disk, DIRECTORY, LogSettings.DEFAULT, META, 0)
-                .log();
+    void largeBatches_doNotOutrunTheSpare_whichWouldLookLikeAFullDisk(@TempDir Path temporary) throws IOException {
+        // A disk in memory copies a file whenever it grows, which takes a minute for segments of this size.
+        Disk real = new RealDisk(temporary);
+        WriteAheadLog.format(real, DIRECTORY, LogSettings.DEFAULT, META);
+        try (WriteAheadLog log = WriteAheadLog.open(real, DIRECTORY, LogSettings.DEFAULT, META, 0)
+                .log()) {
 
-        for (int slot = 1; slot <= 8; slot++) {
-            log.append(List.of(accepted(slot, 1, 3_800_000)), slot, slot - 1);
-            assertThat(log.isNearlyOutOfSpace()).as("after slot %d", slot).isFalse();
+            for (int slot = 1; slot <= 8; slot++) {
+                log.append(List.of(accepted(slot, 1, 3_800_000)), slot, slot - 1);
+                assertThat(log.isNearlyOutOfSpace()).as("after slot %d", slot).isFalse();
+            }
         }
     }
 }

@@ -155,17 +155,26 @@ class SimulationTest {
         long seconds = Long.getLong("simulation.seconds", 0);
         long begun = System.nanoTime();
         int least = Integer.getInteger("simulation.seeds", SEEDS);
-        for (long i = 0; i < least || System.nanoTime() - begun < seconds * 1_000_000_000L; i++) {
+        List<String> expected = new ArrayList<>(SOMETIMES);
+        expected.addAll(SOMETIMES_UNDER.getOrDefault(engine, List.of()));
+        // With less effort, a large batch ends early once it has reached every rare event.
+        int effort =
+                least >= SEEDS && Integer.getInteger("test.effort", 0) > 0 ? Integer.getInteger("test.effort") : 100;
+        for (long i = 0;
+                i * 100 < (long) least * effort
+                        || (i < least
+                                && expected.stream()
+                                        .anyMatch(event -> batch.coverage().count(event) == 0))
+                        || System.nanoTime() - begun < seconds * 1_000_000_000L;
+                i++) {
             batch.run(base + i);
         }
-        for (int i = 0; i < Integer.getInteger("simulation.long", 0); i++) {
+        for (int i = 0; i * 100 < Integer.getInteger("simulation.long", 0) * effort; i++) {
             batch.runLong(base + i);
         }
         batch.publish();
         assertThat(batch.failures()).isEmpty();
-        if (batch.seeds() >= SEEDS) {
-            List<String> expected = new ArrayList<>(SOMETIMES);
-            expected.addAll(SOMETIMES_UNDER.getOrDefault(engine, List.of()));
+        if (least >= SEEDS) {
             assertThat(expected)
                     .allSatisfy(situation -> assertThat(batch.coverage().count(situation))
                             .as("times that a batch of %d seeds reached: %s", batch.seeds(), situation)

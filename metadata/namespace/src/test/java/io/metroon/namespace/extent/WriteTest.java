@@ -127,6 +127,7 @@ class WriteTest {
     }
 
     @Test
+    @Tag("full")
     void smallAppends_takeTheirOwnSize() {
         tester.must(file("/f"));
         for (int i = 0; i < 10_000; i++) {

@@ -40,6 +40,8 @@ import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.model.Token;
 import io.metroon.namespace.store.MemoryRunFiles;
 import io.metroon.namespace.store.NamespaceStore;
+import io.metroon.testing.Effort;
+import io.metroon.testing.Seeds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -50,6 +52,7 @@ import java.util.Random;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -58,6 +61,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * of housekeeping may be refused, and a replica that has just loaded the state must read the same rows and come to the same digest. To
  * repeat one seed: {@code -Dnamespace.seed=N}; for more seeds: {@code -Dnamespace.seeds=N}.
  */
+@Tag(Effort.SCALED)
 class AllCommandsTest {
     private static final Limits LIMITS = new Limits(64 << 10, 400, 32, 5, 2, 50, 20_000);
     private static final int STEPS = 400;
@@ -76,12 +80,7 @@ class AllCommandsTest {
     private List<FilePath> snapshots = List.of();
 
     static LongStream seeds() {
-        Long one = Long.getLong("namespace.seed");
-        return one != null
-                ? LongStream.of(one)
-                : LongStream.concat(
-                        LongStream.rangeClosed(1, Integer.getInteger("namespace.seeds", 10)),
-                        LongStream.of(COPY_UP_AFTER_A_RELOAD));
+        return Seeds.of("namespace", Effort.of(1, 10), COPY_UP_AFTER_A_RELOAD);
     }
 
     @ParameterizedTest
@@ -118,7 +117,7 @@ class AllCommandsTest {
     }
 
     static LongStream delegationSeeds() {
-        return seeds().limit(Integer.getInteger("namespace.seeds", 2));
+        return Seeds.of("namespace", Effort.of(1, 2));
     }
 
     /**

@@ -13,6 +13,8 @@ import io.metroon.namespace.model.Usage;
 import io.metroon.namespace.store.MemoryRunFiles;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.store.Table;
+import io.metroon.testing.Effort;
+import io.metroon.testing.Seeds;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;
@@ -26,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Links, writes in place, handles and locks at random, with snapshots, small and large restores, the trash, the feed and diffs, against
  * {@link ModelFiles}. To repeat one seed: {@code -Dnamespace.seed=N}; for more seeds: {@code -Dnamespace.seeds=N}.
  */
+@Tag(Effort.SCALED)
 class FilesModelTest {
     private static final int STEPS = 500;
     private static final List<String> KINDS = List.of("Link", "Write", "Open", "Lock", "Delete");
@@ -33,8 +36,7 @@ class FilesModelTest {
     private static final int QUOTA_BYTES = 600;
 
     static LongStream seeds() {
-        Long one = Long.getLong("namespace.seed");
-        return one != null ? LongStream.of(one) : LongStream.rangeClosed(1, Integer.getInteger("namespace.seeds", 6));
+        return Seeds.of("namespace", Effort.of(1, 6));
     }
 
     /** In the last two, a large restore removes entries before it adds others. */

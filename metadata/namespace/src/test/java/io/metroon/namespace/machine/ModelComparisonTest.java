@@ -28,6 +28,8 @@ import io.metroon.namespace.store.MemoryRunFiles;
 import io.metroon.namespace.store.NamespaceState;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.store.Table;
+import io.metroon.testing.Effort;
+import io.metroon.testing.Seeds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,6 +41,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -47,6 +50,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * revision and at earlier ones. The feature level is raised on the way. Replicas that replay the log or load a snapshot must have the same digest. To repeat one
  * seed: {@code -Dnamespace.seed=N}.
  */
+@Tag(Effort.SCALED)
 public class ModelComparisonTest {
     /** With such large batches every restore is written at once, as in the model. */
     private static final Limits LIMITS = new Limits(64, 40, 32, 5, 100_000, 50, 20_000);
@@ -63,11 +67,7 @@ public class ModelComparisonTest {
     private record Numbered(Command command, IdempotencyKey key, String lane, long number, long revision) {}
 
     static LongStream seeds() {
-        Long one = Long.getLong("namespace.seed");
-        return one != null
-                ? LongStream.of(one)
-                : LongStream.concat(
-                        LongStream.range(1, 5), new Random().longs(Integer.getInteger("namespace.seeds", 4)));
+        return Seeds.of("namespace", Effort.of(2, 8));
     }
 
     /** With so little memory that most rows are in runs, for half of the seeds. */

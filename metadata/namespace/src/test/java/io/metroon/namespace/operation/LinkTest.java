@@ -25,6 +25,7 @@ import io.metroon.namespace.restore.RollbackTest;
 import io.metroon.namespace.store.NamespaceStore;
 import java.io.IOException;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Hard links, special files, the link counts of directories, and paths that are anchored to an inode. */
@@ -53,6 +54,7 @@ class LinkTest {
     }
 
     @Test
+    @Tag("full")
     void aFile_hasAtMost1024Names_andAllCanBeDeletedAtOnce() throws IOException {
         tester.must(directory("/d"), content("/f", "bytes"));
         for (int i = 1; i < Command.Link.NAMES_MAX; i++) {

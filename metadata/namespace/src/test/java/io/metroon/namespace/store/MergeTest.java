@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.metroon.namespace.run.Row;
 import io.metroon.namespace.run.Run;
 import io.metroon.namespace.run.SortedRows;
+import io.metroon.testing.Effort;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -21,10 +22,12 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** What merges write and leave on the disk. */
 class MergeTest {
@@ -143,8 +146,13 @@ class MergeTest {
         assertThat(disk.bytes()).isLessThan(before * 3 / 4);
     }
 
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Effort.of(1, 6));
+    }
+
+    @Tag(Effort.SCALED)
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    @MethodSource("seeds")
     void everyCommit_hasTheRowsOfItsStates_alsoIfMergesFailHalfway(long seed) {
         Random random = new Random(seed);
         Map<Integer, Integer> model = new TreeMap<>();

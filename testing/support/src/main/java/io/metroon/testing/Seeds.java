@@ -1,0 +1,42 @@
+package io.metroon.testing;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.SplittableRandom;
+import java.util.stream.LongStream;
+
+/** Seeds that follow from the commit: each commit tries new inputs, and a failure repeats in the next run. */
+public final class Seeds {
+    private static final long BASE = ofCommit();
+
+    private Seeds() {}
+
+    /** The seed of the commit, unless {@code -DNAME.seed} gives another. */
+    public static long one(String name) {
+        return of(name, 1).findFirst().orElseThrow();
+    }
+
+    /**
+     * The seeds that once failed, and {@code fresh} new ones. {@code -DNAME.seeds} changes their number, and {@code -DNAME.seed} repeats
+     * one. Each is printed, since the report of a failure shows only its index.
+     */
+    public static LongStream of(String name, int fresh, long... failed) {
+        Long one = Long.getLong(name + ".seed");
+        LongStream seeds = one != null
+                ? LongStream.of(one)
+                : LongStream.concat(
+                        LongStream.of(failed), LongStream.range(BASE, BASE + Long.getLong(name + ".seeds", fresh)));
+        return seeds.peek(seed -> System.out.println("-D" + name + ".seed=" + seed));
+    }
+
+    private static long ofCommit() {
+        try {
+            Process git = new ProcessBuilder("git", "rev-parse", "HEAD")
+                    .redirectErrorStream(true)
+                    .start();
+            return Long.parseLong(new String(git.getInputStream().readNBytes(10), StandardCharsets.US_ASCII), 16);
+        } catch (IOException | NumberFormatException noCheckout) {
+            return new SplittableRandom().nextLong(1L << 40);
+        }
+    }
+}
