@@ -54,6 +54,29 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.metroon</groupId>
+      <artifactId>metroon-nio</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.metroon</groupId>
+      <artifactId>metroon-hadoop</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- japicmp needs the superclasses of the plugin. -->
+      <groupId>org.apache.hadoop</groupId>
+      <artifactId>hadoop-client-api</artifactId>
+      <version>3.3.6</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>com.github.siom79.japicmp</groupId>
       <artifactId>japicmp</artifactId>
       <version>0.27.0</version>

@@ -95,14 +95,14 @@ record Gateway(int port, String authorization) {
     }
 
     /** What a GET gives, without what changes by itself: its status, and its document, or the hash of content. */
-    ObjectNode answer(String path) throws IOException, InterruptedException {
-        HttpResponse<byte[]> response = send("GET", path, new byte[0]);
+    ObjectNode answer(String path, String... headers) throws IOException, InterruptedException {
+        HttpResponse<byte[]> response = send("GET", path, new byte[0], headers);
         ObjectNode answer = JSON.createObjectNode().put("status", response.statusCode());
         if (response.statusCode() == 200 && path.startsWith("/v1/content/")) {
             answer.put("sha256", sha256(response.body()));
         } else if (response.statusCode() == 200) {
             JsonNode document = JSON.readTree(response.body());
-            for (String member : List.of("remainingSeconds", "cursor", "next")) {
+            for (String member : List.of("remainingSeconds", "remainingMillis", "cursor", "next")) {
                 document.findParents(member).forEach(parent -> ((ObjectNode) parent).remove(member));
             }
             answer.set("document", ((ObjectNode) document).without("revision"));
@@ -128,6 +128,13 @@ record Gateway(int port, String authorization) {
     String state() throws IOException, InterruptedException {
         JsonNode node = call("GET", "/v1/cluster", "").path("nodes").path(0);
         return node.path("applied").asText() + " " + node.path("digest").asText();
+    }
+
+    /** Some may expire meanwhile. */
+    void endLeases() throws IOException, InterruptedException {
+        for (JsonNode id : call("GET", "/v1/leases", "").findValues("id")) {
+            send("DELETE", "/v1/leases/" + id, new byte[0]);
+        }
     }
 
     boolean isRestoring(String directory) throws IOException, InterruptedException {

@@ -14,14 +14,16 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * The names that scripts and configurations depend on, one a line: commands, flags, members of {@code --json}, settings, routes and
- * metrics. They are taken from what a release does, with a cluster of one node.
+ * The names that scripts and configurations depend on, one a line: commands, flags, members of {@code --json}, settings of nodes and
+ * plugins, options of {@code /etc/fstab}, routes and metrics. They are taken from what a release does, with a cluster of one node.
  */
 final class PublicNames {
     private static final Pattern COMPLETION = Pattern.compile(
             "function _picocli_metroon(\\S*)\\(\\) \\{.*?flag_opts=\"(.*?)\".*?arg_opts=\"(.*?)\"", Pattern.DOTALL);
+    private static final Pattern QUOTED = Pattern.compile("`([\\w.]+)`");
     private static final Pattern SERVED_METRIC = Pattern.compile("^# TYPE (metroon_\\w+) (\\w+)$", Pattern.MULTILINE);
     private static final Pattern DOCUMENTED_METRIC = Pattern.compile("\\| `(metroon_\\w+)` \\| (\\w+) \\|");
 
@@ -60,6 +62,15 @@ final class PublicNames {
             "trash list",
             "trash limit",
             "undelete /imported",
+            "ln /d/file /d/name",
+            "mknod /d/fifo p",
+            "truncate -s 1M /d/copy",
+            "stat /d/name /d/fifo /d/copy",
+            "quota set /d --files 100 --bytes 1G",
+            "quota list",
+            "quota list --owners",
+            "quota remove /d",
+            "clients list",
             "backup @/backup",
             "status",
             "members list",
@@ -98,6 +109,9 @@ final class PublicNames {
         // Some need TLS. MetricsDocumentTest compares the table with a node that has it.
         Path table = checkout.resolve("docs/operations/metrics.md");
         found.addMetrics(DOCUMENTED_METRIC, Files.exists(table) ? Files.readString(table) : "");
+        found.addPluginSettings(checkout, "nio", "| Setting |");
+        found.addPluginSettings(checkout, "hadoop", "| Key |");
+        found.addMountOptions(checkout.resolve("deploy/distribution/mount.metroon"));
         found.addThoseOfACluster();
         return found.names;
     }
@@ -120,6 +134,34 @@ final class PublicNames {
                 addSettings(section + component.getName() + ".", component.getType());
             }
         }
+    }
+
+    /** Those that the table with this heading documents, and that the sources of the plugin or the client spell out. */
+    private void addPluginSettings(Path checkout, String plugin, String heading) throws IOException {
+        StringBuilder sources = new StringBuilder();
+        for (String module : List.of(plugin, "java")) {
+            for (Path file : Recorder.files(checkout.resolve("clients/" + module + "/src/main/java"))) {
+                sources.append(Files.readString(file));
+            }
+        }
+        Files.readAllLines(checkout.resolve("docs/" + plugin + ".md")).stream()
+                .dropWhile(line -> !line.startsWith(heading))
+                .takeWhile(line -> line.startsWith("|"))
+                .flatMap(row -> QUOTED.matcher(row.split("\\|", -1)[1]).results())
+                .map(key -> key.group(1))
+                .filter(key -> sources.indexOf('"' + key + '"') >= 0)
+                .forEach(key -> names.add(plugin + " setting " + key));
+    }
+
+    private void addMountOptions(Path helper) throws IOException {
+        Files.readAllLines(helper).stream()
+                .dropWhile(line -> !line.contains("case $option in"))
+                .takeWhile(line -> !line.contains("esac"))
+                .filter(line -> line.contains(")"))
+                .flatMap(line -> Stream.of(line.substring(0, line.indexOf(')')).split("\\|", -1)))
+                .map(String::strip)
+                .filter(option -> option.matches("\\w.*"))
+                .forEach(option -> names.add("fstab option " + option));
     }
 
     private void addMetrics(Pattern pattern, String text) {
@@ -146,6 +188,9 @@ final class PublicNames {
                         .until(() -> gateway.text("/v1/cluster").contains("\"fromTime\""));
             }
             for (String command : ON_THE_CLUSTER) {
+                if (command.equals("clients list")) {
+                    gateway.call("POST", "/v1/leases", "{'label':'listed'}");
+                }
                 addMembers(command, data);
             }
         } finally {

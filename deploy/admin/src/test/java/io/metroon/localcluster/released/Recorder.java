@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.lang.reflect.Modifier;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +26,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
-import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
 /**
@@ -42,27 +40,22 @@ final class Recorder {
     /** The rollback brings back this many files of /big. */
     static final int RESTORED = 3_000;
 
-    /** The client, the node for tests, and the classes of {@code docs/examples/embedding}. */
-    static final Pattern PUBLIC_CLASSES = Pattern.compile("io\\.metroon\\.((client|embedded)\\.\\w+"
-            + "|node\\.(MetroonNode|local\\.Founding|config\\.(Address|ClusterBootstrap|NodeConfig)))(\\$\\w+)*");
-
     /** They have this machine's paths and inode numbers, or nothing. */
     private static final Pattern LOCAL_FILES = Pattern.compile("node\\.(log|yaml)|audit.*|place|lock|spare\\.tmp");
 
     private final Path launcher;
     private final Commands metroon;
     private final Path work;
-    private final boolean hasUsers;
     private final ObjectNode facts = Gateway.JSON.createObjectNode();
     private final Map<String, byte[]> state = new TreeMap<>();
     private final List<String> reads = new ArrayList<>();
+    private String handle = "";
     private Gateway root = new Gateway(Gateway.freePorts(), "");
 
-    private Recorder(Path launcher, Path work, boolean hasUsers) {
+    private Recorder(Path launcher, Path work) {
         this.launcher = launcher;
         this.metroon = Commands.of(launcher, work);
         this.work = work;
-        this.hasUsers = hasUsers;
     }
 
     public static void main(String[] args) throws Exception {
@@ -71,21 +64,22 @@ final class Recorder {
         Path work = Files.createTempDirectory("metroon-record");
         Path launcher = distribution.resolve("bin/metroon");
         Commands metroon = Commands.of(launcher, work);
-        List<URL> jars = new ArrayList<>();
-        for (Path jar : Stream.concat(
+        List<Path> libraries = Stream.concat(
                         files(distribution.resolve("lib")).stream(),
                         Stream.of(args).skip(3).map(Path::of))
-                .toList()) {
+                .toList();
+        zip(PublicClasses.in(libraries), output.resolve(Release.CLASSES));
+        List<URL> jars = new ArrayList<>();
+        for (Path jar : libraries) {
             jars.add(jar.toUri().toURL());
         }
         Set<String> names;
         try (URLClassLoader classes =
                 new URLClassLoader(jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
-            zip(publicClasses(classes), output.resolve(Release.CLASSES));
             names = PublicNames.of(metroon, classes, Path.of(args[0]), work.resolve("names"));
         }
         Files.write(output.resolve(Release.NAMES), names);
-        Recorder recorder = new Recorder(launcher, work, names.contains("command metroon user"));
+        Recorder recorder = new Recorder(launcher, work);
         try {
             recorder.record();
         } finally {
@@ -95,59 +89,18 @@ final class Recorder {
         Files.writeString(output.resolve(Release.FACTS), recorder.facts.toPrettyString() + "\n");
     }
 
-    /** With the classes that they inherit from. */
-    private static Map<String, byte[]> publicClasses(URLClassLoader classes) throws Exception {
-        Set<String> names = new TreeSet<>();
-        for (URL jar : classes.getURLs()) {
-            try (ZipFile entries = new ZipFile(Path.of(jar.toURI()).toFile())) {
-                entries.stream()
-                        .map(entry -> entry.getName().replace('/', '.').replaceFirst("\\.class$", ""))
-                        .filter(PUBLIC_CLASSES.asMatchPredicate())
-                        .forEach(names::add);
-            }
-        }
-        Map<String, byte[]> files = new TreeMap<>();
-        for (String name : names) {
-            Class<?> type = classes.loadClass(name);
-            if (isVisible(type)) {
-                addWithSupertypes(type, files);
-            }
-        }
-        return files;
-    }
-
-    private static boolean isVisible(Class<?> type) {
-        return Modifier.isPublic(type.getModifiers())
-                && (type.getEnclosingClass() == null || isVisible(type.getEnclosingClass()));
-    }
-
-    private static void addWithSupertypes(Class<?> type, Map<String, byte[]> files) throws IOException {
-        if (type.getName().startsWith("io.metroon.")) {
-            String name = type.getName().replace('.', '/') + ".class";
-            files.put(name, type.getResourceAsStream("/" + name).readAllBytes());
-            for (Class<?> above : type.getInterfaces()) {
-                addWithSupertypes(above, files);
-            }
-            if (type.getSuperclass() != null) {
-                addWithSupertypes(type.getSuperclass(), files);
-            }
-        }
-    }
-
     private void record() throws Exception {
         up();
         writeFiles();
-        if (hasUsers) {
-            writeUsersAndThePast();
-        }
+        writeUsersAndThePast();
+        writeLinksPiecesAndQuotas();
         metroon.output("down", "--data", work.resolve("cluster").toString());
         up();
         put("/logs/after-the-restart", 10);
-        if (hasUsers) {
-            root.call("POST", "/v1/rollback", "{'path':'/big','snapshot':'full'}");
-        }
+        holdLeases();
+        root.call("POST", "/v1/rollback", "{'path':'/big','snapshot':'full'}");
         byte[] backup = root.require("GET", "/v1/backup", new byte[0]);
-        if (hasUsers && !root.isRestoring("/big")) {
+        if (!root.isRestoring("/big")) {
             throw new IllegalStateException("the rollback ended too soon: try again");
         }
         killAll();
@@ -159,29 +112,30 @@ final class Recorder {
                 "backup",
                 Gateway.JSON.readTree(metroon.output(
                         "verify", Files.write(work.resolve("backup"), backup).toString(), "--json")));
-        facts.put("node", stateOfOneNodeAlone());
+        recordOneNodeAlone();
         up();
-        if (hasUsers) {
-            await().atMost(Gateway.TIMEOUT).until(() -> !root.isRestoring("/big"));
-        }
+        root.endLeases();
+        await().atMost(Gateway.TIMEOUT).until(() -> !root.isRestoring("/big"));
         recordAnswers();
         metroon.output("down", "--data", work.resolve("cluster").toString());
-        if (hasUsers) {
-            keep(work, "archive");
-            facts.set(
-                    "archive",
-                    Gateway.JSON.readTree(
-                            metroon.output("drill", work.resolve("archive").toString(), "--json")));
-        }
+        keep(work, "archive");
+        facts.set(
+                "archive",
+                Gateway.JSON.readTree(
+                        metroon.output("drill", work.resolve("archive").toString(), "--json")));
     }
 
     private void up() throws IOException, InterruptedException {
-        List<String> words = new ArrayList<>(List.of(
-                "up", "--nodes", "2", "--data", work.resolve("cluster").toString(), "--http-port", "" + root.port()));
-        if (hasUsers) {
-            words.addAll(List.of("--archive", work.resolve("archive").toString()));
-        }
-        metroon.output(words.toArray(String[]::new));
+        metroon.output(
+                "up",
+                "--nodes",
+                "2",
+                "--data",
+                work.resolve("cluster").toString(),
+                "--http-port",
+                "" + root.port(),
+                "--archive",
+                work.resolve("archive").toString());
     }
 
     private void killAll() throws IOException {
@@ -268,6 +222,54 @@ final class Recorder {
                 "/v1/snapshots/shared?from=first"));
     }
 
+    private void writeLinksPiecesAndQuotas() throws IOException, InterruptedException {
+        root.call("PUT", "/v1/fs/posix/below?type=directory&parents=true", "");
+        put("/posix/pieces", 200_000);
+        root.call("POST", "/v1/transactions", "{'do':[{'op':'link','from':'/posix/pieces','to':'/posix/below/link'}]}");
+        root.call("PUT", "/v1/fs/posix/fifo?type=fifo", "");
+        root.call("POST", "/v1/snapshots/posix?name=whole", "");
+        writeAt("/posix/pieces?offset=100", "in the log");
+        writeAt("/posix/pieces?offset=300000", "a chunk behind a hole".repeat(4_000));
+        root.call("PATCH", "/v1/content/posix/pieces?offset=5000&hole=9000", "");
+        root.call("PUT", "/v1/quota/posix", "{'files':3,'bytes':1000000}");
+        root.call("PUT", "/v1/owners/users/ada", "{'bytes':1000000000}");
+        reads.addAll(List.of(
+                "/v1/fs/posix?list",
+                "/v1/content/posix/below/link",
+                "/v1/content/posix/.snapshot/whole/below/link",
+                "/v1/quota/posix",
+                "/v1/owners/users/ada"));
+    }
+
+    /** One holds a deleted file open and locked, and one has a delegation. */
+    private void holdLeases() throws IOException, InterruptedException {
+        long lease =
+                root.call("POST", "/v1/leases", "{'label':'open'}").get("id").asLong();
+        String held = "'lease':" + lease + ",'handle':1";
+        root.call(
+                "POST",
+                "/v1/transactions",
+                "{'do':[{'op':'open'," + held + ",'path':'/unlinked','access':'read-write','create':{}},"
+                        + "{'op':'lock'," + held + ",'type':'exclusive'},{'op':'delete','path':'/unlinked'}]}");
+        handle = "anchor=handle:" + lease + ":1";
+        writeAt("/unlinked?append&" + handle, "still here");
+        root.call("PUT", "/v1/fs/delegated?type=directory", "");
+        JsonNode granted = root.call(
+                "POST", "/v1/batch", "{'operations':[{'op':'delegate','path':'/delegated','label':'mount'}]}");
+        if (granted.findValue("delegation") == null) {
+            throw new IllegalStateException("no delegation: " + granted);
+        }
+    }
+
+    private void writeAt(String target, String text) throws IOException, InterruptedException {
+        root.require(
+                "PATCH",
+                "/v1/content" + target,
+                text.getBytes(StandardCharsets.UTF_8),
+                "Content-Type",
+                "application/octet-stream");
+    }
+
     private void eachOfBig(String operation) throws IOException, InterruptedException {
         for (int first = 0; first < RESTORED; first += 1_000) {
             root.call(
@@ -287,7 +289,7 @@ final class Recorder {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private String stateOfOneNodeAlone() throws IOException, InterruptedException {
+    private void recordOneNodeAlone() throws IOException, InterruptedException {
         Process node = new ProcessBuilder(
                         launcher.toString(),
                         "node",
@@ -299,10 +301,18 @@ final class Recorder {
         try {
             // It has read its log when the answer stays the same.
             AtomicReference<String> last = new AtomicReference<>("");
-            return await().atMost(Gateway.TIMEOUT)
-                    .pollInterval(Duration.ofSeconds(3))
-                    .ignoreExceptionsInstanceOf(IOException.class)
-                    .until(root::state, now -> now.equals(last.getAndSet(now)));
+            facts.put(
+                    "node",
+                    await().atMost(Gateway.TIMEOUT)
+                            .pollInterval(Duration.ofSeconds(3))
+                            .ignoreExceptionsInstanceOf(IOException.class)
+                            .until(root::state, now -> now.equals(last.getAndSet(now))));
+            // No lease expires without a majority.
+            ArrayNode answers = facts.putArray("answersAlone");
+            for (String path : List.of("/v1/leases", "/v1/content/unlinked?" + handle)) {
+                root.require("GET", path, new byte[0], "Metroon-Read", "stale");
+                record(answers, root, path, "Metroon-Read", "stale");
+            }
         } finally {
             node.destroyForcibly().waitFor();
         }
@@ -313,22 +323,17 @@ final class Recorder {
         for (String path : new TreeSet<>(reads)) {
             record(answers, root, path);
         }
-        if (hasUsers) {
-            for (String login : List.of(
-                    "",
-                    basic("ada"),
-                    basic("eve"),
-                    "Bearer " + facts.get("token").asText())) {
-                record(answers, root.as(login), "/v1/content/shared/plan");
-                record(answers, root.as(login), "/v1/content/logs/small");
-            }
+        for (String login : List.of(
+                "", basic("ada"), basic("eve"), "Bearer " + facts.get("token").asText())) {
+            record(answers, root.as(login), "/v1/content/shared/plan");
+            record(answers, root.as(login), "/v1/content/logs/small");
         }
         facts.remove("token");
     }
 
-    private static void record(ArrayNode answers, Gateway gateway, String path)
+    private static void record(ArrayNode answers, Gateway gateway, String path, String... headers)
             throws IOException, InterruptedException {
-        JsonNode answer = gateway.answer(path);
+        JsonNode answer = gateway.answer(path, headers);
         answers.addObject()
                 .put("path", path)
                 .put("authorization", gateway.authorization())
@@ -343,7 +348,7 @@ final class Recorder {
         }
     }
 
-    private static List<Path> files(Path directory) throws IOException {
+    static List<Path> files(Path directory) throws IOException {
         try (Stream<Path> all = Files.walk(directory)) {
             return all.filter(Files::isRegularFile).toList();
         }

@@ -9,13 +9,14 @@ import java.util.zip.ZipInputStream;
 /** A released commit, and what is recorded of it. */
 enum Release {
     LEVEL_1("dd7643b8"),
-    LEVEL_10("894748ab");
+    LEVEL_10("894748ab"),
+    LEVEL_11("c496e8fc");
 
     /** The data directories of two nodes, a backup and, if the release has one, an archive. */
     static final String STATE = "state.zip";
     /** What the release said of them. */
     static final String FACTS = "facts.json";
-    /** The public classes. */
+    /** See {@link PublicClasses}. */
     static final String CLASSES = "classes.jar";
     /** See {@link PublicNames}. */
     static final String NAMES = "names.txt";

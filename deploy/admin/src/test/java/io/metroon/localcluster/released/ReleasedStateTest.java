@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -43,6 +43,7 @@ class ReleasedStateTest {
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .untilAsserted(() -> assertThat(root(release).state())
                         .isEqualTo(facts(release).get("node").asText()));
+        requireAnswers(facts(release).path("answersAlone"), "Metroon-Read", "stale");
         start(2, 2, temporary);
         requireEverything(release);
 
@@ -53,7 +54,7 @@ class ReleasedStateTest {
         vertx.undeploy(first).await();
         start(1, 2, temporary);
         root(release).awaitReady();
-        requireAnswers(release);
+        requireAnswers(facts(release).get("answers"));
         await().atMost(Gateway.TIMEOUT)
                 .untilAsserted(() -> assertThat(
                                 root(release).call("GET", "/v1/cluster", "").findValuesAsText("digest"))
@@ -63,6 +64,7 @@ class ReleasedStateTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("full")
     void aBackup_hasItsDigest_andIsRestoredWhole(Release release) throws Exception {
         release.unpack("backup", temporary);
         requireMembers("verify", facts(release).get("backup"), metroon("verify", "backup"));
@@ -70,9 +72,10 @@ class ReleasedStateTest {
         requireEverything(release);
     }
 
-    @Test
-    void anArchive_replaysToItsDigest_andIsRestoredWhole() throws Exception {
-        Release release = Release.LEVEL_10;
+    @Tag("full")
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "LEVEL_1")
+    void anArchive_replaysToItsDigest_andIsRestoredWhole(Release release) throws Exception {
         release.unpack("archive", temporary);
         // A drill compares the digest after each entry.
         JsonNode drill = metroon("drill", "archive");
@@ -122,6 +125,13 @@ class ReleasedStateTest {
     private void requireEverything(Release release) throws Exception {
         Gateway root = root(release);
         root.awaitReady();
+        if (release.compareTo(Release.LEVEL_11) >= 0) {
+            root.endLeases();
+            root.require("PUT", "/v1/fs/delegated/new", NO_BODY);
+            assertThat(root.send("PUT", "/v1/fs/posix/beyond-the-quota", NO_BODY)
+                            .statusCode())
+                    .isEqualTo(507);
+        }
         if (release != Release.LEVEL_1) {
             await().atMost(Gateway.TIMEOUT).until(() -> !root.isRestoring("/big"));
             assertThat(root.text("/webhdfs/v1/big?op=GETCONTENTSUMMARY"))
@@ -130,7 +140,7 @@ class ReleasedStateTest {
             root.call("POST", "/v1/undelete", "{'path':'/deleted'}");
             assertThat(root.text("/v1/content/deleted/file")).isEqualTo("from the trash");
         }
-        requireAnswers(release);
+        requireAnswers(facts(release).get("answers"));
         String lock = facts(release).get("lock").asText();
         assertThat(root.send("PUT", "/v1/fs/jobs/new", NO_BODY).statusCode()).isEqualTo(423);
         root.require("PUT", "/v1/fs/jobs/new", NO_BODY, "Metroon-Lock-Token", lock);
@@ -141,11 +151,11 @@ class ReleasedStateTest {
         }
     }
 
-    private void requireAnswers(Release release) throws Exception {
-        for (JsonNode read : facts(release).get("answers")) {
+    private void requireAnswers(JsonNode reads, String... headers) throws Exception {
+        for (JsonNode read : reads) {
             String path = read.get("path").asText();
             Gateway gateway = new Gateway(port, read.get("authorization").asText());
-            requireMembers(path, read.get("answer"), gateway.answer(path));
+            requireMembers(path, read.get("answer"), gateway.answer(path, headers));
         }
     }
 

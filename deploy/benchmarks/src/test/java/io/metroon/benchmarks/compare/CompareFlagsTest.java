@@ -13,7 +13,7 @@ class CompareFlagsTest {
     private static final String FLAG = "flag metroon compare ";
 
     @ParameterizedTest
-    @ValueSource(strings = {"dd7643b8", "894748ab"})
+    @ValueSource(strings = {"dd7643b8", "894748ab", "c496e8fc"})
     void theFlagsOfARelease_areStillThere(String commit) throws Exception {
         assertThat(Files.readAllLines(Path.of("../admin/src/test/released", commit, "names.txt")).stream()
                         .filter(name -> name.startsWith(FLAG))
