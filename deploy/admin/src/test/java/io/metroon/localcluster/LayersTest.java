@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.List;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -24,18 +24,23 @@ class LayersTest {
     private static final String CLIENT = "io.metroon.client..";
     private static final String FILES = "io.metroon.files..";
     private static final String FUSE = "io.metroon.fuse..";
+    private static final String NIO = "io.metroon.nio..";
+    private static final String HADOOP = "io.metroon.hadoop..";
     private static final String CLI = "io.metroon.cli..";
     private static final String NODE = "io.metroon.node..";
     private static final String LOCAL = "io.metroon.localcluster..";
 
     // The simulator counts as a test: it runs the core and the replica together.
-    private static final JavaClasses PRODUCTION = new ClassFileImporter()
-            .withImportOption(new ImportOption.DoNotIncludeTests())
-            .withImportOption(location -> !location.contains("/simulator/"))
+    static final JavaClasses PRODUCTION = new ClassFileImporter()
+            .withImportOption(location -> !location.contains("/test-classes/") && !location.contains("-tests.jar"))
+            .withImportOption(location -> !location.contains("/simulator/") && !location.contains("/shaded/"))
             .importPackages("io.metroon");
     private static final JavaClasses OUT_OF_LAYER = new ClassFileImporter()
             .withImportOption(location -> location.contains("/outoflayer/"))
             .importPackages("io.metroon");
+
+    @Nested
+    class ThePage extends ArchitecturePage {}
 
     static List<ArchRule> rules() {
         return List.of(
@@ -45,9 +50,11 @@ class LayersTest {
                 classesIn(NAMESPACE).doNotSee(CONSENSUS, REPLICA, GATEWAY, CLIENT, CLI, NODE, "io.vertx.."),
                 classesIn(CONTENT).doNotSee(CONSENSUS, REPLICA, MAPDB, GATEWAY, CLIENT, CLI, NODE, "io.vertx.."),
                 classesIn(GATEWAY).doNotSee(CONSENSUS, REPLICA, MAPDB, CLIENT, CLI, NODE),
-                classesIn(CLIENT, FILES, FUSE, CLI).doNotSee(CONSENSUS, REPLICA, NAMESPACE, CONTENT, GATEWAY),
-                classesIn(CONSENSUS, REPLICA, NAMESPACE, GATEWAY, CLIENT, CLI).doNotSee(NODE, LOCAL),
-                classesIn(NODE).doNotSee(CLIENT, FILES, FUSE, CLI, LOCAL, "picocli.."),
+                classesIn(CLIENT, FILES, FUSE, NIO, HADOOP, CLI)
+                        .doNotSee(CONSENSUS, REPLICA, NAMESPACE, CONTENT, GATEWAY),
+                classesIn(CONSENSUS, REPLICA, NAMESPACE, GATEWAY, CLIENT, FILES, FUSE, NIO, HADOOP, CLI)
+                        .doNotSee(NODE, LOCAL),
+                classesIn(NODE).doNotSee(CLIENT, FILES, FUSE, NIO, HADOOP, CLI, LOCAL, "picocli.."),
                 noClasses()
                         .that()
                         .resideOutsideOfPackage(MAPDB)

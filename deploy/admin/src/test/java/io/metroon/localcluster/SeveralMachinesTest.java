@@ -50,6 +50,7 @@ class SeveralMachinesTest {
     }
 
     @Test
+    @Tag("full")
     void aBackup_restoredOnEachMachine_makesOneCluster_whichRefusesANodeWithAnotherBackup() throws Exception {
         Path older;
         Path newer;
@@ -146,6 +147,7 @@ class SeveralMachinesTest {
     }
 
     @Test
+    @Tag("full")
     void aSurvivor_continuesAlone_ifTheOthersAreSilent_andTheyJoinAgain() throws Exception {
         try (Machines machines = new Machines(temporary, 3)) {
             for (int node = 1; node <= 3; node++) {

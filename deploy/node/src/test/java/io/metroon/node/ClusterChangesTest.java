@@ -14,12 +14,14 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Changes of the cluster over HTTP at any node, and their effect on {@code /v1/cluster}. */
 @ExtendWith(VertxExtension.class)
+@Tag("full")
 class ClusterChangesTest {
     private static final JsonMapper JSON = new JsonMapper();
 

@@ -107,6 +107,7 @@ class DamagedStoreTest {
     }
 
     @Test
+    @Tag("full")
     void damage_foundByAReadOrByACommand_isRepairedFromAPeer() throws Exception {
         List<NodeConfig> cluster = nodes.found(3);
         NodeConfig first = fillAndStopFirst(cluster, FILES);

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -95,6 +96,7 @@ class MetroonNodeTest {
     }
 
     @Test
+    @Tag("full")
     void deploy_atNamesAndIpv6Addresses_theyReachEachOther(Vertx vertx) throws Exception {
         assumeTrue(
                 NetworkInterface.networkInterfaces()
@@ -119,6 +121,7 @@ class MetroonNodeTest {
     }
 
     @Test
+    @Tag("full")
     void aNodeWithAnotherAddress_isReached_onceAllHaveStartedWithIt(Vertx vertx) throws Exception {
         List<NodeConfig> before = nodes.found(3);
         List<String> running = before.stream().map(nodes::deploy).toList();

@@ -36,6 +36,7 @@ import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +48,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * a file in a directory that only root can search.
  */
 @ExtendWith(VertxExtension.class)
+@Tag("full")
 final class AccessMatrixTest {
     /** Who sends a request, and in which column of the matrix the expected outcome is. */
     private enum Who {

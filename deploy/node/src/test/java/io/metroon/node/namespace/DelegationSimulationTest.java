@@ -26,6 +26,7 @@ import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.store.MemoryRunFiles;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.replica.StateMachine;
+import io.metroon.testing.Effort;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
@@ -51,7 +52,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("full")
 class DelegationSimulationTest {
-    private static final int SEEDS = 6;
+    private static final int SEEDS = Effort.of(2, 6);
     private static final int SEEDS_MAX = 2_000;
     private static final String FILE = "/d/f";
     private static final List<Query> READS = List.of(

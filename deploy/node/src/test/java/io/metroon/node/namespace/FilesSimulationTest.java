@@ -20,6 +20,7 @@ import io.metroon.namespace.store.MemoryRunFiles;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.store.StateDigest;
 import io.metroon.replica.StateMachine;
+import io.metroon.testing.Effort;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.HashMap;
@@ -39,7 +40,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("full")
 class FilesSimulationTest {
-    private static final int SEEDS = 12;
+    private static final int SEEDS = Effort.of(3, 12);
     private static final int MEMORY_BYTES = 20_000;
 
     @Test

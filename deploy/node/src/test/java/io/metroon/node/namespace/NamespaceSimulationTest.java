@@ -13,6 +13,7 @@ import io.metroon.namespace.store.MemoryRunFiles;
 import io.metroon.namespace.store.RunFiles;
 import io.metroon.replica.KeptStates;
 import io.metroon.replica.StateMachine;
+import io.metroon.testing.Effort;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dsimulation.seed=N}; more: {@code -Dsimulation.seeds=N}, {@code -Dsimulation.base=N}.
  */
 class NamespaceSimulationTest {
-    private static final int SEEDS = 100;
+    private static final int SEEDS = Effort.of(20, 100);
     private static final int MAPDB_SEEDS = 3;
     private static final int NESTED_SEEDS = 1;
     private static final int MUTANT_SEEDS = 30;
@@ -87,6 +88,7 @@ class NamespaceSimulationTest {
     }
 
     @Test
+    @Tag("full")
     void aTreeThatDeletesTooMuch_isDetected() {
         UnaryOperator<Command> misread = command -> command instanceof Command.Delete delete
                 ? new Command.Delete(delete.path(), true, delete.mustBeDirectory(), delete.condition())
@@ -96,6 +98,7 @@ class NamespaceSimulationTest {
     }
 
     @Test
+    @Tag("full")
     void aTreeThatAsksNobodyForPasswords_isDetected() {
         UnaryOperator<Command> misread = command -> command instanceof Command.As as
                 ? new Command.As(

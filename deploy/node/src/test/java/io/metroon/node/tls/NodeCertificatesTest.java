@@ -73,6 +73,7 @@ class NodeCertificatesTest {
     }
 
     @Test
+    @Tag("full")
     void whatSurroundsTheBlocks_andTheirOrder_doNotMatter() throws IOException {
         String root = Files.readString(authority.certificate());
         for (NodeCertificates loaded : List.of(
@@ -99,6 +100,7 @@ class NodeCertificatesTest {
     }
 
     @Test
+    @Tag("full")
     void hostNames_followARenewal() throws IOException {
         NodeCertificates loaded = load(certificate, key);
         Set<String> hosts = loaded.hosts();

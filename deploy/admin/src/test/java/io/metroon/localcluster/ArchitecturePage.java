@@ -1,12 +1,9 @@
-package io.metroon.node;
+package io.metroon.localcluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,16 +16,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks the list "A create, in six files" of docs/architecture.md against the code. */
-class ArchitectureTest {
+/** Checks the list "A create, in six files" of docs/architecture.md against the code. It runs in {@link LayersTest}, which has imported the classes. */
+abstract class ArchitecturePage {
     private static final Path DOCS = Path.of("../../docs");
     private static final Pattern STEP = Pattern.compile("(?m)^\\d\\. \\[`(\\w+)`]\\(([^)]+/java/([^)]+)\\.java)\\)");
     /** A caller, one or two interfaces, an implementation: anything longer is not a direct step. */
     private static final int HOPS_MAX = 3;
-
-    private static final JavaClasses PRODUCTION = new ClassFileImporter()
-            .withImportOption(new ImportOption.DoNotIncludeTests())
-            .importPackages("io.metroon");
 
     private record Step(String name, Path file, JavaClass type) {}
 
@@ -37,7 +30,7 @@ class ArchitectureTest {
         String section = text.substring(text.indexOf("## A create, in six files"), text.indexOf("## Invariants"));
         List<Step> steps = new ArrayList<>();
         for (Matcher step = STEP.matcher(section); step.find(); ) {
-            JavaClass type = PRODUCTION.get(step.group(3).replace('/', '.'));
+            JavaClass type = LayersTest.PRODUCTION.get(step.group(3).replace('/', '.'));
             steps.add(new Step(step.group(1), DOCS.resolve(step.group(2)), type));
         }
         return steps;
@@ -70,7 +63,7 @@ class ArchitectureTest {
         Set<JavaClass> reached = new HashSet<>(Set.of(from));
         for (int hop = 0; hop < HOPS_MAX && !reached.contains(to); hop++) {
             List<JavaClass> next =
-                    reached.stream().flatMap(ArchitectureTest::neighbours).toList();
+                    reached.stream().flatMap(ArchitecturePage::neighbours).toList();
             reached.addAll(next);
         }
         return reached.contains(to);
