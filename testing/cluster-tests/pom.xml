@@ -11,6 +11,9 @@
   <properties>
     <distribution.directory>${project.basedir}/../../deploy/distribution/target/metroon</distribution.directory>
     <maven.jar.skip>true</maven.jar.skip>
+    <!-- Classes that measure time or fill the processors have @Isolated. -->
+    <test.mode>concurrent</test.mode>
+    <test.classes>2</test.classes>
   </properties>
   <dependencies>
     <!-- Only so that the distribution is built before: these tests share no class with what they test. -->
@@ -105,8 +108,6 @@
             <include>**/*Test.java</include>
           </includes>
           <systemPropertyVariables>
-            <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
-            <junit.jupiter.extensions.autodetection.include>io.metroon.testing.*</junit.jupiter.extensions.autodetection.include>
             <metroon.distribution>${distribution.directory}</metroon.distribution>
             <metroon.checkout>${project.basedir}/../..</metroon.checkout>
             <metroon.reports>${project.build.directory}</metroon.reports>
@@ -140,4 +141,47 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <id>full</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- For the released plugin in ReleasedClientsTest. -->
+                <id>hadoop-client</id>
+                <goals>
+                  <goal>copy</goal>
+                </goals>
+                <phase>process-test-resources</phase>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/hadoop</outputDirectory>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>org.apache.hadoop</groupId>
+                      <artifactId>hadoop-client-api</artifactId>
+                      <version>3.3.6</version>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.apache.hadoop</groupId>
+                      <artifactId>hadoop-client-runtime</artifactId>
+                      <version>3.3.6</version>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>commons-logging</groupId>
+                      <artifactId>commons-logging</artifactId>
+                      <version>1.2</version>
+                    </artifactItem>
+                  </artifactItems>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -14,12 +14,14 @@ import java.util.TreeSet;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Large content on real nodes of 512 MiB: written while nodes and clients are killed, damaged on disk, moved to a new
  * disk. The properties {@code content.mebibytes} and {@code content.files} set the size.
  */
 @Tag("full")
+@Isolated
 class ContentTest {
     private static final int MEBIBYTES = Integer.getInteger("content.mebibytes", 96);
     private static final int FILES = Integer.getInteger("content.files", 600);

@@ -3,6 +3,7 @@ package io.metroon.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.metroon.testing.Seeds;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
@@ -99,7 +100,7 @@ class DelegatedMountTest {
         Program.Started calls = mounts.user.start(
                 Map.of("NEW_DIRECTORIES", "1"),
                 Program.script("mount/calls.py"),
-                System.getProperty("mount.seed", "1"),
+                Long.toString(Seeds.one("mount")),
                 System.getProperty("mount.steps", "2000"),
                 "fast/calls",
                 "local-calls",
@@ -126,26 +127,33 @@ class DelegatedMountTest {
         tar -cf ../source.tar .
         git init -q; git add .; git -c user.name=n -c user.email=n@localhost commit -qm all
         """);
-        long before = revision();
 
-        mounts.sh("""
+        requireBatched("""
         show() { find "$1" -printf '%P %i %y %m %n %s %u %T@ %C@\\n' | sort; }
         mkdir fast/tar; tar -C fast/tar -xf source.tar
         show fast/tar > answered; : < plain/tar; show plain/tar > stored
+        """);
+        mounts.sh("""
         diff answered stored; diff -r -x .git source plain/tar
         git clone -q file://$PWD/source fast/clone
         : < plain/clone; git -C plain/clone fsck --full --strict; diff -r -x .git source plain/clone
         """);
-        assertThat(revision() - before)
-                .as("entries for 1,200 files, which otherwise take two each")
-                .isLessThan(2_000);
-
-        before = revision();
-        mounts.sh("rm -r fast/clone");
+        requireBatched("rm -r fast/clone; sync fast");
         assertThat(exists("/clone")).isFalse();
-        assertThat(revision() - before)
-                .as("entries for the removal of 600 files")
-                .isLessThan(600);
+    }
+
+    /**
+     * Runs a script that changes 600 files, each of which takes one or two log entries without a delegation. With one, the mount sends a
+     * batch every 50 ms, and a few changes go alone.
+     */
+    private static void requireBatched(String script) throws Exception {
+        long before = revision();
+        long began = System.nanoTime();
+        mounts.sh(script);
+        long entries = revision() - before;
+        long batches = Duration.ofNanos(System.nanoTime() - began).toMillis() / 50;
+        Report.line("delegated mount: %d log entries in the time of %d batches", entries, batches);
+        assertThat(entries).as(script).isLessThan(60 + batches);
     }
 
     @Test

@@ -12,9 +12,11 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** All of {@code metroon demo}, on a small tree; the system tests import a large one. */
 @Tag("full")
+@Isolated
 class DemoTest {
     private static final Duration TOUR_MAX = Duration.ofMinutes(3);
     private static final int WRITE_AGAIN_MAX_MILLIS = 2_000;

@@ -2,6 +2,7 @@ package io.metroon.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.metroon.testing.Effort;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,14 +11,17 @@ import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How long writes stop when the leader dies, and when it transfers leadership. Three nodes with default settings. */
 @Tag("full")
+@Isolated
 class FailoverTest {
     private static final Duration MEDIAN_BOUND = Duration.ofSeconds(1);
     private static final Duration WORST_BOUND = Duration.ofSeconds(2);
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final int TRANSFERS = 30;
     /** Not counted: the nodes' code for it is not compiled yet. */
     private static final int WARM_UP = 10;
@@ -28,13 +32,7 @@ class FailoverTest {
     @ParameterizedTest
     @ValueSource(strings = {"paxos", "raft"})
     void kill_ofTheLeader_theNextWriteIsAcknowledgedWithinASecond_atWorstInTwo(String engine) throws Exception {
-        killLeaders(engine, 6);
-    }
-
-    @Test
-    @Tag("long")
-    void kill_ofFiftyLeadersInARow_staysWithinTheSameBounds() throws Exception {
-        killLeaders("paxos", 50);
+        killLeaders(engine, Effort.of(5, engine.equals("paxos") ? 50 : 6));
     }
 
     @ParameterizedTest
@@ -132,11 +130,12 @@ class FailoverTest {
     }
 
     private static Duration untilWritten(TestCluster cluster, int node, String path, long began) {
-        for (int attempt = 0; ; attempt++) {
+        for (int attempt = 0; System.nanoTime() - began < PATIENCE.toNanos(); attempt++) {
             if (created(cluster, node, path + "-" + attempt)) {
                 return Duration.ofNanos(System.nanoTime() - began);
             }
         }
+        throw new AssertionError("node " + node + " acknowledged no write within " + PATIENCE);
     }
 
     private static boolean created(TestCluster cluster, int node, String path) {

@@ -2,6 +2,7 @@ package io.metroon.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.metroon.testing.Effort;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -22,18 +23,9 @@ class KillTest {
     private static final Duration SLACK = Duration.ofSeconds(10);
 
     @Test
-    void kill_fourTimesUnderLoad_losesNothingAcknowledged() throws Exception {
-        killUnderLoad(4);
-    }
-
-    @Test
-    @Tag("full")
-    @Tag("long")
-    void kill_thirtyTimesUnderLoad_losesNothingAcknowledged() throws Exception {
-        killUnderLoad(30);
-    }
-
-    private static void killUnderLoad(int kills) throws Exception {
+    @Tag(Effort.SCALED)
+    void kills_underLoad_loseNothingAcknowledged() throws Exception {
+        int kills = Effort.of(4, 30);
         long seed = Long.getLong("metroon.seed", System.nanoTime());
         Random random = new Random(seed);
         try (TestCluster cluster = TestCluster.start(3);

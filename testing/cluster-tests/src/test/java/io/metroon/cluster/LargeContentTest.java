@@ -2,6 +2,7 @@ package io.metroon.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.metroon.testing.Effort;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -27,19 +28,20 @@ import java.util.zip.CheckedOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * A file four times as large as a node's heap, and fifty thousand small ones: written through one API and read through
  * the other, at another node.
  */
 @Tag("full")
-@Tag("long")
+@Isolated
 class LargeContentTest {
     /** Not a whole number of chunks. */
     private static final long LARGE_BYTES = (2L << 30) + 12_345;
 
     private static final int BLOCK_BYTES = 1 << 20;
-    private static final int SMALL_FILES = 50_000;
+    private static final int SMALL_FILES = 1_000 * Effort.of(5, 50);
     private static final int SMALL_BYTES_MAX = 4 << 10;
     private static final int DIRECTORIES = 50;
     private static final int CLIENTS = 16;
@@ -52,7 +54,7 @@ class LargeContentTest {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     @Test
-    void twoGibibytes_andFiftyThousandFiles_areReadBackIntact_withHeapsOf512MiB() throws Exception {
+    void twoGibibytes_andThousandsOfFiles_areReadBackIntact_withHeapsOf512MiB() throws Exception {
         try (TestCluster cluster = TestCluster.start(3)) {
             cluster.optimize();
             cluster.restartWith("512m", "");

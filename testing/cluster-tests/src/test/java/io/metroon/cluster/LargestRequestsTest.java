@@ -33,12 +33,14 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Many clients send the largest legal form of each route at once, to a node with the heap that {@code up} sets. The node may answer 503,
  * but it lives, and serves each form when it is sent alone.
  */
 @Tag("full")
+@Isolated
 class LargestRequestsTest {
     private static final int CLIENTS = 24;
     private static final int ENTRIES = 150;

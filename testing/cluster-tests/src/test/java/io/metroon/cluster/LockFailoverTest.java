@@ -2,6 +2,7 @@ package io.metroon.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.metroon.testing.Effort;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("full")
 class LockFailoverTest {
-    private static final int FAILOVERS = 10;
+    private static final int FAILOVERS = Effort.of(3, 10);
     private static final long PAUSE_MILLIS = 20;
     private static final Pattern TOKEN = Pattern.compile("urn:uuid:[0-9a-f-]{36}");
     private static final String LOCK_INFO = "<D:lockinfo xmlns:D='DAV:'><D:lockscope><D:exclusive/></D:lockscope>"

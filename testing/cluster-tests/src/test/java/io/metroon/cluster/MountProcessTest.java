@@ -126,7 +126,8 @@ class MountProcessTest {
                 stat -c '%u %g' m/ada/file
                 ! ls m/closed
                 ! touch m/new
-                [ -w m/ada ] && [ ! -w m ]
+                [ -w m/ada ]
+                [ ! -w m ]
                 exec 3< m/ada/file
                 chmod 0 m/ada/file
                 ! cat m/ada/file

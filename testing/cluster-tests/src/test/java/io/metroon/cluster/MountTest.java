@@ -16,6 +16,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code mount/scenarios.sh}. The result is read back at another node.
  */
 @Tag("full")
+@ResourceLock("davfs2")
 class MountTest {
     private static final int MINUTES_MAX = 6;
     private static final String CHECKOUT = System.getProperty("metroon.checkout", "../..");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.benchmarks.network.FaultyNetwork;
 import io.metroon.benchmarks.network.FaultyNetwork.Link;
+import io.metroon.testing.Effort;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
 class PartitionTest {
     private static final int NODES = 3;
     private static final int CLIENTS = 6;
-    private static final int FAULTS = 16;
+    private static final int FAULTS = Effort.of(6, 16);
     private static final Duration FAULT_LASTS = Duration.ofMillis(1_500);
     private static final int ANSWERS = 20;
     private static final long STEPS_MAX = 2_000_000;

@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** What {@code deploy/benchmarks/peers.sh} runs, with ZooKeeper only and for seconds. */
 @Tag("full")
+@Isolated
 class PeersTest {
     private static final Path BUILT = DocumentsTest.CHECKOUT.resolve("testing/benchmarks/target");
 

@@ -2,6 +2,8 @@ package io.metroon.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.metroon.testing.Effort;
+import io.metroon.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Programs work in two mounts of three nodes. The scripts in {@code mount/} say what they check. */
 @Tag("full")
 class PosixMountTest {
-    private static final String SEED = System.getProperty("mount.seed", "1");
+    private static final String SEED = Long.toString(Seeds.one("mount"));
 
     private static TestCluster cluster;
     private static Mounts mounts;
@@ -80,7 +82,7 @@ class PosixMountTest {
 
     @ParameterizedTest
     @CsvSource({"calls, 4000", "content, 400"})
-    void randomCalls_giveTheResultsOfALocalDirectory_alsoWhileTheLeaderIsKilled(String script, String steps)
+    void randomCalls_giveTheResultsOfALocalDirectory_alsoWhileTheLeaderIsKilled(String script, int steps)
             throws Exception {
         String name = shared(script);
         Path local = mounts.directory("local-" + name);
@@ -89,7 +91,7 @@ class PosixMountTest {
                 Map.of(),
                 Program.script("mount/" + script + ".py"),
                 SEED,
-                steps,
+                Integer.toString(Effort.of(steps / 2, steps)),
                 first.resolve(name).toString(),
                 local.toString(),
                 second.resolve(name).toString(),

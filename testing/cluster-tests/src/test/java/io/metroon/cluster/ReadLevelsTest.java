@@ -13,9 +13,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Each read level on both sides of a partition and around a suspended leader: docs/consistency.md. */
 @Tag("full")
+@Isolated
 class ReadLevelsTest {
     private static final int NODES = 3;
     private static final String LEASES = "lease: {spanMillis: 400, clockRateBound: 0.01, marginMillis: 100}\n";

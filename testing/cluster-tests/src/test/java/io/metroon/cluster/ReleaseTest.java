@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Test;
  * makes a second one and compares them.
  */
 @Tag("full")
-@Tag("long")
 class ReleaseTest {
     private static final Path CHECKOUT = DocumentsTest.CHECKOUT;
 

@@ -10,11 +10,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients of a cluster from {@code metroon up --tls} that has users. All but curl log in as a user without special rights. */
 @Tag("full")
+@ResourceLock("davfs2")
 class SecuredClientsTest {
     private static final String PASSWORD = "correct-horse";
     private static final String CURL_HOME = "export CURL_HOME=~/.metroon/default\n";

@@ -312,6 +312,12 @@ final class TestCluster implements AutoCloseable {
         Awaitility.await().atMost(SETTLE).pollInterval(Duration.ofMillis(5)).until(() -> !isRunning(node));
     }
 
+    /** As {@code systemctl stop}. */
+    void stop(int node) {
+        signal("TERM", List.of(node));
+        Awaitility.await().atMost(SETTLE).until(() -> !isRunning(node));
+    }
+
     /** {@code kill -9} of all at once. */
     void killAll() {
         signal("KILL", nodes());

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Runs the commands of {@code docs/operations} on three servers with IPv6 addresses, from the Debian package on. Each test leaves three
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.TestMethodOrder;
  */
 @Tag("full")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@ResourceLock("hosts")
 class ThreeHostsTest {
     private static final JsonMapper JSON = new JsonMapper();
 

@@ -6,21 +6,20 @@ import io.metroon.cluster.Hosts.Host;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Three servers with IPv4 addresses, TLS and users get this release's package in place of an earlier one. */
 @Tag("full")
-@Tag("long")
+@ResourceLock("hosts")
 class ThreeHostsUpgradeTest {
     /** The release with feature level 10. {@link UpgradeTest} begins with the first, which has no package. */
-    private static final String EARLIER = "894748ab94f74a645f85aeb0e83f5983a6198aea";
+    private static final EarlierRelease EARLIER = EarlierRelease.LEVEL_10;
 
     @Test
     void packagesInstalledOneAfterAnother_restartTheNodes_andLoseNothingAcknowledged() throws Exception {
-        Program.require("git", "mvn");
-        try (Hosts hosts = new Hosts("10.91.0.");
-                Program admin = new Program("earlier")) {
-            Servers servers =
-                    new Servers(hosts, Servers.packageOf(new EarlierRelease(admin, EARLIER).checkout()), false);
+        try (Hosts hosts = new Hosts("10.91.0.")) {
+            Servers servers = new Servers(
+                    hosts, Servers.packageOf(EARLIER.checkout(), EARLIER.home().toString()), false);
             Path current = Servers.currentPackage();
             ServersLoad load = new ServersLoad(servers);
             for (Host server : servers.all()) {

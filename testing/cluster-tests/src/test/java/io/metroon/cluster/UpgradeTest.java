@@ -12,24 +12,21 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 class UpgradeTest {
     /** The first release, at feature level 1. {@link ThreeHostsUpgradeTest} begins with the second. */
-    private static final String EARLIER =
-            System.getProperty("metroon.earlier", "dd7643b878cec0f8c47f07f97fdd5fc7d0598ba6");
+    private static final EarlierRelease EARLIER = EarlierRelease.LEVEL_1;
 
     @Test
     void aRollingUpgradeUnderLoad_losesNothingAcknowledged_andTheEarlierReleaseRefusesToReturn() throws Exception {
-        Program.require("git", "mvn");
         try (Program admin = new Program("upgrade");
                 TestCluster cluster = TestCluster.in(admin.work().resolve("cluster/data"), 3)) {
-            EarlierRelease earlier = new EarlierRelease(admin, EARLIER);
             String[] up = {"up", "--data", cluster.directory().toString(), "--http-port", "" + cluster.port()};
-            Program.Started began = earlier.run(up);
+            Program.Started began = EARLIER.run(admin, up);
             assertThat(began.process().exitValue()).as(began.said()).isZero();
             List<Observed> history;
             try (Load load = Load.start(cluster, 3, System.nanoTime())) {
                 for (int node : cluster.nodes()) {
                     int answered = load.answered();
-                    Awaitility.await().until(() -> load.answered() > answered + 100);
-                    stop(cluster, node);
+                    Awaitility.await().atMost(2, TimeUnit.MINUTES).until(() -> load.answered() > answered + 100);
+                    cluster.stop(node);
                     Launcher.Result unused = cluster.up();
                 }
                 history = load.finish();
@@ -40,8 +37,8 @@ class UpgradeTest {
                 HistoryCheck.requireSame(model, cluster, node);
             }
 
-            stop(cluster, 1);
-            Program.Started back = earlier.run(up);
+            cluster.stop(1);
+            Program.Started back = EARLIER.run(admin, up);
             assertThat(back.process().exitValue()).as(back.said()).isNotZero();
             // It stops at the first command or file that is newer.
             assertThat(back.said()).containsPattern("this version (does not know|reads format)|format [0-9]");
@@ -50,12 +47,5 @@ class UpgradeTest {
             // The first release has no users. A feature level takes effect when all members know it.
             cluster.run("user", "add", "root", "--timeout", "60");
         }
-    }
-
-    /** As {@code systemctl stop}. */
-    private static void stop(TestCluster cluster, int node) throws Exception {
-        ProcessHandle process = ProcessHandle.of(cluster.pid(node)).orElseThrow();
-        assertThat(process.destroy()).isTrue();
-        process.onExit().get(1, TimeUnit.MINUTES);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.metroon.testing.Effort;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("full")
 class WatchFailoverTest {
-    private static final int FAILOVERS = 20;
+    private static final int FAILOVERS = Effort.of(3, 20);
     private static final int PLAIN_WATCHERS = 8;
     private static final int COMMANDS = 2;
     private static final int SILENCE_MILLIS = 20_000;
