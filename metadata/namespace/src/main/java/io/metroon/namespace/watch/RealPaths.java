@@ -3,6 +3,7 @@ package io.metroon.namespace.watch;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.store.BoundedView;
 import io.metroon.namespace.store.Budget;
+import io.metroon.namespace.store.OverBudgetException;
 import io.metroon.namespace.store.View;
 import io.metroon.namespace.tree.Checks;
 import io.metroon.namespace.tree.Inode;

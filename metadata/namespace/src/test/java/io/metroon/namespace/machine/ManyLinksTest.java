@@ -148,10 +148,15 @@ class ManyLinksTest {
     @Tag("full")
     void namesOnSeparateDeepPaths_areFreedWithAGapInTheFeed_andTheirSumsAreBounded() {
         tester.must(directory("/d"), file("/d/f"));
-        for (int i = 0; i < 150; i++) {
-            String directory = "/" + i + "/a".repeat(1_000);
-            makeAll(directory);
-            tester.must(hardLink("/d/f", directory + "/f"));
+        List<String> directories = IntStream.range(0, 150)
+                .mapToObj(i -> "/" + i + "/a".repeat(1_000))
+                .toList();
+        for (int i = 0; i < directories.size(); i++) {
+            tester.must(directory("/n" + i), hardLink("/d/f", "/n" + i + "/f"));
+        }
+        for (int i = 0; i < directories.size(); i++) {
+            makeAll(directories.get(i));
+            tester.must(rename("/n" + i, directories.get(i) + "/n", Command.RenameMode.NOREPLACE));
         }
         assertThat(tester.refused(write("/d/f", 0, "x")).code()).isEqualTo(ErrorCode.E2BIG);
 
