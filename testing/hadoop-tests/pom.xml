@@ -276,6 +276,9 @@
             <include>**/*Test.java</include>
           </includes>
           <systemPropertyVariables>
+            <!-- Hadoop's own tests and threads run here, as plain JUnit runs them. -->
+            <junit.jupiter.extensions.autodetection.enabled>false</junit.jupiter.extensions.autodetection.enabled>
+            <junit.jupiter.execution.parallel.enabled>false</junit.jupiter.execution.parallel.enabled>
             <metroon.distribution>${distribution.directory}</metroon.distribution>
             <metroon.reports>${project.build.directory}</metroon.reports>
             <hadoop.shaded>${shaded.directory}</hadoop.shaded>
