@@ -27,7 +27,7 @@ public final class GatewayConfig {
                 Duration.ofSeconds(4),
                 Shares.DEFAULT);
 
-        private record Values(
+        private record BoundsValues(
                 int metadataBytesMax,
                 int requestsInFlightMax,
                 int requestLineBytesMax,
@@ -38,7 +38,7 @@ public final class GatewayConfig {
                 Duration timeout,
                 Shares shares) {}
 
-        private final Values values;
+        private final BoundsValues values;
 
         public Bounds(
                 int metadataBytesMax,
@@ -50,7 +50,7 @@ public final class GatewayConfig {
                 Duration drainTimeout,
                 Duration timeout,
                 Shares shares) {
-            values = new Values(
+            values = new BoundsValues(
                     metadataBytesMax,
                     requestsInFlightMax,
                     requestLineBytesMax,
@@ -123,7 +123,7 @@ public final class GatewayConfig {
 
         @Override
         public final String toString() {
-            return values.toString().replaceFirst("Values", "Bounds");
+            return values.toString().replaceFirst("Values", "");
         }
     }
 
@@ -132,7 +132,7 @@ public final class GatewayConfig {
         public static final Shares DEFAULT =
                 new Shares(2_048, 4 * Runtime.getRuntime().availableProcessors(), 1_024, 512, 1 << 10);
 
-        private record Values(
+        private record SharesValues(
                 int requestsMax,
                 int servedMax,
                 int waitingReadsMax,
@@ -141,7 +141,7 @@ public final class GatewayConfig {
                 int watchersMax,
                 int watchersOfClientMax) {}
 
-        private final Values values;
+        private final SharesValues values;
 
         public Shares(
                 int requestsMax,
@@ -151,7 +151,7 @@ public final class GatewayConfig {
                 int bodyBytesPerSecondMin,
                 int watchersMax,
                 int watchersOfClientMax) {
-            values = new Values(
+            values = new SharesValues(
                     requestsMax,
                     servedMax,
                     waitingReadsMax,
@@ -210,7 +210,7 @@ public final class GatewayConfig {
 
         @Override
         public final String toString() {
-            return values.toString().replaceFirst("Values", "Shares");
+            return values.toString().replaceFirst("Values", "");
         }
     }
 
@@ -218,12 +218,12 @@ public final class GatewayConfig {
     public static class Origins {
         public static final Origins DEFAULT = new Origins(List.of(), List.of("127.0.0.0/8", "::1"), Set.of());
 
-        private record Values(List<URI> publicUrls, List<String> trustedProxies, Set<String> cors) {}
+        private record OriginsValues(List<URI> publicUrls, List<String> trustedProxies, Set<String> cors) {}
 
-        private final Values values;
+        private final OriginsValues values;
 
         public Origins(List<URI> publicUrls, List<String> trustedProxies, Set<String> cors) {
-            values = new Values(List.copyOf(publicUrls), List.copyOf(trustedProxies), Set.copyOf(cors));
+            values = new OriginsValues(List.copyOf(publicUrls), List.copyOf(trustedProxies), Set.copyOf(cors));
         }
 
         public List<URI> publicUrls() {
@@ -250,7 +250,7 @@ public final class GatewayConfig {
 
         @Override
         public final String toString() {
-            return values.toString().replaceFirst("Values", "Origins");
+            return values.toString().replaceFirst("Values", "");
         }
     }
 }
