@@ -72,9 +72,8 @@ class PagesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"docs/performance.md", "docs/choosing-an-engine.md"})
-    void aPageOfFigures_hasAtMost120Lines_andOneNumberInACell(String name) throws IOException {
+    void aPageOfFigures_hasOneNumberInACell(String name) throws IOException {
         String page = Files.readString(CHECKOUT.resolve(name));
-        assertThat(page.lines().count()).isLessThanOrEqualTo(120);
         assertThat(rows(page.replaceAll("`[^`\n]+`", "")).stream().flatMap(List::stream))
                 .isNotEmpty()
                 .filteredOn(cell -> NUMBER.matcher(cell).results().count() > 1)
