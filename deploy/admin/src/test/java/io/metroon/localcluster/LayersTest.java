@@ -67,7 +67,11 @@ class LayersTest {
                         .should()
                         .dependOnClassesThat()
                         .resideInAPackage("software.amazon.."),
-                slices().matching("io.metroon.(**)").should().beFreeOfCycles(),
+                // The first release offered EpochConfig.firstBallot().
+                slices().matching("io.metroon.(**)")
+                        .should()
+                        .beFreeOfCycles()
+                        .ignoreDependency("io.metroon.consensus.epoch.EpochConfig", "io.metroon.consensus.Ballot"),
                 noClasses()
                         .should()
                         .callMethod(String.class, "formatted", Object[].class)

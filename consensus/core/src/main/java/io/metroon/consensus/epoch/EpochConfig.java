@@ -1,5 +1,6 @@
 package io.metroon.consensus.epoch;
 
+import io.metroon.consensus.Ballot;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -135,5 +136,16 @@ public record EpochConfig(
             }
         }
         return null;
+    }
+
+    /**
+     * The ballot that the first leader owns without an election.
+     *
+     * @deprecated use {@link Ballot#firstOf}
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester") // The core depends on no library for the annotation.
+    public Ballot firstBallot() {
+        return Ballot.firstOf(this);
     }
 }

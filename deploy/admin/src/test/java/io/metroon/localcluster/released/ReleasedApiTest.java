@@ -32,12 +32,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** What the releases offered is still there. To rename something, keep the old name, deprecated. */
 class ReleasedApiTest {
     /**
-     * What {@code HttpSettings} returns is no longer a record: see {@link io.metroon.gateway.http.GatewayConfig}. 894748ab has moved {@code
-     * firstBallot} to {@code Ballot.firstOf}.
+     * What {@code HttpSettings} returns is no longer a record: see {@link io.metroon.gateway.http.GatewayConfig}.
      */
     private static final Pattern KNOWN_BREAKS =
-            Pattern.compile("gateway\\.\\S*(Bounds|Shares|Origins): JApiSuperclass .*oldSuperclass=java.lang.Record,"
-                    + "|EpochConfig: .*firstBallot\\(\\)");
+            Pattern.compile("gateway\\.\\S*(Bounds|Shares|Origins): JApiSuperclass .*oldSuperclass=java.lang.Record,");
 
     @TempDir
     Path temporary;
