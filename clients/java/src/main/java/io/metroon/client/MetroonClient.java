@@ -430,7 +430,7 @@ public final class MetroonClient implements AutoCloseable {
 
         /**
          * How long to wait for one node before trying another; 3 s by default. With several endpoints, at most half of
-         * {@link #timeout}, so that there is time for another.
+         * {@link #timeout}, so that there is time for another. It doubles after an attempt has timed out, and is longer while answers are slow.
          */
         public Builder attemptTimeout(Duration one) {
             attemptTimeout = Transport.positive(one);

@@ -25,6 +25,7 @@ final class RetryingSender {
     static final Duration CONTENT_IDLE = Duration.ofSeconds(60);
 
     private static final int RESTARTS_MAX = 5;
+    private static final int BULK_BYTES = 16 << 10;
     /** After a node refused protobuf: while a cluster is upgraded, some nodes know it and some don't. */
     private static final long JSON_ONLY_NANOS = Duration.ofSeconds(30).toNanos();
 
@@ -32,6 +33,12 @@ final class RetryingSender {
     private final Endpoints endpoints;
     private final Discovery discovery;
     private final Duration attemptTimeout;
+    private final AttemptTimeout ofReads;
+    private final AttemptTimeout ofChanges;
+
+    /** Apart from the others, so that bulk writes don't keep the renewal of a lease at a node that hangs. */
+    private final AttemptTimeout ofBulk;
+
     private final LongSupplier nanoClock;
     private final AtomicLong revisionSeen = new AtomicLong();
     private volatile boolean protobufSeen;
@@ -52,6 +59,9 @@ final class RetryingSender {
         this.endpoints = endpoints;
         this.discovery = discovery;
         this.attemptTimeout = attemptTimeout;
+        ofReads = new AttemptTimeout(attemptTimeout);
+        ofChanges = new AttemptTimeout(attemptTimeout);
+        ofBulk = new AttemptTimeout(attemptTimeout);
         this.nanoClock = nanoClock;
         this.protobufFromNanos = nanoClock.getAsLong();
     }
@@ -140,6 +150,10 @@ final class RetryingSender {
         private Duration timeout = Duration.ZERO;
 
         private BooleanSupplier progressed = () -> false;
+
+        /** Twice the time of the last attempt that timed out: the node may only have been slow. */
+        private long backoffNanos;
+
         private boolean maybeHappened;
         private @Nullable String lastFailure;
 
@@ -160,14 +174,37 @@ final class RetryingSender {
             } else {
                 // A request that can't be repeated gets all the remaining time.
                 boolean once = call.repeat() == HttpCall.Repeat.ONCE;
-                // A long body needs time to travel: a second for each MiB.
-                Duration one = attemptTimeout.plusSeconds(call.body().length >> 20);
-                attempt(choice.uri(), Duration.ofNanos(once ? remaining : Math.min(remaining, one.toNanos())));
+                attempt(
+                        choice.uri(),
+                        Duration.ofNanos(once ? remaining : Math.min(remaining, attemptNanos(remaining))));
             }
         }
 
+        private long attemptNanos(long remainingNanos) {
+            // A long body needs time to travel: a second for each MiB.
+            long least = attemptTimeout.plusSeconds(call.body().length >> 20).toNanos();
+            // Slow answers of the past leave some time for another node.
+            long usual = Math.min(adaptive().nanos(), remainingNanos / 4 * 3);
+            return Math.max(Math.max(least, usual), backoffNanos);
+        }
+
+        private AttemptTimeout adaptive() {
+            if (!call.changes()) {
+                return ofReads;
+            }
+            return call.body().length < BULK_BYTES ? ofChanges : ofBulk;
+        }
+
         private void attempt(java.net.URI endpoint, Duration timeout) {
+            long began = nanoClock.getAsLong();
             Pending.whenDone(exchange.start(endpoint, call, timeout), (reply, failure) -> {
+                long took = nanoClock.getAsLong() - began;
+                // Timers have whole milliseconds. A stream lasts as long as its bytes need.
+                if (reply == null && took > timeout.toNanos() / 10 * 9) {
+                    backoffNanos = 2 * timeout.toNanos();
+                } else if (reply != null && reply.status() < 300 && this.timeout.isZero()) {
+                    adaptive().answered(took);
+                }
                 if (reply != null) {
                     answered(endpoint, reply);
                 } else {

@@ -138,7 +138,7 @@ final class VertxTransport implements Transport {
         CompletableFuture<HttpReply> reply = new CompletableFuture<>();
         http.request(options(endpoint, call, timeout))
                 .onFailure(unsent -> reply.completeExceptionally(failure(false, endpoint, unsent)))
-                .onSuccess(request -> write(request, call)
+                .onSuccess(request -> write(request, call, timeout)
                         .compose(VertxTransport::whole)
                         .onFailure(lost -> reply.completeExceptionally(failure(true, endpoint, lost)))
                         .onSuccess(reply::complete));
@@ -167,24 +167,33 @@ final class VertxTransport implements Transport {
         return "https".equals(endpoint.getScheme()) ? 443 : 80;
     }
 
-    private static Future<HttpClientResponse> write(HttpClientRequest request, HttpCall call) {
+    private static Future<HttpClientResponse> write(HttpClientRequest request, HttpCall call, Duration idle) {
         if (call.body().length == 0) {
             return request.send();
         }
         request.putHeader(HttpHeaders.CONTENT_LENGTH, Integer.toString(call.body().length));
-        writeFrom(request, call.body(), 0);
+        writeFrom(request, call.body(), 0, idle);
         return request.response();
     }
 
     /** Writes one piece at a time. Netty copies each out of the heap, and reuses that memory only for small ones. */
-    private static void writeFrom(HttpClientRequest request, byte[] body, int from) {
+    private static void writeFrom(HttpClientRequest request, byte[] body, int from, Duration idle) {
         int length = Math.min(WRITTEN_BYTES, body.length - from);
         Buffer piece = BufferInternal.buffer(Unpooled.wrappedBuffer(body, from, length));
         if (from + length == body.length) {
             request.end(piece);
         } else {
-            request.write(piece).onSuccess(gone -> writeFrom(request, body, from + length));
+            writePiece(request, piece, idle).onSuccess(gone -> writeFrom(request, body, from + length, idle));
         }
+    }
+
+    /** Vert.x counts only bytes that arrive as activity, and would end a request that is still being sent. */
+    private static Future<Void> writePiece(HttpClientRequest request, Buffer piece, Duration idle) {
+        return request.write(piece).onSuccess(gone -> {
+            if (!request.response().isComplete()) {
+                request.idleTimeout(Transport.millis(idle));
+            }
+        });
     }
 
     private static Future<HttpReply> whole(HttpClientResponse response) {
@@ -263,7 +272,7 @@ final class VertxTransport implements Transport {
         CompletableFuture<HttpReply> reply = new CompletableFuture<>();
         client.request(options(endpoint, call, firstByte))
                 .onFailure(unsent -> reply.completeExceptionally(failure(false, endpoint, unsent)))
-                .onSuccess(request -> write(request, call)
+                .onSuccess(request -> write(request, call, firstByte)
                         .compose(response -> response.statusCode() == 200 || response.statusCode() == 206
                                 ? drain(response, pause, sink)
                                 : whole(response))
@@ -293,7 +302,7 @@ final class VertxTransport implements Transport {
                             .onSuccess(reply::complete);
                     request.setChunked(true);
                     Pending.whenDone(
-                            ContentUpload.send(source, reader, piece -> put(request, piece)), (sent, broken) -> {
+                            ContentUpload.send(source, reader, piece -> put(request, piece, idle)), (sent, broken) -> {
                                 if (broken != null) {
                                     brokenOff(request, endpoint, Pending.cause(broken), reply);
                                 }
@@ -302,9 +311,10 @@ final class VertxTransport implements Transport {
         return reply;
     }
 
-    private static CompletableFuture<Void> put(HttpClientRequest request, byte[] piece) {
-        Future<Void> gone =
-                piece.length == 0 ? request.end() : request.write(BufferInternal.buffer(Unpooled.wrappedBuffer(piece)));
+    private static CompletableFuture<Void> put(HttpClientRequest request, byte[] piece, Duration idle) {
+        Future<Void> gone = piece.length == 0
+                ? request.end()
+                : writePiece(request, BufferInternal.buffer(Unpooled.wrappedBuffer(piece)), idle);
         return gone.toCompletionStage().toCompletableFuture();
     }
 
