@@ -7,16 +7,21 @@ import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the memory for a part of all requests, such as the content in one direction. Requests that find none free wait in order; if too
  * many wait, further ones are refused. A client can have three quarters of the memory and half of the queue,
  * so that its slow transfers don't block others. Thread-safe.
+ *
+ * <p>Under lasting overload that order would serve only requests whose clients are about to give up. So once the oldest has waited for two
+ * seconds, transfers that have begun go first, and then the newest request. Every eighth turn is still the oldest's, so that all get theirs.
  */
 public final class HeapBudget {
     /** No particular client, without a limit of its own. */
@@ -24,14 +29,22 @@ public final class HeapBudget {
 
     private static final int WAITING_MAX = 1_024;
 
-    private record Waiter(String client, long bytes, Context context, Promise<Void> granted) {}
+    private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final int TURNS_FOR_OLDEST = 8;
+    private static final long THROTTLE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private record Waiter(
+            String client, long bytes, boolean hasBegun, long sinceNanos, Context context, Promise<Void> granted) {}
 
     private final Queue<Waiter> waiters = new ArrayDeque<>();
     private final Map<String, Long> held = new HashMap<>();
     private final long capacity;
     private final long share;
     private final int waitingMax;
+    private final LongSupplier clockNanos;
     private long left;
+    private long turns;
+    private long throttledUntilNanos;
 
     /** A budget in bytes. More than that can never be reserved. */
     public HeapBudget(long bytes) {
@@ -39,6 +52,12 @@ public final class HeapBudget {
     }
 
     HeapBudget(long bytes, int waitingMax) {
+        this(bytes, waitingMax, System::nanoTime);
+    }
+
+    HeapBudget(long bytes, int waitingMax, LongSupplier clockNanos) {
+        this.clockNanos = clockNanos;
+        throttledUntilNanos = clockNanos.getAsLong();
         capacity = bytes;
         left = bytes;
         share = bytes / 4 * 3;
@@ -65,6 +84,11 @@ public final class HeapBudget {
     /** Whether more than this part of an overdraft is taken. */
     synchronized boolean isOverdrawn(String client, long overdraft) {
         return left + overdraft < 0 || !isWithinShare(client, -overdraft / 2);
+    }
+
+    /** The memory waits for something slow, so more of it would only wait longer: for a minute a client gets a third of its share. */
+    public synchronized void throttle() {
+        throttledUntilNanos = clockNanos.getAsLong() + THROTTLE_NANOS;
     }
 
     /** Whether it is little used, so that a request may take more than it needs to be faster. */
@@ -94,19 +118,26 @@ public final class HeapBudget {
     }
 
     /** Reserves memory for a client, now or later. Completes on the given context; fails if too many wait already. */
-    public synchronized Future<Void> reserve(long bytes, String client, Context context) {
+    public Future<Void> reserve(long bytes, String client, Context context) {
+        return reserve(bytes, client, false, context);
+    }
+
+    /** The same for a transfer that may have begun. Such a one is never refused, which would waste what it has done. */
+    public synchronized Future<Void> reserve(long bytes, String client, boolean hasBegun, Context context) {
+        // Shares may have grown since the last release.
+        grant();
         if (tryReserve(bytes, client)) {
             return Future.succeededFuture();
         }
-        if (waiters.size() >= waitingMax) {
+        if (!hasBegun && waiters.size() >= waitingMax) {
             return Future.failedFuture(
                     HttpErrors.unavailable("too many transfers are waiting: the limit is " + waitingMax));
         }
-        if (!client.equals(NO_CLIENT) && waiting(client) >= waitingMax / 2) {
+        if (!hasBegun && !client.equals(NO_CLIENT) && waiting(client) >= waitingMax / 2) {
             return Future.failedFuture(HttpErrors.unavailable(
                     "too many transfers of " + client + " are waiting: the limit for a client is " + waitingMax / 2));
         }
-        Waiter waiter = new Waiter(client, bytes, context, Promise.promise());
+        Waiter waiter = new Waiter(client, bytes, hasBegun, clockNanos.getAsLong(), context, Promise.promise());
         waiters.add(waiter);
         return waiter.granted().future();
     }
@@ -133,7 +164,7 @@ public final class HeapBudget {
         found.ifPresent(waiter -> {
             waiters.remove(waiter);
             // Those behind it may fit.
-            release(0);
+            grant();
         });
         return found;
     }
@@ -151,19 +182,34 @@ public final class HeapBudget {
     public synchronized void release(long bytes, String client) {
         left += bytes;
         held.computeIfPresent(client, (name, had) -> had <= bytes ? null : had - bytes);
-        for (Iterator<Waiter> waiting = waiters.iterator(); waiting.hasNext() && left > 0; ) {
-            Waiter next = waiting.next();
-            if (!isWithinShare(next.client(), next.bytes())) {
-                continue;
-            }
-            if (left < next.bytes()) {
-                return;
-            }
-            waiting.remove();
+        grant();
+    }
+
+    private void grant() {
+        for (Waiter next = next(); next != null && left >= next.bytes(); next = next()) {
+            waiters.remove(next);
+            turns++;
             take(next.client(), next.bytes());
             Promise<Void> granted = next.granted();
             next.context().runOnContext(now -> granted.complete());
         }
+    }
+
+    private @Nullable Waiter next() {
+        Waiter newest = null;
+        for (Waiter waiter : waiters) {
+            if (isNext(waiter)) {
+                if (waiter.hasBegun() || (newest == null && keepsItsTurn(waiter))) {
+                    return waiter;
+                }
+                newest = waiter;
+            }
+        }
+        return newest;
+    }
+
+    private boolean keepsItsTurn(Waiter oldest) {
+        return turns % TURNS_FOR_OLDEST == 0 || clockNanos.getAsLong() - oldest.sinceNanos() < LATE_NANOS;
     }
 
     private boolean isNext(Waiter waiter) {
@@ -173,7 +219,7 @@ public final class HeapBudget {
     // A client without any memory may exceed its share, which can be smaller than one chunk.
     private boolean isWithinShare(String client, long bytes) {
         Long had = held.get(client);
-        return had == null || had + bytes <= share;
+        return had == null || had + bytes <= (clockNanos.getAsLong() - throttledUntilNanos < 0 ? share / 3 : share);
     }
 
     private void take(String client, long bytes) {

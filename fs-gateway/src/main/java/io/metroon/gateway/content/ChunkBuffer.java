@@ -47,13 +47,13 @@ final class ChunkBuffer {
         this.onTimeout = onTimeout;
     }
 
-    /** Reserves memory for a whole chunk, at once if some is free. Fails if too many uploads are waiting. */
-    Future<Void> reserve() {
+    /** Reserves memory for a whole chunk, at once if some is free. Fails if too many are waiting and the upload has not begun. */
+    Future<Void> reserve(boolean hasBegun) {
         if (room == Room.RESERVED) {
             return Future.succeededFuture();
         }
         room = Room.REQUESTED;
-        return budget.reserve(Chunk.BYTES_MAX, client, context).map(granted -> {
+        return budget.reserve(Chunk.BYTES_MAX, client, hasBegun, context).map(granted -> {
             reserved();
             return null;
         });

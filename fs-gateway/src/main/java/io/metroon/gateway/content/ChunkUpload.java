@@ -62,6 +62,9 @@ final class ChunkUpload {
     private static final long STAGE_AFTER_NANOS = 60_000_000_000L;
     private static final Duration STAGE_TIMEOUT = Duration.ofSeconds(10);
 
+    /** A store that takes longer for a chunk has more than it can handle. */
+    private static final long SLOW_PUT_NANOS = 5_000_000_000L;
+
     private final NamespaceService service;
     private final ContentConfig config;
     private final HeapBudget budget;
@@ -159,7 +162,7 @@ final class ChunkUpload {
 
     /** Reserves room for one chunk, for parts of existing files. */
     Future<Void> reserveForParts() {
-        return buffer.reserve();
+        return buffer.reserve(flushed > 0);
     }
 
     /** How many bytes fit into the chunk being filled. */
@@ -313,7 +316,7 @@ final class ChunkUpload {
         if (buffer.isFull() || buffer.isRequested()) {
             return false;
         }
-        Future<Void> reservation = buffer.reserve();
+        Future<Void> reservation = buffer.reserve(flushed > 0);
         if (!buffer.isReserved()) {
             reservation.onFailure(this::fail).onSuccess(granted -> advance());
         }
@@ -347,14 +350,21 @@ final class ChunkUpload {
                 .executeBlocking(() -> Hashes.of(content), false)
                 .compose(hash -> {
                     Chunk chunk = new Chunk(hash, content.length, config.deadlineMillis());
-                    return here(config.store().put(chunk, content))
-                            .compose(stored -> before)
-                            .compose(inOrder -> {
-                                add(chunk);
-                                return stageIfDue();
-                            });
+                    return put(chunk, content).compose(stored -> before).compose(inOrder -> {
+                        add(chunk);
+                        return stageIfDue();
+                    });
                 })
                 .onComplete(done);
+    }
+
+    private Future<Void> put(Chunk chunk, byte[] content) {
+        long began = System.nanoTime();
+        return here(config.store().put(chunk, content)).onComplete(done -> {
+            if (System.nanoTime() - began > SLOW_PUT_NANOS) {
+                budget.throttle();
+            }
+        });
     }
 
     private void add(Chunk chunk) {

@@ -62,21 +62,21 @@ final class ChunkFacade implements Facade {
 
     private Future<Response> get(Exchange call) {
         Chunk chunk = chunk(call);
-        reserve();
+        reserve(chunk);
         return call.onWorker(() -> directory.readWhole(chunk))
-                .onComplete(read -> budget.release(Chunk.BYTES_MAX))
+                .onComplete(read -> budget.release(chunk.length()))
                 .map(bytes -> Response.whole(Response.OK, MEDIA_TYPE, Buffers.wrap(bytes)));
     }
 
     private Future<Response> put(Exchange call) {
         Chunk chunk = chunk(call);
-        reserve();
+        reserve(chunk);
         return body(call, chunk)
                 .compose(body -> call.onWorker(() -> {
                     keep(chunk, body);
                     return Response.empty(Response.NO_CONTENT);
                 }))
-                .onComplete(done -> budget.release(Chunk.BYTES_MAX));
+                .onComplete(done -> budget.release(chunk.length()));
     }
 
     private static Future<byte[]> body(Exchange call, Chunk chunk) {
@@ -98,8 +98,8 @@ final class ChunkFacade implements Facade {
         }
     }
 
-    private void reserve() {
-        if (!budget.tryReserve(Chunk.BYTES_MAX)) {
+    private void reserve(Chunk chunk) {
+        if (!budget.tryReserve(chunk.length())) {
             throw HttpErrors.notReady("this node is transferring too many chunks already");
         }
     }

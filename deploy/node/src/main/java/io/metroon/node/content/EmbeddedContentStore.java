@@ -39,8 +39,9 @@ public final class EmbeddedContentStore implements ContentStore {
     private static final int DISK_THREADS = 4;
     private static final long FETCH_SECONDS = 120;
     private static final int CONNECTIONS_MAX = 8;
-    // Long enough for a slow disk; a majority of faster nodes does not wait for it.
-    private static final long TIMEOUT_MILLIS = TimeUnit.SECONDS.toMillis(30);
+    // Long enough for all chunks in flight on a slow disk, and less than a client waits. A majority of faster nodes
+    // does not wait for it.
+    private static final long TIMEOUT_MILLIS = TimeUnit.SECONDS.toMillis(55);
 
     private final ChunkDirectory directory;
     private final PeerChunks peerChunks;

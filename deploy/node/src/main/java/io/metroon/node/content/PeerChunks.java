@@ -19,7 +19,9 @@ import java.util.concurrent.TimeUnit;
  * {@link ContentStoreException}: MISSING or DAMAGED only when the peer said so, otherwise UNAVAILABLE. Thread-safe.
  */
 final class PeerChunks {
-    private static final int RETRIES = 40;
+    /** The pauses grow, to 30 s in all: a busy peer has a slow disk, and each attempt sends the whole chunk. */
+    private static final int RETRIES = 24;
+
     private static final long RETRY_MILLIS = 100;
     private static final int OK = 200;
     private static final int NO_CONTENT = 204;
@@ -43,8 +45,7 @@ final class PeerChunks {
     private Future<Void> put(Peer peer, Chunk chunk, byte[] bytes, int retries) {
         return exchange(HttpMethod.PUT, peer, chunk, Buffers.wrap(bytes)).compose(response -> {
             if (response.statusCode() == BUSY && retries > 0) {
-                return vertx.timer(RETRY_MILLIS, TimeUnit.MILLISECONDS)
-                        .compose(later -> put(peer, chunk, bytes, retries - 1));
+                return pause(retries).compose(later -> put(peer, chunk, bytes, retries - 1));
             }
             return response.statusCode() == NO_CONTENT
                     ? Future.succeededFuture()
@@ -60,12 +61,16 @@ final class PeerChunks {
     private Future<byte[]> get(Peer peer, Chunk chunk, int retries) {
         return exchange(HttpMethod.GET, peer, chunk, Buffer.buffer()).compose(response -> {
             if (response.statusCode() == BUSY && retries > 0) {
-                return vertx.timer(RETRY_MILLIS, TimeUnit.MILLISECONDS).compose(later -> get(peer, chunk, retries - 1));
+                return pause(retries).compose(later -> get(peer, chunk, retries - 1));
             }
             return response.statusCode() == OK
                     ? vertx.executeBlocking(() -> checked(peer, chunk, response.body()), false)
                     : Future.failedFuture(refusal(peer, chunk, response));
         });
+    }
+
+    private Future<Void> pause(int retriesLeft) {
+        return vertx.timer(RETRY_MILLIS * (1 + RETRIES - retriesLeft), TimeUnit.MILLISECONDS);
     }
 
     private static byte[] checked(Peer peer, Chunk chunk, Buffer body) throws ContentStoreException {
