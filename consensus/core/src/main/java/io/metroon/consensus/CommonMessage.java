@@ -134,7 +134,8 @@ public sealed interface CommonMessage extends Message {
         }
     }
 
-    /** Ends a rest: the sender needs a leader, or doubts that there is one. */
+    /** Ends a rest: the sender needs a leader, or doubts that there is one. A follower also sends it while a long message
+     * of its leader arrives, to show that it is alive. */
     record Wake() implements CommonMessage {
         @Override
         public void dispatch(int from, Handler handler) {

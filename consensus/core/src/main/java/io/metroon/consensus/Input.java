@@ -113,6 +113,14 @@ public sealed interface Input {
     record PeerDown(int node) implements Input {}
 
     /**
+     * More bytes of a long message have arrived. Its sender is alive, although its heartbeats wait behind that message.
+     *
+     * @param node the sender
+     * @param ticks since the first byte
+     */
+    record Receiving(int node, int ticks) implements Input {}
+
+    /**
      * A request of an operator for the leader. Answered by {@link Effect.AdminSettled}, unless the answer is lost.
      *
      * @param ticket identifies the request

@@ -25,6 +25,15 @@ final class LogWriter {
     /** Ticks between two attempts to write while the disk is full. */
     private static final int FULL_RETRY_TICKS = 50;
 
+    /** A batch up to this size takes a disk no longer than an empty one. */
+    private static final int SMALL_BATCH_BYTES = 8 << 10;
+
+    /** A slice of the spare segment that takes longer delays writes noticeably. */
+    private static final long SLOW_SLICE_NANOS = 50_000_000;
+
+    /** The pause after such a slice, as a multiple of its time. */
+    private static final int SLICE_PAUSE_FACTOR = 9;
+
     private final WriteAheadLog log;
     private final Environment environment;
     private final Observer observer;
@@ -35,6 +44,10 @@ final class LogWriter {
     private volatile long chosenUpTo;
     private volatile boolean diskFull;
     private volatile int segments;
+    private volatile long latencyNanos;
+    private long nextSliceNanos;
+    private long queuedLsn;
+    private long syncedLsn;
     private @Nullable Batch unfinished;
     private boolean broken;
     private boolean ended;
@@ -55,10 +68,12 @@ final class LogWriter {
         this.observer = observer;
         this.onDurable = onDurable;
         this.onBroken = onBroken;
+        nextSliceNanos = environment.clock().monotonicNanos();
     }
 
     /** Queues records; on the loop. */
     void append(Effect.Append append) {
+        queuedLsn = append.lastLsn();
         synchronized (queue) {
             queue.add(append);
         }
@@ -90,7 +105,8 @@ final class LogWriter {
 
     /** Writes a mark if the log is idle, and retries a write for which the disk was full; on the loop. */
     void tick() {
-        idleTicks++;
+        // A slow sync is no idle time: the mark behind it would delay the next request by as much.
+        idleTicks = syncedLsn < queuedLsn ? 0 : idleTicks + 1;
         if (diskFull && ++fullTicks % FULL_RETRY_TICKS == 0) {
             diskFull = false;
             schedule();
@@ -111,7 +127,7 @@ final class LogWriter {
                 write(next);
                 unfinished = null;
             }
-            if (!isQueueEmpty() || log.prepareSpare()) {
+            if (!isQueueEmpty() || prepareSpare()) {
                 schedule();
             }
         } catch (NoSpaceException e) {
@@ -120,6 +136,18 @@ final class LogWriter {
         } catch (IOException e) {
             breakDown(e);
         }
+    }
+
+    /** Returns whether to go on at once. On a slow disk the spare gets a tenth of the time, besides what appends fill. */
+    private boolean prepareSpare() throws IOException {
+        long from = environment.clock().monotonicNanos();
+        if (from - nextSliceNanos < 0 && !log.isNearlyOutOfSpace()) {
+            return false;
+        }
+        boolean more = log.prepareSpare();
+        long nanos = environment.clock().monotonicNanos() - from;
+        nextSliceNanos = nanos < SLOW_SLICE_NANOS ? from : from + (1 + SLICE_PAUSE_FACTOR) * nanos;
+        return more;
     }
 
     private Batch nextBatch() {
@@ -139,10 +167,27 @@ final class LogWriter {
     private void write(Batch batch) throws IOException {
         long from = environment.clock().monotonicNanos();
         log.append(batch.records(), batch.lastLsn(), batch.chosenUpTo());
+        long written = environment.clock().monotonicNanos();
         long durable = log.sync();
+        long synced = environment.clock().monotonicNanos();
+        if (synced - written < latencyNanos || isSmall(batch)) {
+            latencyNanos = synced - written;
+        }
         segments = log.segments();
-        observer.onSynced(durable, batch.records().size(), environment.clock().monotonicNanos() - from);
-        onDurable.accept(durable);
+        observer.onSynced(durable, batch.records().size(), synced - from);
+        environment.loop().execute(() -> {
+            syncedLsn = durable;
+            onDurable.accept(durable);
+        });
+    }
+
+    private static boolean isSmall(Batch batch) {
+        return batch.records().stream().mapToLong(LogRecord::weight).sum() <= SMALL_BATCH_BYTES;
+    }
+
+    /** How long a sync takes however few its bytes are; on any thread. */
+    long latencyNanos() {
+        return latencyNanos;
     }
 
     /** After a failed write or sync, the content of the disk is unknown: never retry. Rebello et al., ATC 2020. */

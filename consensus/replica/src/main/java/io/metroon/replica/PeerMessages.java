@@ -38,6 +38,11 @@ final class PeerMessages {
             }
 
             @Override
+            public void onSlowFrame(int from, long nanos) {
+                mailbox.postFrame(0, () -> loop.receiving(from, nanos));
+            }
+
+            @Override
             public void onPeerDown(int node) {
                 mailbox.post(() -> loop.step(new Input.PeerDown(node)));
             }

@@ -2,16 +2,19 @@ package io.metroon.replica;
 
 import io.metroon.consensus.Effect.Refused.Reason;
 import io.metroon.replica.ReplicaException.Kind;
+import io.metroon.replica.transport.PeerNetwork;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,12 +24,23 @@ import org.jspecify.annotations.Nullable;
  * @param <R> a reply
  */
 final class PendingProposals<R> {
+    /** A proposed command is waited for until the log has applied nothing for so many of its timeouts and syncs. */
+    private static final int STALL_TIMEOUTS = 5;
+
+    private static final int STALL_SYNCS = 10;
+
+    /** The longest wait, in timeouts, since the log may advance without the command. */
+    private static final int TIMEOUTS_MAX = 30;
+
     private final Environment.Clock clock;
     private final ReplicaSettings settings;
+    private final LongSupplier syncNanos;
     private final BiConsumer<Long, byte[]> propose;
     private final TreeMap<Long, Pending<R>> pending = new TreeMap<>();
-    /** Commands that are not proposed now. */
-    private final TreeMap<Long, Pending<R>> waiting = new TreeMap<>();
+    /** Commands that are not proposed now, in a queue for each of the two windows. */
+    private final TreeMap<Long, Pending<R>> waitingSmall = new TreeMap<>();
+
+    private final TreeMap<Long, Pending<R>> waitingLarge = new TreeMap<>();
 
     /** The futures of all pending commands. */
     private final ConcurrentMap<Long, CompletableFuture<Committed<R>>> answers = new ConcurrentHashMap<>();
@@ -43,12 +57,15 @@ final class PendingProposals<R> {
 
     private int ticksToRetry;
     private long pendingBytes;
+    private long appliedSlot;
+    private long advancedNanos;
+    private long receivedNanos;
 
     private static final class Pending<R> {
         final long sequence;
         final byte[] command;
-        final long halfTimeNanos;
-        final long deadlineNanos;
+        final long addedNanos;
+        final long timeoutNanos;
         final CompletableFuture<Committed<R>> future;
 
         /** Proposals of this command with an unknown outcome. */
@@ -64,21 +81,29 @@ final class PendingProposals<R> {
                 CompletableFuture<Committed<R>> future) {
             this.sequence = sequence;
             this.command = command;
-            this.halfTimeNanos = nowNanos + timeoutNanos / 2;
-            this.deadlineNanos = nowNanos + timeoutNanos;
+            this.addedNanos = nowNanos;
+            this.timeoutNanos = timeoutNanos;
             this.future = future;
         }
     }
 
     /** {@code nonce} identifies this process's session; {@code propose} takes a ticket and a payload. */
-    PendingProposals(Environment.Clock clock, ReplicaSettings settings, long nonce, BiConsumer<Long, byte[]> propose) {
+    PendingProposals(
+            Environment.Clock clock,
+            ReplicaSettings settings,
+            LongSupplier syncNanos,
+            long nonce,
+            BiConsumer<Long, byte[]> propose) {
         this.clock = clock;
         this.settings = settings;
+        this.syncNanos = syncNanos;
+        this.advancedNanos = clock.monotonicNanos();
+        this.receivedNanos = advancedNanos;
         this.nonce = nonce;
         // Random tickets: a refusal meant for an earlier process of this node must not match one.
         this.ticket = nonce >>> 2;
         this.propose = propose;
-        this.window = new ProposalWindow(settings.consensus());
+        this.window = new ProposalWindow(settings.consensus(), clock, syncNanos);
     }
 
     int size() {
@@ -91,7 +116,9 @@ final class PendingProposals<R> {
                     Kind.OVERLOADED, settings.pendingMax() + " commands are waiting at this node already"));
             return;
         }
-        if (pendingBytes + command.length > settings.consensus().queueBytes() && !pending.isEmpty()) {
+        boolean isFull = pendingBytes + command.length > settings.consensus().queueBytes() && !pending.isEmpty();
+        // Small commands are bounded by their number.
+        if (isFull && !ProposalWindow.isSmall(command.length)) {
             future.completeExceptionally(new ReplicaException(
                     Kind.OVERLOADED, "commands of " + pendingBytes + " bytes are waiting at this node already"));
             return;
@@ -99,7 +126,7 @@ final class PendingProposals<R> {
         Pending<R> added = new Pending<>(++sequence, command, clock.monotonicNanos(), timeout.toNanos(), future);
         pending.put(added.sequence, added);
         answers.put(added.sequence, future);
-        waiting.put(added.sequence, added);
+        enqueue(added);
         pendingBytes += command.length;
         if (session != 0) {
             attemptWaiting();
@@ -108,15 +135,24 @@ final class PendingProposals<R> {
         }
     }
 
+    private void enqueue(Pending<R> command) {
+        (ProposalWindow.isSmall(command.command.length) ? waitingSmall : waitingLarge).put(command.sequence, command);
+    }
+
+    private void attemptWaiting() {
+        attemptWaiting(waitingSmall);
+        attemptWaiting(waitingLarge);
+    }
+
     /**
      * Proposes waiting commands while the window has room: the oldest first, but the newest if the oldest has waited
      * for half its timeout. Under overload the oldest would be too late in any case, and so would every command after
      * it.
      */
-    private void attemptWaiting() {
+    private void attemptWaiting(NavigableMap<Long, Pending<R>> waiting) {
         while (!paused && !waiting.isEmpty()) {
             Pending<R> oldest = waiting.firstEntry().getValue();
-            boolean isLate = oldest.halfTimeNanos - clock.monotonicNanos() < 0;
+            boolean isLate = clock.monotonicNanos() - oldest.addedNanos > oldest.timeoutNanos / 2;
             Pending<R> next = isLate ? waiting.lastEntry().getValue() : oldest;
             if (!window.hasRoomFor(next.command.length)) {
                 return;
@@ -177,7 +213,7 @@ final class PendingProposals<R> {
             openSession();
         } else {
             window.clear();
-            waiting.putAll(pending);
+            pending.values().forEach(this::enqueue);
             attemptWaiting();
         }
     }
@@ -206,7 +242,7 @@ final class PendingProposals<R> {
         if (!pending.containsKey(command.sequence)) {
             return;
         }
-        waiting.put(command.sequence, command);
+        enqueue(command);
         if (reason == Reason.OVERLOADED && command.unsettled == 0) {
             remove(command.sequence);
             command.future.completeExceptionally(
@@ -250,7 +286,8 @@ final class PendingProposals<R> {
     private @Nullable Pending<R> remove(long removedSequence) {
         Pending<R> removed = pending.remove(removedSequence);
         answers.remove(removedSequence);
-        waiting.remove(removedSequence);
+        waitingSmall.remove(removedSequence);
+        waitingLarge.remove(removedSequence);
         pendingBytes -= removed == null ? 0 : removed.command.length;
         return removed;
     }
@@ -261,16 +298,36 @@ final class PendingProposals<R> {
                 "no answer within the timeout; the command may have taken effect, or may still do so");
     }
 
-    /** Fails commands after their timeout, and retries those that found no leader. */
-    void tick() {
-        window.tick();
+    /** A long frame is still arriving. News of the commands may wait behind it. */
+    void receiving() {
+        receivedNanos = clock.monotonicNanos();
+        advancedNanos = receivedNanos;
+    }
+
+    /**
+     * Fails commands after their timeout, and retries those that found no leader.
+     *
+     * @param lastSlot the end of the log
+     * @param applied the last slot that has taken effect
+     */
+    void tick(boolean hasLeader, long lastSlot, long applied) {
+        boolean isIdle = applied >= lastSlot
+                && clock.monotonicNanos() - receivedNanos > 2 * PeerNetwork.Receiver.SLOW_FRAME_NANOS;
+        if (isIdle || applied > appliedSlot) {
+            window.tick();
+        }
+        if (applied > appliedSlot) {
+            appliedSlot = applied;
+            advancedNanos = clock.monotonicNanos();
+        }
+
         if (++ticksToRetry < settings.retryTicks()) {
             return;
         }
         ticksToRetry = 0;
         paused = false;
         attempts.values().removeIf(command -> !pending.containsKey(command.sequence));
-        expire();
+        expire(hasLeader);
         if (session == 0 && !pending.isEmpty()) {
             openingTicket = 0;
             openSession();
@@ -279,16 +336,26 @@ final class PendingProposals<R> {
         }
     }
 
-    private void expire() {
+    private void expire(boolean hasLeader) {
         long now = clock.monotonicNanos();
         List<Pending<R>> overdue = pending.values().stream()
-                .filter(command -> command.deadlineNanos - now < 0)
+                .filter(command -> isOverdue(command, hasLeader, now))
                 .toList();
         if (overdue.stream().anyMatch(command -> command.unsettled > 0)) {
             window.shrink();
         }
         overdue.forEach(
                 command -> fail(command, "no leader accepted the command within the timeout; nothing happened"));
+    }
+
+    /** A caller who is told that the outcome is unknown sends the command again. If the log is only slow, that copy would be too late as well. */
+    private boolean isOverdue(Pending<R> command, boolean hasLeader, long nowNanos) {
+        long waited = nowNanos - command.addedNanos;
+        if (!hasLeader || !window.contains(command.sequence)) {
+            return waited > command.timeoutNanos;
+        }
+        long stalled = Math.min(waited, nowNanos - advancedNanos) - STALL_SYNCS * syncNanos.getAsLong();
+        return Math.max(stalled / STALL_TIMEOUTS, waited / TIMEOUTS_MAX) > command.timeoutNanos;
     }
 
     private void fail(Pending<R> command, String ifNothingHappened) {

@@ -5,7 +5,6 @@ import io.metroon.replica.ReplicaException.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads that wait for a position, and then until the state machine has applied it. Reads of the same kind that gather in one turn of
- * the loop share a token. Every attempt has a new token. On the loop.
+ * the loop share a token. An answer of the leader also serves the reads of all earlier tokens, since they began before it was
+ * asked for. So an unanswered request is repeated without giving up the first, whose answer may only be slow. On the loop.
  */
 final class PendingReads {
     private final Environment.Clock clock;
@@ -26,12 +26,13 @@ final class PendingReads {
     private final Consumer<Input> ask;
     private final LongSupplier epoch;
     private final Map<Ask, List<Waiting>> gathered = new EnumMap<>(Ask.class);
-    private final Map<Long, Batch> asked = new HashMap<>();
+    private final TreeMap<Long, Batch> asked = new TreeMap<>();
     private final TreeMap<Long, List<Waiting>> forApply = new TreeMap<>();
     private long token;
     private long applied;
     private int count;
     private long ticks;
+    private long remindedAt;
     private long leaderAskedAt = Long.MIN_VALUE / 2;
 
     /** The nodes that are asked for a position. */
@@ -70,6 +71,10 @@ final class PendingReads {
         /** Whether the request failed, rather than being unanswered. */
         boolean hasFailed() {
             return askedAtTick < 0;
+        }
+
+        boolean awaitsLeader() {
+            return whom == Ask.LEADER && !hasFailed();
         }
     }
 
@@ -152,11 +157,18 @@ final class PendingReads {
 
     void ready(long readyToken, long index) {
         Batch batch = asked.remove(readyToken);
-        if (batch != null) {
-            Placed placed = new Placed(batch.whom(), batch.epoch(), ticks);
+        if (batch == null) {
+            return;
+        }
+        List<Batch> served = new ArrayList<>(List.of(batch));
+        if (batch.whom() == Ask.LEADER) {
+            asked.headMap(readyToken).values().removeIf(earlier -> earlier.awaitsLeader() && served.add(earlier));
+        }
+        Placed placed = new Placed(batch.whom(), batch.epoch(), ticks);
+        for (Batch each : served) {
             awaitApplied(
                     index,
-                    batch.reads().stream().map(read -> read.placed(placed)).toList());
+                    each.reads().stream().map(read -> read.placed(placed)).toList());
         }
     }
 
@@ -196,10 +208,24 @@ final class PendingReads {
     void tick() {
         ticks++;
         if (ticks % 5 == 0) {
-            askAgain(batch -> batch.askedAtTick() < ticks - settings.retryTicks());
+            askAgain(batch -> !batch.awaitsLeader() && batch.askedAtTick() < ticks - settings.retryTicks());
+            remindLeader();
             giveUpOnQuorums(ticks - settings.retryTicks());
             expire();
         }
+    }
+
+    /** Repeats the newest request to the leader, if it is overdue. */
+    private void remindLeader() {
+        asked.descendingMap().entrySet().stream()
+                .filter(request -> request.getValue().awaitsLeader())
+                .findFirst()
+                .filter(newest -> Math.max(newest.getValue().askedAtTick(), remindedAt) < ticks - settings.retryTicks())
+                .map(Map.Entry::getKey)
+                .ifPresent(newest -> {
+                    remindedAt = ticks;
+                    ask.accept(new Input.Read(newest));
+                });
     }
 
     /** Repeats requests with new tokens. Reads that got no answer from a quorum ask the leader from then on. */

@@ -1,46 +1,114 @@
 package io.metroon.replica;
 
 import io.metroon.consensus.ConsensusSettings;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
- * The bytes of commands that this node has proposed and that have not taken effect yet. When commands take too long or
- * the leader refuses them, the window shrinks, so that they wait at this node instead of in front of the
- * acknowledgements on the way to the leader. Works like the congestion window of TCP (RFC 5681). On the loop.
+ * Bounds the bytes of commands that this node has proposed and that have not taken effect, by what disks, links and the state machine
+ * really take. Other commands wait at this node, where a small one can pass them, and where one that times out has cost nothing.
+ *
+ * <p>Each command measures the cluster: the bytes in flight when it was proposed have passed when it takes effect. The window is what
+ * passes at that rate within the <em>target</em>: an election timeout, plus the syncs that no smaller window would avoid. It begins
+ * with one message, also after an idle time, and at most doubles in a round trip.
+ *
+ * <p>Small commands, such as the renewal of a lease, have a window of the same size to themselves. On the loop.
  */
 final class ProposalWindow {
+    private static final int SMALL_BYTES_MAX = 1 << 10;
+
+    /** The sync in progress and the one with the entry, each with a slice of the log's next segment. */
+    private static final int SYNCS_OF_COMMAND = 4;
+
+    private static final int LOSS_DOUBLINGS_MAX = 2;
+    private static final int LOSS_MESSAGES_MAX = 32;
+
+    private final Environment.Clock clock;
+    private final LongSupplier syncNanos;
     private final int smallest;
     private final int largest;
-    private final int ticksToLose;
-    private final Map<Long, Integer> inFlight = new HashMap<>();
-    private int allowance;
-    private long bytes;
+    private final int electionTicks;
+    private final long queueNanos;
+    private final Map<Long, Flight> inFlight = new LinkedHashMap<>();
+    private long allowance;
+    private long smallBytes;
+    private long largeBytes;
+    private long settledNanos;
     private int quietTicks;
+    private int losses;
 
-    ProposalWindow(ConsensusSettings settings) {
+    /** A command, and all bytes that were in flight with it when it was proposed. */
+    private record Flight(int bytes, long windowBytes, long proposedNanos) {}
+
+    /** {@code syncNanos} is the time of a sync of few bytes. */
+    ProposalWindow(ConsensusSettings settings, Environment.Clock clock, LongSupplier syncNanos) {
+        this.clock = clock;
+        this.syncNanos = syncNanos;
         largest = settings.windowBytes();
         smallest = Math.min(settings.messageBytes(), largest);
-        ticksToLose = 2 * settings.electionTimeoutTicks();
-        allowance = largest;
+        electionTicks = settings.electionTimeoutTicks();
+        queueNanos =
+                TimeUnit.MILLISECONDS.toNanos((long) settings.electionTimeoutTicks() * Environment.Clock.TICK_MILLIS);
+        allowance = smallest;
     }
 
-    /** Whether a command of this size may be proposed. An empty window has room for any. */
+    static boolean isSmall(int commandBytes) {
+        return commandBytes <= SMALL_BYTES_MAX;
+    }
+
+    /** Whether a command of this size may be proposed. The last one may exceed the window, so that one of any size gets its turn. */
     boolean hasRoomFor(int commandBytes) {
-        return inFlight.isEmpty() || bytes + commandBytes <= allowance;
+        return (isSmall(commandBytes) ? smallBytes : largeBytes) < allowance;
+    }
+
+    /** Whether a command is proposed to the current leader, and not known to be lost. */
+    boolean contains(long sequence) {
+        return inFlight.containsKey(sequence);
     }
 
     /** A command was proposed, perhaps again. */
     void proposed(long sequence, int commandBytes) {
-        if (inFlight.put(sequence, commandBytes) == null) {
-            bytes += commandBytes;
+        long now = clock.monotonicNanos();
+        if (inFlight.isEmpty() && now - settledNanos > targetNanos()) {
+            allowance = smallest;
+        }
+        if (!inFlight.containsKey(sequence)) {
+            count(commandBytes, 1);
+            inFlight.put(sequence, new Flight(commandBytes, smallBytes + largeBytes, now));
+        }
+    }
+
+    private void count(int commandBytes, long sign) {
+        if (isSmall(commandBytes)) {
+            smallBytes += sign * commandBytes;
+        } else {
+            largeBytes += sign * commandBytes;
         }
     }
 
     /** A command took effect. */
     void applied(long sequence) {
-        int settled = remove(sequence);
-        allowance = (int) Math.min(largest, allowance + (long) smallest * settled / allowance);
+        Flight flight = inFlight.get(sequence);
+        if (flight == null) {
+            return;
+        }
+        // Links and the leader keep the order, so earlier proposals were lost. Small commands would keep the timeout
+        // from finding that out.
+        while (inFlight.containsKey(sequence)) {
+            remove(inFlight.keySet().iterator().next());
+        }
+        losses = 0;
+        double speed = (double) targetNanos() / Math.max(1, settledNanos - flight.proposedNanos());
+        long fitting = (long) (flight.windowBytes() * Math.min(speed, 2));
+        // A quick command in an empty window says nothing against a large one.
+        long next = speed < 1 ? Math.min(allowance, fitting) : Math.max(allowance, fitting);
+        allowance = Math.max(smallest, Math.min(largest, next));
+    }
+
+    private long targetNanos() {
+        return queueNanos + SYNCS_OF_COMMAND * syncNanos.getAsLong();
     }
 
     /** The leader refused a command. */
@@ -48,14 +116,13 @@ final class ProposalWindow {
         remove(sequence);
     }
 
-    private int remove(long sequence) {
-        Integer settled = inFlight.remove(sequence);
-        if (settled == null) {
-            return 0;
+    private void remove(long sequence) {
+        Flight flight = inFlight.remove(sequence);
+        if (flight != null) {
+            count(flight.bytes(), -1);
+            quietTicks = 0;
+            settledNanos = clock.monotonicNanos();
         }
-        bytes -= settled;
-        quietTicks = 0;
-        return settled;
     }
 
     /** Commands took longer than their timeout, or the leader has too many. */
@@ -63,18 +130,24 @@ final class ProposalWindow {
         allowance = Math.max(smallest, allowance / 2);
     }
 
-    /** Proposals to an earlier leader don't count any more. */
+    /** Proposals to an earlier leader don't count any more. The next one has them to finish, so the window begins again. */
     void clear() {
         inFlight.clear();
-        bytes = 0;
+        smallBytes = 0;
+        largeBytes = 0;
         quietTicks = 0;
+        allowance = smallest;
     }
 
-    /** If nothing takes effect for two election timeouts, the proposals were lost on the way. */
+    /**
+     * Handles a tick in which the log could have taken a command. If none takes effect for two election timeouts, and one more for
+     * each message that they fill, the proposals were lost on the way. They may only be slow, so the next ones get twice the time.
+     */
     void tick() {
-        if (!inFlight.isEmpty() && ++quietTicks > ticksToLose) {
+        long timeouts = 2 + Math.min(largeBytes / smallest, LOSS_MESSAGES_MAX);
+        if (!inFlight.isEmpty() && ++quietTicks > (timeouts * electionTicks) << losses) {
+            losses = Math.min(losses + 1, LOSS_DOUBLINGS_MAX);
             clear();
-            shrink();
         }
     }
 }

@@ -91,7 +91,8 @@ public final class Replica<R> {
      * Gets a command chosen and applied, once, wherever the leader is.
      *
      * @param command for the state machine; not changed afterwards
-     * @param timeout after which the future fails; what is known then is in the exception
+     * @param timeout after which the future fails; what is known then is in the exception. A command that a slow log is
+     *     still working on is waited for until the log has stood still for five times as long
      * @return completes on the apply lane or the loop: hop to your own thread; fails with {@link ReplicaException}
      * @throws IllegalArgumentException when the command is larger than a segment of the log holds
      */

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The event loop of a node: an input goes into the core, and its effects are carried out in order: log, send, apply. On the
@@ -101,7 +102,11 @@ final class ReplicaLoop<R> {
                 failure -> fail("the log can't be written", failure));
         Clock clock = environment.clock();
         proposals = new PendingProposals<>(
-                clock, settings, random.nextLong(), (ticket, payload) -> step(new Input.Propose(ticket, payload)));
+                clock,
+                settings,
+                log::latencyNanos,
+                random.nextLong(),
+                (ticket, payload) -> step(new Input.Propose(ticket, payload)));
         reads = new PendingReads(clock, settings, applied, random.nextLong() >>> 2, () -> epoch().epoch(), this::step);
         permits = new LocalReadPermits(clock, settings.consensus());
         admin = new PendingAdminRequests(
@@ -308,7 +313,7 @@ final class ReplicaLoop<R> {
     private void tick(int count) {
         Clock clock = environment.clock();
         step(new Input.Tick(clock.wallClockMillis(), clock.monotonicNanos(), count));
-        proposals.tick();
+        proposals.tick(view.leader() != 0, view.lastSlot(), view.applied());
         reads.tick();
         admin.tick();
         log.tick();
@@ -463,6 +468,13 @@ final class ReplicaLoop<R> {
             health.heard(envelope.from(), status.report());
             snapshots.heard(envelope.from(), status.report().needsLogAfter());
         }
+    }
+
+    /** A frame of a peer has been arriving for so long. */
+    void receiving(int from, long nanos) {
+        step(new Input.Receiving(from, (int) (TimeUnit.NANOSECONDS.toMillis(nanos) / Clock.TICK_MILLIS)));
+        transfer.receiving(from);
+        proposals.receiving();
     }
 
     /** Sends to a peer, at once. */

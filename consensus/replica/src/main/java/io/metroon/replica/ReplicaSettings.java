@@ -44,10 +44,4 @@ public record ReplicaSettings(
                 retryTicks,
                 4L * log.segmentBytes());
     }
-
-    /** The same with another headroom. */
-    public ReplicaSettings withHeadroom(long bytes) {
-        return new ReplicaSettings(
-                consensus, log, pendingMax, snapshotIntervalSlots, snapshotIntervalBytes, retryTicks, bytes);
-    }
 }

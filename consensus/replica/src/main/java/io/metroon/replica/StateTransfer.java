@@ -125,6 +125,11 @@ final class StateTransfer<R> implements SnapshotFetch.Listener {
         }
     }
 
+    /** A long frame of a peer is still arriving. */
+    void receiving(int from) {
+        fetch.onReceiving(from);
+    }
+
     void tick(int count, CoreView view) {
         ticks += count;
         StateRebuilder<R> rebuilder = loop.health().rebuilder();

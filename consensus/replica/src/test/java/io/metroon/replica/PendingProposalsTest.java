@@ -1,6 +1,7 @@
 package io.metroon.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.metroon.consensus.Effect.Refused.Reason;
 import java.time.Duration;
@@ -20,27 +21,10 @@ class PendingProposalsTest {
     private final List<Long> tickets = new ArrayList<>();
     private CompletableFuture<Committed<String>> added = new CompletableFuture<>();
     private @Nullable Reason refusal;
-    private long nanos;
-    private final PendingProposals<String> proposals = new PendingProposals<>(
-            new Environment.Clock() {
-                @Override
-                public long monotonicNanos() {
-                    return nanos;
-                }
+    private final ManualClock clock = new ManualClock();
 
-                @Override
-                public long wallClockMillis() {
-                    return 0;
-                }
-
-                @Override
-                public AutoCloseable everyTick(Runnable task) {
-                    return () -> {};
-                }
-            },
-            SETTINGS,
-            NONCE,
-            this::propose);
+    private final PendingProposals<String> proposals =
+            new PendingProposals<>(clock, SETTINGS, () -> 0, NONCE, this::propose);
 
     private void propose(long ticket, byte[] payload) {
         tickets.add(ticket);
@@ -67,7 +51,7 @@ class PendingProposalsTest {
 
     private void retry() {
         for (int tick = 0; tick < SETTINGS.retryTicks(); tick++) {
-            proposals.tick();
+            proposals.tick(true, 1, 0);
         }
     }
 
@@ -108,7 +92,7 @@ class PendingProposalsTest {
     @Test
     void commandsBeyondTheWindow_waitUntilEarlierOnesTakeEffect() {
         openSession();
-        int half = SETTINGS.consensus().windowBytes() / 2;
+        int half = SETTINGS.consensus().messageBytes() / 2;
         add(half);
         add(half);
         add(half);
@@ -119,13 +103,42 @@ class PendingProposalsTest {
     }
 
     @Test
+    void aSmallCommand_passesAFullQueueOfLargeOnes() {
+        openSession();
+        add(SETTINGS.consensus().queueBytes() / 2);
+        add(SETTINGS.consensus().queueBytes() / 2);
+        assertThat(tickets).hasSize(1);
+        add(100);
+        assertThat(tickets).hasSize(2);
+    }
+
+    @Test
+    void aSlowLog_getsNoFurtherCommands_andFiveTimeoutsForThoseThatItHas() {
+        openSession();
+
+        add(SETTINGS.consensus().windowBytes());
+        CompletableFuture<Committed<String>> proposed = added;
+        add(10_000);
+        for (int second = 0; second < 5 * TIMEOUT.toSeconds(); second++) {
+            clock.advance(Duration.ofSeconds(1));
+            retry();
+        }
+        assertThat(tickets).hasSize(1);
+        assertThatThrownBy(() -> added.getNow(null)).hasMessageContaining("nothing happened");
+        assertThat(proposed).isNotDone();
+        clock.advance(Duration.ofSeconds(1));
+        retry();
+        assertThatThrownBy(() -> proposed.getNow(null)).hasMessageContaining("may have taken effect");
+    }
+
+    @Test
     void underOverload_theNewestCommandGoesFirst() {
         openSession();
         add(SETTINGS.consensus().windowBytes());
-        add(1);
+        add(10_000);
         CompletableFuture<Committed<String>> old = added;
-        nanos = TIMEOUT.toNanos() * 3 / 4;
-        add(1);
+        clock.advance(TIMEOUT.minusSeconds(1));
+        add(10_000);
         refusal = Reason.OVERLOADED;
         proposals.applied(1, 2, 3, "done");
 

@@ -17,28 +17,8 @@ class PendingReadsTest {
     private final List<Input> asked = new ArrayList<>();
     private final CompletableFuture<Long> read = new CompletableFuture<>();
     private long epoch = 6;
-    private final PendingReads positions = new PendingReads(
-            new Environment.Clock() {
-                @Override
-                public long monotonicNanos() {
-                    return 0;
-                }
-
-                @Override
-                public long wallClockMillis() {
-                    return 0;
-                }
-
-                @Override
-                public AutoCloseable everyTick(Runnable task) {
-                    return () -> {};
-                }
-            },
-            ReplicaSettings.DEFAULT,
-            152,
-            1,
-            () -> epoch,
-            asked::add);
+    private final PendingReads positions =
+            new PendingReads(new ManualClock(), ReplicaSettings.DEFAULT, 152, 1, () -> epoch, asked::add);
 
     private long begin(PendingReads.Ask whom) {
         positions.add(whom, TIMEOUT, read);
@@ -93,6 +73,31 @@ class PendingReadsTest {
         assertThat(read).isNotDone();
         positions.applied(155);
         assertThat(read).isCompletedWithValue(155L);
+    }
+
+    @Test
+    void anAnswerThatComesAfterTheRequestWasRepeated_counts() {
+        long first = begin(PendingReads.Ask.LEADER);
+        for (int tick = 0; tick < 2 * ReplicaSettings.DEFAULT.retryTicks(); tick++) {
+            positions.tick();
+            positions.flush();
+        }
+        assertThat(asked).hasSize(2);
+        positions.ready(first, 152);
+        assertThat(read).isCompletedWithValue(152L);
+    }
+
+    @Test
+    void anAnswer_servesEarlierReads_butNoLaterOnes() {
+        begin(PendingReads.Ask.LEADER);
+        positions.add(PendingReads.Ask.LEADER, TIMEOUT, new CompletableFuture<>());
+        long second = lastAsked();
+        CompletableFuture<Long> later = new CompletableFuture<>();
+        positions.add(PendingReads.Ask.LEADER, TIMEOUT, later);
+        positions.flush();
+        positions.ready(second, 152);
+        assertThat(read).isCompletedWithValue(152L);
+        assertThat(later).isNotDone();
     }
 
     @Test

@@ -66,6 +66,13 @@ final class SeverableNetwork implements PeerNetwork {
             }
 
             @Override
+            public void onSlowFrame(int from, long nanos) {
+                if (!isCut()) {
+                    receiver.onSlowFrame(from, nanos);
+                }
+            }
+
+            @Override
             public void onPeerDown(int node) {
                 receiver.onPeerDown(node);
             }

@@ -137,7 +137,10 @@ final class AdminRequestHandler {
                     Verdict.NOT_CAUGHT_UP,
                     "node " + target + " is not connected or lacks too much of the log: wait until it has caught up"));
         }
-        move = new Move(from, ticket, target, context.now() + context.settings().electionTimeoutTicks());
+        // The target syncs the last entries and its promise, and then the voters sync theirs.
+        long ticks =
+                context.timeouts().durableAnswerTicks() + 2 * context.timeouts().diskTicks();
+        move = new Move(from, ticket, target, context.now() + ticks);
         token++;
         engine.transfer(target, token);
         return Optional.empty();

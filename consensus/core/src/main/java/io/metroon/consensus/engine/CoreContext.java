@@ -34,6 +34,7 @@ public final class CoreContext {
     private long enteredLsn;
     private final LeaseGrant leaseGrant;
     private final EchoedTimestamps timestamps;
+    private final Timeouts timeouts = new Timeouts(this);
     private long now;
     private long wallClockMillis;
     private ClockReading clocks = new ClockReading(0, 0);
@@ -124,6 +125,11 @@ public final class CoreContext {
     /** Limits and times. */
     public ConsensusSettings settings() {
         return settings;
+    }
+
+    /** The times of the settings, adapted to a slow cluster. */
+    public Timeouts timeouts() {
+        return timeouts;
     }
 
     /** The rules of epochs. */
@@ -224,6 +230,7 @@ public final class CoreContext {
 
     void durable(long lsn) {
         if (lsn > durableLsn) {
+            timeouts.synced(now - unsyncedSince);
             durableLsn = lsn;
             unsyncedSince = now;
             unsynced.settle(lsn);

@@ -37,6 +37,11 @@ public abstract class ElectedEngine<L extends LogReplicator> implements Engine {
     private Role role = Role.FOLLOWER;
     private @Nullable L leader;
     private int leaderNode;
+
+    /** The end of the chosen prefix when the leader changed. */
+    private long chosenAtElection;
+
+    private long promisePendingAt;
     private EngineMessage.@Nullable Transfer obeyed;
 
     /** For a node that doesn't follow a leader yet. */
@@ -44,9 +49,8 @@ public abstract class ElectedEngine<L extends LogReplicator> implements Engine {
         this.context = context;
         this.votes = votes;
         this.learner = learner;
-        election = new Election(context);
+        election = new Election(context, origin.promised());
         rest = new FollowerRest(context, election);
-        election.saw(origin.promised());
     }
 
     /**
@@ -57,7 +61,7 @@ public abstract class ElectedEngine<L extends LogReplicator> implements Engine {
             context.trace(TraceEvent.LED_AT_ONCE, context.epoch().startsAfter());
             leadAtOnce();
         } else if (origin.isNew()) {
-            election.postpone();
+            election.awaitLeader();
         }
     }
 
@@ -100,6 +104,10 @@ public abstract class ElectedEngine<L extends LogReplicator> implements Engine {
         if (context.now() % REPAIR_INTERVAL_TICKS == 0) {
             repair();
         }
+        context.timeouts().tick(leaderNode != 0 && hasProgress());
+        if (isPromisePending()) {
+            promisePendingAt = context.now();
+        }
         switch (role) {
             case LEADING -> tickLeader();
             case PREPARING -> tickCandidate();
@@ -109,14 +117,32 @@ public abstract class ElectedEngine<L extends LogReplicator> implements Engine {
                     election.retrySoon();
                 }
             }
-            case FOLLOWER -> {
-                rest.tick();
-                if (!rest.rests() && election.isDue()) {
-                    knowLeader(0);
-                    probe();
-                }
-            }
+            case FOLLOWER -> tickFollower();
         }
+    }
+
+    private void tickFollower() {
+        rest.tick();
+        if (leaderNode == 0 && isPromisePending()) {
+            // A candidate may wait for this promise, and a further one would only queue behind it.
+            election.awaitLeader();
+        } else if (!rest.rests() && election.isDue()) {
+            knowLeader(0);
+            probe();
+        }
+    }
+
+    private boolean isPromisePending() {
+        return promisedLsn() > context.durableLsn();
+    }
+
+    private boolean hasProgress() {
+        return learner.chosenUpTo() > chosenAtElection || votes.lastSlot(0) <= learner.chosenUpTo();
+    }
+
+    /** How long a candidate has waited since a tick. Until its own promise is durable nobody has been asked, so that doesn't count. */
+    protected final long waitedTicks(long since) {
+        return context.now() - Math.max(since, promisePendingAt);
     }
 
     @Override
@@ -162,6 +188,25 @@ public abstract class ElectedEngine<L extends LogReplicator> implements Engine {
         if (node == leaderNode && role == Role.FOLLOWER) {
             knowLeader(0);
             election.suspectLeader();
+        }
+    }
+
+    @Override
+    public final void receiving(int node) {
+        if (leader != null) {
+            leader.leadership().sawAlive(node);
+        } else if (node == leaderNode) {
+            election.heardLeader(true);
+            // In place of the answers to the heartbeats behind that message.
+            context.send(node, new CommonMessage.Wake());
+        }
+    }
+
+    @Override
+    public final void wokenBy(int node) {
+        wake();
+        if (leader != null) {
+            leader.leadership().sawAlive(node);
         }
     }
 
@@ -233,6 +278,7 @@ public abstract class ElectedEngine<L extends LogReplicator> implements Engine {
         if (leaderNode != node) {
             rest.end();
             leaderNode = node;
+            chosenAtElection = learner.chosenUpTo();
             context.emit(new Effect.LeaderChanged(promised(), node));
         }
     }
@@ -244,13 +290,16 @@ public abstract class ElectedEngine<L extends LogReplicator> implements Engine {
         wake();
         boolean leadsHappily = leader != null && leader.leadership().isHappy();
         boolean ok = !leadsHappily && election.wouldPromise() && wouldElect && !context.leaseForbids(from);
+        if (ok && role == Role.FOLLOWER) {
+            election.supported();
+        }
         context.send(from, new EngineMessage.ProbeReply(probe.attempt(), ok, promised(), learner.chosenUpTo()));
     }
 
     /** Counts the answer to a probe. */
     protected final void onProbeReply(int from, EngineMessage.ProbeReply reply) {
         learner.heardOf(from, reply.chosenUpTo());
-        election.onProbeReply(from, reply);
+        election.onProbeReply(from, reply, role == Role.FOLLOWER);
         standIfWanted();
     }
 

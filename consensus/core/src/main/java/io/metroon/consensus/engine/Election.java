@@ -16,6 +16,8 @@ import java.util.TreeSet;
  * and then they no longer refuse.
  */
 public final class Election {
+    private static final int PROBE_DOUBLINGS_MAX = 5;
+
     private final CoreContext context;
     private long happyLeaderHeardAt = Long.MIN_VALUE / 2;
     private long promisedAt = Long.MIN_VALUE / 2;
@@ -23,11 +25,17 @@ public final class Election {
     private boolean heldBack;
     private long attempt;
     private final Set<Integer> inFavour = new TreeSet<>();
-    private Ballot highestSeen = Ballot.NONE;
+    private Ballot highestSeen;
 
-    /** For a node that has just started. */
-    public Election(CoreContext context) {
+    /** How often support came too late since the last leader. Each time doubles the wait of a probe. */
+    private int lateProbes;
+
+    private boolean yielded;
+
+    /** For a node that has just started with this promise. */
+    public Election(CoreContext context, Ballot promised) {
         this.context = context;
+        highestSeen = promised;
         // When a whole cluster starts there is no leader yet, so the first election comes early.
         electionDueAt =
                 context.now() + context.randomTicks(1, context.settings().electionTimeoutTicks() / 2);
@@ -40,6 +48,9 @@ public final class Election {
 
     /** Notes a ballot. */
     public void saw(Ballot ballot) {
+        if (ballot.round() > highestSeen.round()) {
+            context.timeouts().electionBegan();
+        }
         if (highestSeen.isBelow(ballot)) {
             highestSeen = ballot;
         }
@@ -49,6 +60,8 @@ public final class Election {
     public void heardLeader(boolean happy) {
         if (happy) {
             happyLeaderHeardAt = context.now();
+            lateProbes = 0;
+            yielded = false;
             postpone();
         }
     }
@@ -62,7 +75,25 @@ public final class Election {
     /** A candidate was promised something; it gets time to lead. */
     public void promised() {
         promisedAt = context.now();
+        awaitLeader();
+    }
+
+    /** Gives a node that is about to lead the time for its syncs and messages. */
+    void awaitLeader() {
         postpone();
+        electionDueAt += context.timeouts().diskTicks() + context.timeouts().linkTicks();
+    }
+
+    /**
+     * This node supports another's probe. That node says nothing more until its own promise is durable, and a rival in that time would
+     * split the vote. A node yields only once before it probes itself, since the other may never win.
+     */
+    void supported() {
+        if (!yielded) {
+            yielded = true;
+            electionDueAt =
+                    Math.max(electionDueAt, context.now() + context.timeouts().diskTicks());
+        }
     }
 
     /** The leader seems to have failed: run soon, after a random delay, so that not all nodes run at once. */
@@ -73,7 +104,7 @@ public final class Election {
 
     /** Waits for a full, random election timeout. */
     public void postpone() {
-        int base = context.settings().electionTimeoutTicks();
+        int base = context.timeouts().electionTicks();
         int priority =
                 context.epoch().member(context.self()).map(Member::priority).orElse(0);
         electionDueAt = context.now() + base + context.randomTicks(0, base * (100 - Math.min(priority, 100)) / 100);
@@ -108,17 +139,20 @@ public final class Election {
     /** Asks the voters for support; {@code last} is where this node's log ends, if that matters. */
     public void probe(long chosenUpTo, Position last) {
         attempt++;
+        yielded = false;
         inFavour.clear();
         inFavour.add(context.self());
-        electionDueAt = context.now() + Math.max(2, context.settings().electionTimeoutTicks() / 4);
+        electionDueAt = context.now() + (Math.max(2L, context.settings().electionTimeoutTicks() / 4) << lateProbes);
         context.trace(TraceEvent.PROBED, chosenUpTo);
         context.voterPeers().forEach(peer -> context.send(peer, new EngineMessage.Probe(attempt, chosenUpTo, last)));
     }
 
-    /** Counts the answer to a probe. */
-    public void onProbeReply(int from, EngineMessage.ProbeReply reply) {
+    /** Counts the answer to a probe; {@code gaveUp} says whether this node has stopped waiting for it. */
+    public void onProbeReply(int from, EngineMessage.ProbeReply reply, boolean gaveUp) {
         saw(reply.promised());
-        if (reply.attempt() == attempt && reply.ok()) {
+        if (reply.ok() && (gaveUp || reply.attempt() != attempt)) {
+            lateProbes = Math.min(lateProbes + 1, PROBE_DOUBLINGS_MAX);
+        } else if (reply.ok()) {
             inFavour.add(from);
         }
     }

@@ -48,6 +48,14 @@ public interface Engine {
     /** The connection to a peer broke. */
     void peerDown(int node);
 
+    /** A long message of a peer is still arriving. */
+    default void receiving(int node) {}
+
+    /** A member needs a leader, or says that it still follows this one. */
+    default void wokenBy(int node) {
+        wake();
+    }
+
     /** More is chosen, or the state machine has caught up. Checks what else can be committed. */
     void advance();
 

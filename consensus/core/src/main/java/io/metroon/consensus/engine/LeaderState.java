@@ -11,7 +11,9 @@ import io.metroon.consensus.engine.Engine.Proposal;
 import io.metroon.consensus.epoch.ClusterProgress;
 import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.consensus.epoch.EpochConfigCodec;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -43,6 +45,11 @@ public final class LeaderState {
     private long recoveredSlot = Long.MAX_VALUE;
     private long sealSlot;
 
+    /** Entries of earlier leaders that are still to be proposed, in the slots after the last. */
+    private final Deque<Entry> recovering = new ArrayDeque<>();
+
+    private long recoveringBytes;
+
     /**
      * Begins to lead in a ballot, or term.
      *
@@ -63,7 +70,7 @@ public final class LeaderState {
         this.learner = learner;
         this.ballot = ballot;
         this.replication = replication;
-        window = new Window(context.settings(), votes, chosenUpTo);
+        window = new Window(context, votes, chosenUpTo);
         if (lastSlot > chosenUpTo) {
             window.inherited(lastSlot, context.lastLsn());
         }
@@ -74,7 +81,7 @@ public final class LeaderState {
         followersChecker = new FollowersChecker(context, ballot, this::readableFrom, rest);
         leadershipTransfer = new LeadershipTransfer(context);
         context.peers().forEach(node -> peers.put(node, newPeer(node, acknowledged)));
-        checkQuorum = new CheckQuorum(context, peers.values(), rest);
+        checkQuorum = new CheckQuorum(context, window, peers.values(), rest);
     }
 
     private FollowerProgress newPeer(int node, long acknowledged) {
@@ -117,8 +124,25 @@ public final class LeaderState {
         drainQueue();
     }
 
+    /**
+     * Proposes what phase 1 found, before anything else. Every voter must write these entries again, so they go in steps: each step
+     * that is chosen stays so if this leader falls, and the next one has less to do. The first step has the bytes of two
+     * messages, and each further one twice as many.
+     */
+    public void recover(List<Entry> entries) {
+        recovering.addAll(entries);
+        recoveredSlot = lastSlot() + entries.size();
+        drainQueue();
+    }
+
     private void drainQueue() {
+        while (!recovering.isEmpty() && window.bytes() < context.settings().messageBytes() + recoveringBytes / 2) {
+            Entry entry = recovering.removeFirst();
+            recoveringBytes += entry.weight();
+            propose(entry);
+        }
         while (!queue.isEmpty()
+                && recovering.isEmpty()
                 && window.hasRoom()
                 && learner.hasRoomAbove()
                 && mayPropose()
@@ -137,7 +161,7 @@ public final class LeaderState {
     }
 
     /** Proposes an entry in the slot after the last one. */
-    public void propose(Entry entry) {
+    private void propose(Entry entry) {
         checkQuorum.busy();
         window.proposed(entry, replication.record(entry));
     }
@@ -170,6 +194,14 @@ public final class LeaderState {
         FollowerProgress peer = peer(node);
         peer.heardAt = context.now();
         peer.answered = true;
+    }
+
+    /** A node has shown that it runs, although it has not answered. */
+    void sawAlive(int node) {
+        FollowerProgress peer = peers.get(node);
+        if (peer != null) {
+            peer.heardAt = context.now();
+        }
     }
 
     /**

@@ -317,7 +317,9 @@ public final class Learner {
 
     private boolean isUnanswered() {
         int doublings = Math.min(Math.max(0, fruitless - 1), LEARN_TIMEOUT_DOUBLINGS);
-        return askedAt < 0 || context.now() - askedAt >= (long) LEARN_TIMEOUT_TICKS << doublings;
+        long timeout =
+                ((long) LEARN_TIMEOUT_TICKS << doublings) + context.timeouts().linkTicks();
+        return askedAt < 0 || context.now() - askedAt >= timeout;
     }
 
     /** Entries of the leader are arriving. It sends nothing below {@code firstSlot}, even if this node lacks it. */
@@ -332,7 +334,8 @@ public final class Learner {
         return !gap
                 && arrivingFrom <= chosenUpTo + 1
                 && context.now() - arrivedAt
-                        < (long) UNDER_WAY_HEARTBEATS * context.settings().heartbeatTicks();
+                        < (long) UNDER_WAY_HEARTBEATS * context.settings().heartbeatTicks()
+                                + context.timeouts().linkTicks();
     }
 
     /** Reads missing entries from this node's own log, or requests them from a peer. */

@@ -170,6 +170,9 @@ public final class ReconfigurableCore implements ConsensusCore, EpochMessage.Han
         } else if (input instanceof Input.PeerDown down) {
             engine.wake();
             engine.peerDown(down.node());
+        } else if (input instanceof Input.Receiving receiving) {
+            context.timeouts().receiving(receiving.ticks());
+            engine.receiving(receiving.node());
         } else if (input instanceof Input.AdminAsked asked) {
             engine.wake();
             adminRequests.ask(context.self(), asked.ticket(), asked.request(), engine);
@@ -376,7 +379,7 @@ public final class ReconfigurableCore implements ConsensusCore, EpochMessage.Han
 
     @Override
     public void on(int from, CommonMessage.Wake wake) {
-        engine.wake();
+        engine.wokenBy(from);
     }
 
     @Override

@@ -10,20 +10,24 @@ import java.util.Deque;
  * them this node's own disk has synced.
  */
 final class Window {
-    private final ConsensusSettings settings;
+    private final CoreContext context;
     private final VoteTable votes;
     private final Deque<OwnEntry> unsynced = new ArrayDeque<>();
+    private final Deque<OwnEntry> undecided = new ArrayDeque<>();
     private long lastSlot;
     private long chosenUpTo;
     private long ownAcknowledged;
     private long bytes;
 
+    /** The longest time that recent entries took to be chosen. */
+    private long commitTicks;
+
     /** An entry that this node counts as accepted once its log is durable up to {@code lsn}. */
-    private record OwnEntry(long lsn, long slot) {}
+    private record OwnEntry(long lsn, long slot, long proposedAt) {}
 
     /** With nothing in flight after a slot. */
-    Window(ConsensusSettings settings, VoteTable votes, long chosenUpTo) {
-        this.settings = settings;
+    Window(CoreContext context, VoteTable votes, long chosenUpTo) {
+        this.context = context;
         this.votes = votes;
         this.chosenUpTo = chosenUpTo;
         this.lastSlot = chosenUpTo;
@@ -43,7 +47,22 @@ final class Window {
         return ownAcknowledged;
     }
 
+    /** Bytes in flight. */
+    long bytes() {
+        return bytes;
+    }
+
+    /** How long the oldest entry that this node's disk has not synced has waited; 0 without one. */
+    long unsyncedTicks() {
+        return unsynced.isEmpty() ? 0 : context.now() - unsynced.peekFirst().proposedAt();
+    }
+
+    long commitTicks() {
+        return commitTicks;
+    }
+
     boolean hasRoom() {
+        ConsensusSettings settings = context.settings();
         return lastSlot - chosenUpTo < settings.windowSlots() && bytes < settings.windowBytes();
     }
 
@@ -51,7 +70,7 @@ final class Window {
     void proposed(Entry entry, long lsn) {
         lastSlot = entry.slot();
         bytes += entry.weight();
-        unsynced.add(new OwnEntry(lsn, lastSlot));
+        track(lsn);
     }
 
     /** Entries that were already in the log are in flight, too. Unreadable ones count as 0 bytes. */
@@ -60,7 +79,13 @@ final class Window {
             bytes += weightAt(slot);
         }
         lastSlot = upTo;
-        unsynced.add(new OwnEntry(lsn, lastSlot));
+        track(lsn);
+    }
+
+    private void track(long lsn) {
+        OwnEntry entry = new OwnEntry(lsn, lastSlot, context.now());
+        unsynced.add(entry);
+        undecided.add(entry);
     }
 
     /** The disk has synced: this node's entries up to this LSN now count as accepted. */
@@ -71,6 +96,11 @@ final class Window {
     }
 
     void chosen(long upTo) {
+        commitTicks = commitTicks * 7 / 8;
+        while (!undecided.isEmpty() && undecided.peekFirst().slot() <= upTo) {
+            commitTicks = Math.max(
+                    commitTicks, context.now() - undecided.removeFirst().proposedAt());
+        }
         while (chosenUpTo < upTo) {
             bytes -= weightAt(++chosenUpTo);
         }

@@ -55,7 +55,9 @@ final class MissingValues {
         if (before == null && reporter != context.self()) {
             context.send(reporter, request);
             askedAt.put(key, context.now());
-        } else if (before == null || context.now() - Math.max(before, foundAt) >= timeoutTicks()) {
+        } else if (before == null
+                || context.now() - Math.max(before, foundAt)
+                        >= timeoutTicks() + context.timeouts().linkTicks()) {
             context.peers().forEach(peer -> context.send(peer, request));
             askedAt.put(key, context.now());
         }

@@ -105,7 +105,7 @@ public final class PaxosCore extends ElectedEngine<PaxosLeader> implements Paxos
     protected void tickCandidate() {
         Phase1 standing = phase1;
         if (standing != null
-                && context.now() - standing.waitsSince() >= context.settings().electionTimeoutTicks()) {
+                && waitedTicks(standing.waitsSince()) >= context.timeouts().durableAnswerTicks()) {
             giveWay();
         } else if (values.isSettled()) {
             tryToLead();

@@ -84,21 +84,25 @@ final class PaxosLeader implements LogReplicator {
         context.peers()
                 .forEach(node ->
                         peers.put(node, new Peer(startSlot, outcome.held().getOrDefault(node, Map.of()))));
-        outcome.values().forEach(this::proposeFound);
-        if (leadership.mayPropose()) {
-            leadership.proposeStart();
-        }
-        leadership.recoveredUpTo(leadership.lastSlot());
+        leadership.recover(firstEntries(outcome.values()));
     }
 
     /** Entries found after a seal are void if the seal is chosen. If it isn't, the next leader finds them again. */
-    private void proposeFound(Entry entry) {
-        if (leadership.mayPropose()) {
-            leadership.propose(entry);
-            if (entry.kind() == EntryKind.SEAL) {
-                leadership.foundSeal(entry.slot());
+    private List<Entry> firstEntries(List<Entry> found) {
+        List<Entry> first = new ArrayList<>();
+        for (Entry entry : found) {
+            if (leadership.mayPropose()) {
+                first.add(entry);
+                if (entry.kind() == EntryKind.SEAL) {
+                    leadership.foundSeal(entry.slot());
+                }
             }
         }
+        if (leadership.mayPropose()) {
+            first.add(Entry.of(
+                    startSlot + first.size(), ballot, EntryKind.LEADER_START, context.wallClockMillis(), new byte[0]));
+        }
+        return first;
     }
 
     @Override
@@ -180,7 +184,7 @@ final class PaxosLeader implements LogReplicator {
             chosenBefore = learner.chosenUpTo();
             learnedAt = context.now();
         }
-        return context.now() - learnedAt >= 2L * context.settings().electionTimeoutTicks();
+        return context.now() - learnedAt >= 2 * context.timeouts().durableAnswerTicks();
     }
 
     // ---- sending ----

@@ -114,7 +114,7 @@ public final class RaftCore extends ElectedEngine<RaftLeader> implements RaftMes
         if (context.now() >= splitEndsAt) {
             follow(0);
             election.suspectLeader();
-        } else if (context.now() - standingSince >= context.settings().electionTimeoutTicks()) {
+        } else if (waitedTicks(standingSince) >= context.timeouts().durableAnswerTicks()) {
             giveWay();
         }
     }
@@ -126,7 +126,8 @@ public final class RaftCore extends ElectedEngine<RaftLeader> implements RaftMes
     private void metRival(int rival) {
         if (rival < context.self()) {
             int ticks = Math.max(1, context.settings().electionTimeoutTicks() / 8);
-            splitEndsAt = Math.min(splitEndsAt, context.now() + ticks);
+            splitEndsAt = Math.min(
+                    splitEndsAt, context.now() + ticks + context.timeouts().diskTicks());
         }
     }
 

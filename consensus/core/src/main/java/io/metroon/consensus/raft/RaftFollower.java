@@ -13,6 +13,7 @@ final class RaftFollower {
     private boolean searching = true;
     private boolean asked;
     private long askedUpTo;
+    private boolean answered;
 
     RaftFollower(long next) {
         this.next = next;
@@ -26,19 +27,21 @@ final class RaftFollower {
     /** Entries up to a slot were sent. */
     void sent(long upTo) {
         asked = true;
+        answered = false;
         askedUpTo = upTo;
         if (!searching) {
             next = upTo + 1;
         }
     }
 
-    /** Allows another message, as the last one may have been lost. */
+    /** Allows another message, as the last one may have been lost. A member that has said nothing since may only be slow. */
     void askAgain() {
-        asked = false;
+        asked &= !answered;
     }
 
     /** Handles an answer. Returns whether everything from the next slot on must be sent again. */
     boolean heard(RaftMessage.AppendReply reply, long floor) {
+        answered = true;
         if (reply.matched()) {
             return matched(reply.receivedUpTo());
         }

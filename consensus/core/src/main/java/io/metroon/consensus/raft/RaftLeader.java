@@ -131,7 +131,7 @@ final class RaftLeader implements LogReplicator {
         if (learner.chosenUpTo() >= context.epoch().startsAfter() || learner.isFetching()) {
             strandedSince = context.now();
         }
-        return context.now() - strandedSince >= 2L * context.settings().electionTimeoutTicks();
+        return context.now() - strandedSince >= 2 * context.timeouts().durableAnswerTicks();
     }
 
     // ---- sending ----

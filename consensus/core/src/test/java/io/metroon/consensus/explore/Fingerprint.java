@@ -43,6 +43,12 @@ final class Fingerprint {
             "allowance",
             "streams",
             "askedFrom",
+            "timeouts",
+            "lateProbes",
+            "yielded",
+            "chosenAtElection",
+            "undecided",
+            "commitTicks",
             "ballots");
     private static final Map<Class<?>, List<Field>> FIELDS = new ConcurrentHashMap<>();
 

@@ -20,7 +20,7 @@ final class SegmentFiles {
     private static final String DAMAGED = ".damaged";
     private static final String SPARE = "spare";
     private static final String TEMPORARY = ".tmp";
-    static final int SLICE = 1 << 20;
+    private static final int SLICE = 1 << 20;
     /**
      * Linux caches a file in units (folios) as large as the writes that filled it, and each sync of a record visits all blocks of its
      * unit. With 1 MiB, a sync took 30 % more processor time.
@@ -41,6 +41,11 @@ final class SegmentFiles {
         this.disk = disk;
         this.directory = directory;
         this.settings = settings;
+    }
+
+    /** How much of the spare is filled at a time. */
+    int sliceBytes() {
+        return Math.min(SLICE, Math.max(64 << 10, settings.segmentBytes() / 16));
     }
 
     /** Numbers of the segments, ascending. */
@@ -112,12 +117,21 @@ final class SegmentFiles {
      * @throws NoSpaceException if the disk is full; the unfinished spare is then deleted
      */
     boolean extendSpare() throws IOException {
+        return extendSpareTo(spareInProgress == null ? 1 : spareFilled + 1L);
+    }
+
+    /** The same up to this size, in whole slices and with one sync: one batch of records can take several. */
+    boolean extendSpareTo(long bytes) throws IOException {
         if (spareReady) {
             return false;
         }
         try {
             DiskFile spare = spareInProgress != null ? spareInProgress : startSpare();
-            spareFilled = fill(spare, spareFilled, Math.min(settings.segmentBytes(), spareFilled + SLICE));
+            if (spareFilled >= bytes) {
+                return true;
+            }
+            long slices = (bytes + sliceBytes() - 1) / sliceBytes();
+            spareFilled = fill(spare, spareFilled, (int) Math.min(settings.segmentBytes(), slices * sliceBytes()));
             spare.sync(); // in slices: one sync of a whole segment would delay the next votes
             if (spareFilled == settings.segmentBytes()) {
                 finishSpare(spare);
@@ -127,14 +141,6 @@ final class SegmentFiles {
             throw e;
         }
         return !spareReady;
-    }
-
-    /** Fills a slice, and further ones up to this size: one batch of records can take several. */
-    void extendSpareTo(long bytes) throws IOException {
-        boolean more = extendSpare();
-        while (more && spareFilled < bytes) {
-            more = extendSpare();
-        }
     }
 
     boolean hasSpare() {
@@ -198,9 +204,8 @@ final class SegmentFiles {
     }
 
     private String takeSpare() throws IOException {
-        while (extendSpare()) {
-            // Only if records were written faster than prepareSpare ran. The writer waits for the disk.
-        }
+        // Only if records were written faster than prepareSpare ran. The writer waits for the disk.
+        extendSpareTo(settings.segmentBytes());
         spareReady = false;
         return SPARE;
     }

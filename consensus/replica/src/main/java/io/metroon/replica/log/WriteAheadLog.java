@@ -177,16 +177,16 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     /**
-     * Under load {@link #prepareSpare} is not called. Then the spare is filled here, twice as fast as the current
-     * segment.
+     * Under load {@link #prepareSpare} is not called. Then the spare is filled here, a little faster than the current
+     * segment, so that a slow disk has an even load and the spare is ready before {@link #isNearlyOutOfSpace} asks for it.
      */
     private void keepPace() throws IOException {
         if (active.end() < nextSliceAt) {
             return;
         }
-        nextSliceAt = active.end() + SegmentFiles.SLICE / 2;
+        nextSliceAt = active.end() + Math.min(files.sliceBytes(), active.size() / 16);
         try {
-            files.extendSpareTo(2L * active.end());
+            files.extendSpareTo(active.end() * 5L / 4);
         } catch (NoSpaceException e) {
             nextSliceAt = Integer.MAX_VALUE; // reported by prepareSpare, and by the append that needs the segment
         }
@@ -333,7 +333,7 @@ public final class WriteAheadLog implements AutoCloseable {
      */
     public boolean prepareSpare() throws IOException {
         requireUsable();
-        if (active.end() < Math.min(SegmentFiles.SLICE, active.size() / 16)) {
+        if (active.end() < Math.min(files.sliceBytes(), active.size() / 16)) {
             return false; // hardly used: filling another segment would only delay the start of a new node
         }
         try {

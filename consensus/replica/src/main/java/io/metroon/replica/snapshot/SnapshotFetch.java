@@ -29,6 +29,9 @@ public final class SnapshotFetch {
     /** How long to wait for a peer that says it is busy: its disk may hang. */
     private static final int BUSY_TICKS_MAX = 60_000;
 
+    /** How long to wait for a peer whose frames arrive slowly: they may all be of another kind. */
+    private static final int RECEIVING_TICKS_MAX = 6_000;
+
     private final Target target;
     private final SerialExecutor loop;
     private final SerialExecutor snapshotLane;
@@ -170,6 +173,13 @@ public final class SnapshotFetch {
     public void onBusy(int from) {
         if (active && from == peer() && ticks - turnedAt < BUSY_TICKS_MAX) {
             progressAt = ticks;
+        }
+    }
+
+    /** A long frame is still arriving, probably a chunk. Asking again would only put more bytes on a slow link. */
+    public void onReceiving(int from) {
+        if (ticks - turnedAt < RECEIVING_TICKS_MAX) {
+            onBusy(from);
         }
     }
 

@@ -50,6 +50,11 @@ final class FrameAssembler {
         return true;
     }
 
+    /** Whether a part of a frame has arrived. */
+    boolean isWithinFrame() {
+        return length >= 0;
+    }
+
     private int takeLength(Buffer arrived, int from) {
         int at = from;
         while (filled < LENGTH_BYTES && at < arrived.length()) {

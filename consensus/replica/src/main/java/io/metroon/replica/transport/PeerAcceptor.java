@@ -60,6 +60,8 @@ final class PeerAcceptor {
             if (!incoming.frames.take(arrived)) {
                 complain("a connection from " + socket.remoteAddress() + " does not speak this protocol: closed");
                 socket.close();
+            } else {
+                incoming.reportSlowFrame();
             }
         });
         socket.exceptionHandler(failure -> LOG.debug("connection from a peer: {}", failure.getMessage()));
@@ -100,13 +102,32 @@ final class PeerAcceptor {
         private boolean proven = greeting.secret().isNone();
         private @Nullable Hello peer;
         private boolean refused;
+        private boolean timesFrame;
+        private long frameBeganNanos;
+        private long reportedNanos;
 
         Incoming(NetSocket socket) {
             this.socket = socket;
             deadline = vertx.setTimer(HELLO_MILLIS_MAX, ignored -> socket.close());
         }
 
+        void reportSlowFrame() {
+            if (peer == null || refused || !frames.isWithinFrame()) {
+                return;
+            }
+            long now = System.nanoTime();
+            if (!timesFrame) {
+                timesFrame = true;
+                frameBeganNanos = now;
+                reportedNanos = now;
+            } else if (now - reportedNanos >= PeerNetwork.Receiver.SLOW_FRAME_NANOS) {
+                reportedNanos = now;
+                receiver.onSlowFrame(peer.sender().node(), now - frameBeganNanos);
+            }
+        }
+
         void frame(byte[] frame) {
+            timesFrame = false;
             if (refused) {
                 return;
             }

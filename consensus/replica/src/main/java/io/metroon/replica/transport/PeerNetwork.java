@@ -34,8 +34,14 @@ public interface PeerNetwork {
 
     /** Receives frames and events, on any thread. */
     interface Receiver {
+        /** The least time before and between the calls of {@link #onSlowFrame}. */
+        long SLOW_FRAME_NANOS = 50_000_000;
+
         /** A frame arrived from the node that identified itself as {@code from} when the connection began. */
         void onFrame(int from, byte[] frame);
+
+        /** A frame of this peer has been arriving for so long, and is not complete. Repeated while further bytes arrive. */
+        default void onSlowFrame(int from, long nanos) {}
 
         /** The connection to or from this peer broke. */
         void onPeerDown(int node);

@@ -26,7 +26,7 @@ final class SimulatedClock implements Environment.Clock {
 
     @Override
     public long monotonicNanos() {
-        return (long) ((events.now() - host.suspendedNanos()) * host.clockRate());
+        return (long) ((events.now() + process.spentNanos() - host.suspendedNanos()) * host.clockRate());
     }
 
     @Override

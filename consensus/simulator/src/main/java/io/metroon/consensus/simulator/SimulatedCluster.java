@@ -93,7 +93,7 @@ final class SimulatedCluster<R, M extends StateMachine<R>> {
         for (int node = 1; node <= swarm.nodes() + swarm.spares(); node++) {
             SimulatedHost<R, M> host = new SimulatedHost<>(this, node, random.split());
             hosts.add(host);
-            network.attach(host::deliver);
+            network.attach(host);
             first.member(node).ifPresent(member -> host.format(member.store(), first));
         }
         for (int client = 0; client < swarm.clients(); client++) {

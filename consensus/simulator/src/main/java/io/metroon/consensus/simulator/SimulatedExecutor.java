@@ -7,6 +7,7 @@ import java.util.function.LongSupplier;
 
 /**
  * A thread in virtual time: runs one task at a time, in order. A task's duration passes before its effects happen.
+ * What it spends on slow {@link Hardware} is known only while it runs, so that delays the tasks that it starts, and the next one.
  * Sometimes the thread isn't scheduled for a while.
  */
 final class SimulatedExecutor implements SerialExecutor {
@@ -27,6 +28,15 @@ final class SimulatedExecutor implements SerialExecutor {
 
     @Override
     public void execute(Runnable task) {
+        long spent = process.spentNanos();
+        if (spent > 0) {
+            events.after(spent, () -> enqueue(task));
+        } else {
+            enqueue(task);
+        }
+    }
+
+    private void enqueue(Runnable task) {
         waiting.addLast(task);
         if (!busy) {
             beginFirst();
@@ -43,7 +53,15 @@ final class SimulatedExecutor implements SerialExecutor {
     }
 
     private void finishFirst() {
-        process.run(waiting.removeFirst());
+        long spent = process.run(this, waiting.removeFirst());
+        if (spent > 0) {
+            events.after(spent, this::beginNext);
+        } else {
+            beginNext();
+        }
+    }
+
+    private void beginNext() {
         busy = false;
         if (!waiting.isEmpty()) {
             beginFirst();

@@ -18,10 +18,11 @@ import io.metroon.replica.transport.PeerNetwork;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One machine: its disk, its clocks, and the process that runs on it, if any. */
-final class SimulatedHost<R, M extends StateMachine<R>> {
+final class SimulatedHost<R, M extends StateMachine<R>> implements SimulatedNetwork.Destination {
     private final SimulatedCluster<R, M> cluster;
     private final EventQueue events;
     private final SeededRandom random;
@@ -30,6 +31,7 @@ final class SimulatedHost<R, M extends StateMachine<R>> {
     private SimulatedDisk disk;
     private @Nullable StoreId store;
     private final double clockRate;
+    private Hardware hardware = Hardware.FAST;
     private long wallOffsetMillis;
     private long suspendedNanos;
     private long applyDelayNanos;
@@ -128,6 +130,14 @@ final class SimulatedHost<R, M extends StateMachine<R>> {
 
     SimulatedDisk disk() {
         return disk;
+    }
+
+    Hardware hardware() {
+        return hardware;
+    }
+
+    void use(Hardware other) {
+        hardware = other;
     }
 
     double clockRate() {
@@ -291,6 +301,7 @@ final class SimulatedHost<R, M extends StateMachine<R>> {
 
     /** A command was applied. On a slow node the next task of the apply thread is delayed by the time that takes. */
     void appliedCommand() {
+        applyDelayNanos += hardware.applyNanos();
         Capacity capacity = cluster.swarm().capacity();
         if (node == capacity.slowNode() && !cluster.isHealing()) {
             applyDelayNanos += capacity.applyNanos();
@@ -348,13 +359,23 @@ final class SimulatedHost<R, M extends StateMachine<R>> {
         }
     }
 
-    void deliver(int from, byte[] frame) {
+    @Override
+    public void deliver(int from, byte[] frame) {
+        tell(listening -> listening.onFrame(from, frame));
+    }
+
+    @Override
+    public void receiving(int from, long nanos) {
+        tell(listening -> listening.onSlowFrame(from, nanos));
+    }
+
+    private void tell(Consumer<PeerNetwork.Receiver> event) {
         SimulatedProcess at = process;
         if (at != null) {
             at.whenRunning(() -> {
                 PeerNetwork.Receiver listening = receiver;
                 if (listening != null) {
-                    listening.onFrame(from, frame);
+                    event.accept(listening);
                 }
             });
         }

@@ -14,6 +14,9 @@ final class SimulatedNetwork {
     /** Receives the frames for a node. */
     interface Destination {
         void deliver(int from, byte[] frame);
+
+        /** A frame has been arriving for so long. */
+        void receiving(int from, long nanos);
     }
 
     private final EventQueue events;
@@ -111,6 +114,18 @@ final class SimulatedNetwork {
             lastArrival[from][to] = arrival;
         }
         events.at(arrival, () -> arrive(from, to, carried));
+        reportSlowFrame(from, to, arrival - swarm.capacity().nanosFor(frame.length), arrival);
+    }
+
+    private void reportSlowFrame(int from, int to, long firstByte, long lastByte) {
+        long step = PeerNetwork.Receiver.SLOW_FRAME_NANOS;
+        for (long at = firstByte + step; at < lastByte; at += step) {
+            events.at(at, () -> {
+                if (!cut[from][to]) {
+                    destinations.get(to - 1).receiving(from, events.now() - firstByte);
+                }
+            });
+        }
     }
 
     private void arrive(int from, int to, byte[] frame) {

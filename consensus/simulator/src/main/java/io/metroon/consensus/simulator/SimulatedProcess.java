@@ -19,11 +19,18 @@ final class SimulatedProcess {
     private boolean stopped;
     private boolean paused;
 
+    /** The time that the disk had worked when the running task of the log began; -1 outside such a task. */
+    private long diskNanosBefore = -1;
+
     SimulatedProcess(SimulatedHost<?, ?> host, EventQueue events, SeededRandom random, double hiccups) {
         this.host = host;
         this.events = events;
         this.hiccups = hiccups;
-        this.loop = new SimulatedExecutor(this, events, random, () -> random.between(1_000L, 20_000L));
+        this.loop = new SimulatedExecutor(
+                this,
+                events,
+                random,
+                () -> random.between(1_000L, 20_000L) + host.hardware().turnNanos());
         this.log = new SimulatedExecutor(this, events, random, host.disk().faults()::taskNanos);
         this.apply = new SimulatedExecutor(
                 this, events, random, () -> random.between(1_000L, 50_000L) + host.takeApplyDelayNanos());
@@ -69,8 +76,18 @@ final class SimulatedProcess {
         stopped = true;
     }
 
-    /** Runs a task of this process. */
-    void run(Runnable task) {
+    /** How long the running task has waited for the disk. */
+    long spentNanos() {
+        return diskNanosBefore < 0 ? 0 : diskNanos() - diskNanosBefore;
+    }
+
+    private long diskNanos() {
+        return host.hardware().diskNanos(host.disk().bytesWritten(), host.disk().syncs());
+    }
+
+    /** Runs a task of one of its threads. Returns how long it has waited for the disk. */
+    long run(SimulatedExecutor thread, Runnable task) {
+        diskNanosBefore = thread == log ? diskNanos() : -1;
         try {
             task.run();
         } catch (PowerCut cut) {
@@ -80,7 +97,10 @@ final class SimulatedProcess {
         } catch (RuntimeException | Error failure) {
             host.onStop("a task failed: " + failure, failure);
         }
+        long spent = spentNanos();
+        diskNanosBefore = -1;
         host.afterTask(this);
+        return spent;
     }
 
     /** Runs the action now, after the current pause, or never if the process is dead. */

@@ -241,6 +241,11 @@ public final class SteadyCluster {
         return cluster.network().bytesSentTo(node);
     }
 
+    @Override
+    public String toString() {
+        return cluster.hosts().toString();
+    }
+
     // ---- faults ----
 
     /**
@@ -290,6 +295,21 @@ public final class SteadyCluster {
     /** From now on frames take the time of these links. */
     void use(Links links) {
         cluster.network().use(links);
+    }
+
+    /** From now on a node is as slow as this. */
+    void use(int node, Hardware hardware) {
+        cluster.host(node).use(hardware);
+    }
+
+    /** Takes the processor from a node for this time. */
+    void pause(int node, long nanos) {
+        cluster.host(node).pause(nanos, false);
+    }
+
+    /** Operations of clients without a reply. */
+    int requestsInFlight() {
+        return cluster.requestsInFlight();
     }
 
     /** A running node. */

@@ -113,8 +113,18 @@ class SlowLinksTest {
     }
 
     @Test
-    void promisesThatCarryAllValues_areDetected() {
-        assertThat(writesAfterFailover(cluster(EpochConfig.Engine.PAXOS, PROMISES_CARRY_VALUES)))
-                .isFalse();
+    void promisesThatCarryAllValues_delayAFailover() {
+        assertThat(failoverNanos(PROMISES_CARRY_VALUES)).isGreaterThan(2 * failoverNanos(PaxosRules.PAPER));
+    }
+
+    private static long failoverNanos(PaxosRules rules) {
+        SteadyCluster cluster = cluster(EpochConfig.Engine.PAXOS, rules);
+        cluster.run(SECOND);
+        cluster.holdBackVotes(SECOND);
+        cluster.run(SECOND / 2);
+        cluster.kill(cluster.servingLeader());
+        long killed = cluster.nowNanos();
+        cluster.awaitLeader();
+        return cluster.nowNanos() - killed;
     }
 }

@@ -69,7 +69,9 @@ public enum Invariant {
     /** Raft: a node has no entry of a term that it has not entered. */
     TERM_COVERS_LOG(29),
     /** Without faults, every entry is sent less than twice to each member. */
-    SENDS_ONCE(30);
+    SENDS_ONCE(30),
+    /** Under overload clients get answers at a rate that follows the hardware, and the backlog ends when the load does. */
+    SURVIVES_OVERLOAD(31);
 
     private final int number;
 

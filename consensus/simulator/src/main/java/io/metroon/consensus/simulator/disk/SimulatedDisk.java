@@ -32,6 +32,8 @@ public final class SimulatedDisk implements Disk {
     private boolean powered = true;
     private int operations;
     private int generation;
+    private long bytesWritten;
+    private long syncs;
 
     /**
      * An empty disk.
@@ -54,6 +56,16 @@ public final class SimulatedDisk implements Disk {
     /** Number of changing operations that were begun. */
     public int operations() {
         return operations;
+    }
+
+    /** Bytes written to files so far. */
+    public long bytesWritten() {
+        return bytesWritten;
+    }
+
+    /** Syncs of files and directories so far. */
+    public long syncs() {
+        return syncs;
     }
 
     /** Whether processes can use the disk. */
@@ -220,6 +232,7 @@ public final class SimulatedDisk implements Disk {
             throw new PowerCut();
         }
         operations++;
+        bytesWritten += from.remaining();
         image.write(position, from);
         if (random.nextInt(64) == 0) {
             image.writeBack(random);
@@ -241,6 +254,7 @@ public final class SimulatedDisk implements Disk {
             throw new IOException("input/output error while syncing " + name);
         }
         image.sync();
+        syncs++;
     }
 
     void reserve(String name, long more) throws NoSpaceException {
@@ -332,6 +346,7 @@ public final class SimulatedDisk implements Disk {
     @Override
     public void syncDirectory(String directory) throws IOException {
         beforeOperation(directory);
+        syncs++;
         DirectoryImage synced = directory(directory);
         Set<Image> touched = Collections.newSetFromMap(new IdentityHashMap<>());
         unsyncedNames.stream().filter(change -> change.touches(synced)).forEach(change -> touched.add(change.image()));
