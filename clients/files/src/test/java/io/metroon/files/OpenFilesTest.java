@@ -19,6 +19,7 @@ import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
 import io.metroon.client.UnavailableException;
 import io.metroon.embedded.InMemoryNode;
+import io.metroon.testing.Relay;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -13,12 +13,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,8 +45,7 @@ final class Cache {
     /** How often each is still to come. */
     private final Map<Echo, Integer> echoes = new LinkedHashMap<>();
 
-    /** By the inode of their directory. */
-    private final Map<Long, Delegation> delegations = new HashMap<>();
+    private ToLongFunction<Node> leases = node -> 0;
 
     private final long bytesMax;
     private final Predicate<Stat> watchable;
@@ -116,8 +115,17 @@ final class Cache {
 
     /** The path of a node, anchored at its inode. It enters a delegation of this mount without a recall. */
     synchronized MetroonPath path(Node node) {
-        Delegation held = delegationOf(node);
-        return table.path(node).ofInode(node.inode, held == null ? 0 : held.lease);
+        return table.path(node).ofInode(node.inode, leases.applyAsLong(node));
+    }
+
+    /** Sets what finds the lease for the {@link #path} of a node. It is called with the lock held. */
+    synchronized void enterWith(ToLongFunction<Node> leaseOfNode) {
+        leases = leaseOfNode;
+    }
+
+    /** The links on the way to a node, from below. */
+    synchronized List<Link> above(Node node) {
+        return table.above(node);
     }
 
     synchronized boolean isFresh(Node node) {
@@ -448,40 +456,7 @@ final class Cache {
         }
     }
 
-    // Delegations
-
-    synchronized void add(Delegation held) {
-        delegations.put(held.inode, held);
-        notifyAll();
-    }
-
-    synchronized void remove(Delegation held) {
-        delegations.remove(held.inode, held);
-    }
-
-    synchronized List<Delegation> delegations() {
-        return List.copyOf(delegations.values());
-    }
-
-    synchronized void awaitDelegation() throws InterruptedException {
-        while (delegations.isEmpty()) {
-            wait();
-        }
-    }
-
-    /** The delegation at or above a node, as far as the links tell. */
-    synchronized @Nullable Delegation delegationOf(Node node) {
-        if (delegations.isEmpty() || !node.isLive()) {
-            return null;
-        }
-        for (Link link : table.above(node)) {
-            Delegation held = delegations.get(link.directory.inode);
-            if (held != null) {
-                return held;
-            }
-        }
-        return delegations.get(node.inode);
-    }
+    // Changes that the mount answers itself
 
     synchronized boolean hasFollowedTo(long revision) {
         return following && feedRevision >= revision;

@@ -16,7 +16,12 @@ import java.util.function.Supplier;
 
 /** The kernel's open files in a mount with delegations: {@link LocalFiles} as long as possible, and otherwise ordinary ones. */
 record DelegatedFiles(
-        Cache cache, Inodes inodes, Delegations delegations, FileHandles ordinary, Invalidator invalidator)
+        Cache cache,
+        Inodes inodes,
+        Delegations delegations,
+        LocalChanges local,
+        FileHandles ordinary,
+        Invalidator invalidator)
         implements Operations.Files {
     /** O_SYNC includes it. */
     private static final int O_DSYNC = 010000;
@@ -26,8 +31,7 @@ record DelegatedFiles(
         Node node = cache.node(id);
         long handle = ordinary.nextHandle();
         boolean truncates = (flags & FileHandles.O_TRUNC) != 0;
-        if ((flags & O_DSYNC) == 0
-                && inodes.local().open(node, FileHandles.rights(flags), truncates, opener(handle, flags))) {
+        if ((flags & O_DSYNC) == 0 && local.open(node, FileHandles.rights(flags), truncates, opener(handle, flags))) {
             return FileHandles.opened(handle, flags, false);
         }
         Supplier<Opened> open = () -> ordinary.open(caller, id, flags, clearsSetId);
@@ -40,12 +44,11 @@ record DelegatedFiles(
         long handle = ordinary.nextHandle();
         Optional<Found> made = (flags & O_DSYNC) != 0
                 ? Optional.empty()
-                : inodes.local()
-                        .create(
-                                parent,
-                                FileSystem.name(name.name()),
-                                inodes.owners().ofNew(caller, inodes.remote().stat(parent), name),
-                                opener(handle, flags));
+                : local.create(
+                        parent,
+                        FileSystem.name(name.name()),
+                        inodes.owners().ofNew(caller, inodes.remote().stat(parent), name),
+                        opener(handle, flags));
         return made.map(found -> new Created(inodes.entry(found), FileHandles.opened(handle, flags, false)))
                 .orElseGet(() -> delegations.changing(parent, false, () -> ordinary.create(caller, name, flags)));
     }
@@ -84,7 +87,7 @@ record DelegatedFiles(
     public void write(Caller caller, long handle, long offset, ByteBuffer from, int flags, boolean clearsSetId) {
         LocalOpen open = delegations.files.open(handle);
         boolean appends = (flags & FileHandles.O_APPEND) != 0;
-        if (open == null || !inodes.local().write(open.file, appends ? -1 : offset, from)) {
+        if (open == null || !local.write(open.file, appends ? -1 : offset, from)) {
             ordinary.write(caller, inOrder(handle), offset, from, flags, clearsSetId);
         } else if (appends) {
             invalidator.pages(open.file.node);

@@ -10,14 +10,17 @@ import io.metroon.client.ReadMode;
 import io.metroon.client.Stat;
 import io.metroon.client.Transaction;
 import io.metroon.fuse.Cache.Found;
+import io.metroon.fuse.Node.Link;
 import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.linux.PosixAcl;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
@@ -36,12 +39,9 @@ import org.jspecify.annotations.Nullable;
  * all delegations waits for the journal too, or a crash could keep it and lose an earlier one.
  *
  * <p>The paths of such requests name the delegation. One that doesn't, or that concerns a directory above, recalls it as that of any client
- * does. Therefore giving one back never waits for a request. Locks are taken in this order: {@link Delegation#turns}, that of a file which
- * is handed over, the cache.
- *
- * <p>Until {@link #start} it takes no delegation, and only passes calls on.
+ * does. Therefore giving one back never waits for a request.
  */
-final class Delegations {
+final class Delegations implements Unsent {
     private static final int HELD_MAX = 64;
     /** The cluster recalls a delegation when a quota has room for only a few times as much. */
     private static final long JOURNAL_BYTES_MAX = 8 << 20;
@@ -63,6 +63,9 @@ final class Delegations {
     /** The requests under way that have taken no delegation's turn. */
     private final AtomicInteger outside = new AtomicInteger();
 
+    /** By the inode of their directory. Guarded by the cache. */
+    private final Map<Long, Delegation> byInode = new HashMap<>();
+
     private volatile boolean on;
     private int removals;
     private long removedNanos;
@@ -82,10 +85,51 @@ final class Delegations {
         files = new LocalFiles(cache, journal, bytesMax);
     }
 
-    void start(ThreadFactory threads) {
+    /** Takes two threads until they are interrupted. */
+    void start(Executor threads) {
         on = true;
-        threads.newThread(journal).start();
-        threads.newThread(this::keep).start();
+        cache.enterWith(node -> {
+            Delegation held = of(node);
+            return held == null ? 0 : held.lease;
+        });
+        threads.execute(journal);
+        threads.execute(this::keep);
+    }
+
+    List<Delegation> all() {
+        synchronized (cache) {
+            return List.copyOf(byInode.values());
+        }
+    }
+
+    /** The delegation at or above a node, as far as the links tell. */
+    private @Nullable Delegation of(Node node) {
+        synchronized (cache) {
+            if (byInode.isEmpty() || !node.isLive()) {
+                return null;
+            }
+            for (Link link : cache.above(node)) {
+                Delegation held = byInode.get(link.directory.inode);
+                if (held != null) {
+                    return held;
+                }
+            }
+            return byInode.get(node.inode);
+        }
+    }
+
+    private void remove(Delegation held) {
+        synchronized (cache) {
+            byInode.remove(held.inode, held);
+        }
+    }
+
+    private void awaitAny() throws InterruptedException {
+        synchronized (cache) {
+            while (byInode.isEmpty()) {
+                cache.wait();
+            }
+        }
     }
 
     private long commit(List<Operation> operations) {
@@ -102,16 +146,21 @@ final class Delegations {
     }
 
     private void stopAnswering() {
-        cache.delegations().forEach(held -> held.kept = false);
+        all().forEach(held -> held.kept = false);
         files.loseAll();
     }
 
     // Requests
 
-    /** Whether the cache's word on a node needs no confirmation by the cluster. */
-    boolean cover(Node node) {
+    @Override
+    public boolean isOwn(long revision) throws InterruptedException {
+        return journal.isOwn(revision);
+    }
+
+    @Override
+    public boolean cover(Node node) {
         synchronized (cache) {
-            Delegation held = cache.delegationOf(node);
+            Delegation held = of(node);
             return held != null && isUsable(held);
         }
     }
@@ -132,7 +181,7 @@ final class Delegations {
      * @return empty if the change must go to the cluster
      */
     <T> Optional<T> locally(Node node, boolean creates, Function<Delegation, Optional<T>> change) {
-        Delegation held = on ? cache.delegationOf(node) : null;
+        Delegation held = on ? of(node) : null;
         // A change that is part of a request to the cluster would wait for that request's turn to end.
         if (held == null || held.turns.getReadHoldCount() > 0) {
             return Optional.empty();
@@ -156,8 +205,14 @@ final class Delegations {
         }
     }
 
-    /** Runs a request that reads a node or its entries, together with what it does to the cache. */
-    <T> T asking(Node node, Supplier<T> request) {
+    @Override
+    public <T> T listing(Node directory, Supplier<T> request) {
+        giveBack(directory, (held, path) -> held.parent().equals(path));
+        return asking(directory, request);
+    }
+
+    @Override
+    public <T> T asking(Node node, Supplier<T> request) {
         return inTurn(node, request, held -> request.get());
     }
 
@@ -198,7 +253,7 @@ final class Delegations {
         Delegation held;
         outside.incrementAndGet();
         try {
-            held = cache.delegationOf(node);
+            held = of(node);
             if (held == null) {
                 return without.get();
             }
@@ -214,7 +269,7 @@ final class Delegations {
     /** Precedes a change through an ordinary open. */
     void beforeWrite(Node file) {
         journal.drain();
-        Delegation held = cache.delegationOf(file);
+        Delegation held = of(file);
         if (held != null) {
             held.usedNanos = System.nanoTime();
         }
@@ -232,12 +287,10 @@ final class Delegations {
     /** Whether to ask for a new directory in this one. Makes room for it. */
     boolean wantIn(Node parent) {
         // Only the cluster works out what entries inherit from a default list.
-        if (!on
-                || cache.delegationOf(parent) != null
-                || parent.stat.xattrs().containsKey(PosixAcl.Use.DEFAULT.inNamespace)) {
+        if (!on || of(parent) != null || parent.stat.xattrs().containsKey(PosixAcl.Use.DEFAULT.inNamespace)) {
             return false;
         }
-        List<Delegation> all = cache.delegations();
+        List<Delegation> all = all();
         if (all.size() >= HELD_MAX) {
             long now = System.nanoTime();
             giveBack(Collections.min(all, Comparator.comparingLong(held -> held.usedNanos - now)));
@@ -269,9 +322,7 @@ final class Delegations {
         long now = System.nanoTime();
         Node top;
         synchronized (cache) {
-            if (!on
-                    || cache.delegationOf(directory) != null
-                    || cache.delegations().size() >= HELD_MAX) {
+            if (!on || of(directory) != null || all().size() >= HELD_MAX) {
                 return;
             }
             removals = now - removedNanos < JUST_NOW_NANOS ? Math.min(removals + 1, REMOVALS_IN_A_ROW) : 1;
@@ -289,7 +340,10 @@ final class Delegations {
     private void hold(Node directory, MetroonPath path, Outcome.Done granted, long sentNanos, long since) {
         Delegation held = new Delegation(granted.lease().id(), directory.inode, path.anchored(null), since);
         held.renewed(granted.lease(), sentNanos);
-        cache.add(held);
+        synchronized (cache) {
+            byInode.put(held.inode, held);
+            cache.notifyAll();
+        }
     }
 
     /** The mount can do without each of these operations, so a failure is only an outcome. */
@@ -306,7 +360,7 @@ final class Delegations {
     private void keep() {
         try {
             while (on) {
-                cache.awaitDelegation();
+                awaitAny();
                 TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
                 try {
                     ask(held(one -> one.kept && System.nanoTime() - one.renewedNanos > RENEW_NANOS), true);
@@ -324,7 +378,7 @@ final class Delegations {
 
     private List<Delegation> held(Predicate<Delegation> wanted) {
         synchronized (cache) {
-            return cache.delegations().stream().filter(wanted).toList();
+            return all().stream().filter(wanted).toList();
         }
     }
 
@@ -350,7 +404,7 @@ final class Delegations {
         }
     }
 
-    /** Gives back those at and below an entry that is about to lose its name. Like the next three, it saves the time of a recall. */
+    /** Gives back those at and below an entry that is about to lose its name. Like the next two, it saves the time of a recall. */
     void giveBackAt(@Nullable Node entry) {
         giveBack(entry, MetroonPath::startsWith);
     }
@@ -359,14 +413,10 @@ final class Delegations {
         giveBack(directory, (held, path) -> held.startsWith(path) && !held.equals(path));
     }
 
-    void giveBackIn(Node directory) {
-        giveBack(directory, (held, path) -> held.parent().equals(path));
-    }
-
     /** For a rename or link between two nodes: no entry may cross the border of a delegation. */
     void giveBackBetween(Node one, Node other) {
-        Delegation first = cache.delegationOf(one);
-        Delegation second = cache.delegationOf(other);
+        Delegation first = of(one);
+        Delegation second = of(other);
         if (first != second) {
             held(held -> held == first || held == second).forEach(this::giveBack);
         }
@@ -384,13 +434,13 @@ final class Delegations {
             held.kept = false;
         }
         Gates.holding(held.returning, () -> {
-            if (cache.delegations().contains(held)) {
+            if (all().contains(held)) {
                 journal.settle();
                 files.handOver(held);
                 end(held.lease);
                 synchronized (cache) {
                     files.dropAll(held);
-                    cache.remove(held);
+                    remove(held);
                 }
             }
             return held;
@@ -409,12 +459,12 @@ final class Delegations {
             stopAnswering();
         }
         Optional<LostChangesException> loss = journal.sync();
-        List<Delegation> all = cache.delegations();
+        List<Delegation> all = all();
         if (!all.isEmpty()) {
             List<Outcome> unused = send(all.stream()
                     .<Operation>map(held -> new LeaseOperation.End(held.lease))
                     .toList());
-            all.forEach(cache::remove);
+            all.forEach(this::remove);
         }
         return loss;
     }

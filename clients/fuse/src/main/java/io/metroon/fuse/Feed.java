@@ -27,21 +27,26 @@ final class Feed implements Runnable {
     /** The stream pauses while so many changes wait. */
     private static final int CHANGES_AHEAD = 4_096;
 
-    private final MetroonClient client;
+    private final Source source;
     private final MetroonPath path;
     private final Cache cache;
     private final Remote remote;
     private final BiConsumer<String, Throwable> failures;
     private long revision;
 
+    /** {@link MetroonClient#watch(MetroonPath, long, Runnable)}. */
+    interface Source {
+        Flow.Publisher<WatchEvent> watch(MetroonPath path, long after, Runnable broken);
+    }
+
     Feed(
-            MetroonClient client,
+            Source source,
             MetroonPath path,
             long revision,
             Cache cache,
             Remote remote,
             BiConsumer<String, Throwable> failures) {
-        this.client = client;
+        this.source = source;
         this.path = path;
         this.revision = revision;
         this.cache = cache;
@@ -75,7 +80,7 @@ final class Feed implements Runnable {
     /** One subscription. False if the client is closed. */
     private boolean follow() throws InterruptedException {
         Inbox inbox = new Inbox();
-        client.watch(path, revision, () -> inbox.signals.add(new Broken())).subscribe(inbox);
+        source.watch(path, revision, () -> inbox.signals.add(new Broken())).subscribe(inbox);
         try {
             long deadline = 0;
             boolean late = false;
@@ -111,7 +116,7 @@ final class Feed implements Runnable {
     private void take(Event next) throws InterruptedException {
         revision = next.event.revision();
         if (next.event instanceof WatchEvent.Changes changes) {
-            if (remote.delegations.journal.isOwn(revision)) {
+            if (remote.unsent.isOwn(revision)) {
                 cache.told(revision, List.of());
                 return;
             }

@@ -9,7 +9,6 @@ import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
 import io.metroon.client.Precondition;
 import io.metroon.client.Quota;
-import io.metroon.client.ReadMode;
 import io.metroon.client.RenameMode;
 import io.metroon.client.Stat;
 import io.metroon.client.Usage;
@@ -20,20 +19,18 @@ import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.Operations;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The kernel's requests about names. Each change is one request to the cluster, and is durable when it is answered, unless
- * {@link LocalChanges} takes it.
+ * The kernel's requests about names. Each change is one request to the cluster, and is durable when it is answered.
  */
 record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Directories directories, Xattrs xattrs)
         implements Operations {
     private static final int NAME_BYTES_MAX = 255;
-    private static final int RENAME_NOREPLACE = 1;
+    static final int RENAME_NOREPLACE = 1;
     private static final int RENAME_EXCHANGE = 2;
     private static final int WRITE = 2;
     /** The namespace has no limit of entries but the disk. */
@@ -58,10 +55,10 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
         if (known != null) {
             return inodes.entry(known);
         }
-        if (cache.lacks(parent, name) && (remote.delegations.cover(parent) || !caller.mayNeedToOpen())) {
+        if (cache.lacks(parent, name) && (remote.unsent.cover(parent) || !caller.mayNeedToOpen())) {
             throw Errno.ENOENT.exception();
         }
-        return remote.delegations.asking(parent, () -> fetch(parent, name));
+        return remote.unsent.asking(parent, () -> fetch(parent, name));
     }
 
     private Entry fetch(Node parent, Octets name) {
@@ -84,14 +81,15 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
     }
 
     @Override
-    public Status status(long id) {
+    public Status status(Caller caller, long id) {
         Node node = cache.node(id);
         return inodes.status(node, remote.stat(node));
     }
 
     @Override
-    public Status change(Caller caller, long node, Changes changes) {
-        return inodes.change(caller, inodes.writable(node), changes);
+    public Status change(Caller caller, long id, Changes changes) {
+        Node node = inodes.writable(id);
+        return inodes.status(node, inodes.set(node, inodes.wanted(caller, node, changes)));
     }
 
     @Override
@@ -116,7 +114,7 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
     public Entry make(Caller caller, NewName name, int device) {
         EntryType type = Stats.type(name.mode());
         boolean isDevice = type == EntryType.BLOCK_DEVICE || type == EntryType.CHARACTER_DEVICE;
-        return create(caller, name, null, path -> switch (type) {
+        return create(caller, name, path -> switch (type) {
             case FILE -> Operation.Create.file(path);
             case DIRECTORY -> Operation.Create.directory(path);
             default -> Operation.Create.special(path, type, isDevice ? Stats.device(device) : 0);
@@ -125,59 +123,35 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
 
     @Override
     public Entry symlink(Caller caller, long directory, byte[] name, byte[] target) {
-        NewName link = new NewName(directory, name, Stats.typeBits(EntryType.SYMLINK), 0);
-        return create(caller, link, Octets.of(target), path -> Operation.Create.symlink(path, Octets.of(target)));
+        return create(caller, ofSymlink(directory, name), path -> Operation.Create.symlink(path, Octets.of(target)));
     }
 
-    private Entry create(
-            Caller caller, NewName wanted, @Nullable Octets target, Function<MetroonPath, Operation.Create> operation) {
+    static NewName ofSymlink(long directory, byte[] name) {
+        return new NewName(directory, name, Stats.typeBits(EntryType.SYMLINK), 0);
+    }
+
+    private Entry create(Caller caller, NewName wanted, Function<MetroonPath, Operation.Create> operation) {
         Node parent = inodes.writable(wanted.directory());
         Octets name = name(wanted.name());
         Attributes attributes = inodes.owners().ofNew(caller, remote.stat(parent), wanted);
-        boolean isDirectory = Stats.type(wanted.mode()) == EntryType.DIRECTORY;
-        Optional<Found> local = isDirectory || target != null
-                ? inodes.local().make(parent, name, attributes, target)
-                : Optional.empty();
-        if (local.isPresent()) {
-            return inodes.entry(local.get());
-        }
-        Function<MetroonPath, Operation.Create> create =
-                path -> operation.apply(path.resolve(name)).with(attributes);
-        boolean delegates = isDirectory && remote.delegations.wantIn(parent);
-        return remote.delegations.changing(
-                parent,
-                false,
-                () -> delegates
-                        ? addDelegated(parent, name, create)
-                        : add(List.of(parent), name, paths -> create.apply(paths.get(0))));
-    }
-
-    private Entry addDelegated(Node parent, Octets name, Function<MetroonPath, Operation.Create> create) {
-        return inodes.entry(remote.changingName(parent, name, () -> {
-            Ticket ticket = cache.ticket();
-            return remote.at(
-                    parent,
-                    path -> remote.delegations.makeDirectory(
-                            create.apply(path), stat -> cache.created(parent, name, stat, ticket)));
-        }));
+        return add(
+                List.of(parent),
+                name,
+                paths -> operation.apply(paths.get(0).resolve(name)).with(attributes));
     }
 
     @Override
-    public Entry link(long id, long directory, byte[] bytes) {
+    public Entry link(Caller caller, long id, long directory, byte[] bytes) {
         Node parent = inodes.writable(directory);
         Node node = cache.node(id);
         if (!node.isLive()) {
             throw Errno.EXDEV.exception();
         }
         Octets name = name(bytes);
-        remote.delegations.giveBackBetween(parent, node);
-        return remote.delegations.changing(
-                node,
-                false,
-                () -> add(
-                        List.of(parent, node),
-                        name,
-                        paths -> new Operation.Link(paths.get(1), paths.get(0).resolve(name))));
+        return add(
+                List.of(parent, node),
+                name,
+                paths -> new Operation.Link(paths.get(1), paths.get(0).resolve(name)));
     }
 
     /** Adds a name to the first of the nodes. */
@@ -192,14 +166,10 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
     }
 
     @Override
-    public void remove(long directory, byte[] bytes, boolean isDirectory) {
+    public void remove(Caller caller, long directory, byte[] bytes, boolean isDirectory) {
         Node parent = inodes.writable(directory);
         Octets name = name(bytes);
-        if (inodes.local().remove(parent, name)) {
-            return;
-        }
-        remote.delegations.giveBackAt(cache.child(parent, name));
-        remote.delegations.beforeRemoval(parent);
+
         removing(cache.child(parent, name), parent, name, () -> {
             Ticket ticket = cache.ticket();
             Outcome after = remote.at(parent, path -> {
@@ -216,10 +186,7 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
 
     /** Changes a name that a node may lose by it. The programs that have the node open can go on using it. */
     private <T> T removing(@Nullable Node node, Node directory, Octets name, Supplier<T> change) {
-        return remote.delegations.changing(directory, true, () -> keepingOpens(node, directory, name, change));
-    }
 
-    private <T> T keepingOpens(@Nullable Node node, Node directory, Octets name, Supplier<T> change) {
         if (node == null) {
             return remote.changingName(directory, name, change);
         }
@@ -238,7 +205,7 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
     }
 
     @Override
-    public void rename(long directory, byte[] name, long toDirectory, byte[] toName, int flags) {
+    public void rename(Caller caller, long directory, byte[] name, long toDirectory, byte[] toName, int flags) {
         RenameMode mode = switch (flags) {
             case 0 -> RenameMode.REPLACE;
             case RENAME_NOREPLACE -> RenameMode.NOREPLACE;
@@ -249,12 +216,7 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
         Node to = inodes.writable(toDirectory);
         Octets source = name(name);
         Octets target = name(toName);
-        if (inodes.local().rename(from, source, to, target, mode)) {
-            return;
-        }
-        remote.delegations.giveBackBetween(from, to);
-        remote.delegations.giveBackAt(cache.child(from, source));
-        remote.delegations.giveBackAt(cache.child(to, target));
+
         removing(
                 mode == RenameMode.REPLACE ? cache.child(to, target) : null,
                 to,
@@ -273,10 +235,14 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
     /** For bytes and for entries, the disk or the quota at or above the node that leaves the least. */
     @Override
     public Space space(long node) {
+        return space(node, remote.client);
+    }
+
+    Space space(long node, BlockingMetroonClient forQuotas) {
         Usage usage = remote.call(remote.client::usage);
         Room bytes = new Room(usage.bytes(), usage.freeBytes());
         Room entries = new Room(usage.entries(), usage.freeBytes() / ENTRY_BYTES);
-        for (Quota.Standing above : quotas(cache.node(node))) {
+        for (Quota.Standing above : quotas(cache.node(node), forQuotas)) {
             bytes = bytes.within(above.bytes(), above.quota().bytes());
             entries = entries.within(above.entries(), above.quota().entries());
         }
@@ -284,10 +250,7 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
                 bytes.used + bytes.free, bytes.free, entries.used + entries.free, entries.free, NAME_BYTES_MAX);
     }
 
-    private List<Quota.Standing> quotas(Node node) {
-        // Programs ask in passing, rm and find among them. An exact sum would recall the mount's own delegations.
-        BlockingMetroonClient client =
-                cache.delegations().isEmpty() ? remote.client : remote.client.reading(ReadMode.OWN_WRITES);
+    private List<Quota.Standing> quotas(Node node, BlockingMetroonClient client) {
         try {
             return remote.at(
                     node,

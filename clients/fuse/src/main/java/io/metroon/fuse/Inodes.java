@@ -16,7 +16,7 @@ import io.metroon.fuse.kernel.Operations.Status;
 import java.time.Instant;
 
 /** Shows the attributes of nodes to the kernel, and changes them. */
-record Inodes(Cache cache, Remote remote, Owners owners, LocalChanges local) {
+record Inodes(Cache cache, Remote remote, Owners owners) {
     static final long SIZE_MAX = (1L << 53) - 1;
 
     /** The feed ends what the kernel caches. This limit is for the rare reply that overtakes it. */
@@ -71,7 +71,8 @@ record Inodes(Cache cache, Remote remote, Owners owners, LocalChanges local) {
         return trusted ? TRUSTED_SECONDS : node.isLive() ? 0 : SNAPSHOT_SECONDS;
     }
 
-    Status change(Caller caller, Node node, Changes changes) {
+    /** What the cluster must set for a request of the kernel. */
+    Attributes wanted(Caller caller, Node node, Changes changes) {
         Attributes wanted = Attributes.NONE;
         if (changes.uid() != null) {
             wanted = wanted.owner(owners.name(true, changes.uid()));
@@ -99,7 +100,7 @@ record Inodes(Cache cache, Remote remote, Owners owners, LocalChanges local) {
         } else if (!node.stat.isDirectory()) {
             wanted = withoutPrivileges(caller, node, changes, wanted);
         }
-        return status(node, set(node, wanted));
+        return wanted;
     }
 
     private Attributes withoutPrivileges(Caller caller, Node node, Changes changes, Attributes wanted) {
@@ -129,13 +130,7 @@ record Inodes(Cache cache, Remote remote, Owners owners, LocalChanges local) {
 
     /** Changes attributes, and returns all. */
     Stat set(Node node, Attributes wanted) {
-        return local.set(node, wanted).orElseGet(() -> {
-            remote.delegations.giveBackBelow(node);
-            return remote.delegations.changing(node, node.stat.isDirectory(), () -> send(node, wanted));
-        });
-    }
 
-    private Stat send(Node node, Attributes wanted) {
         return remote.changing(() -> {
             Ticket ticket = cache.ticket();
             Stat stat = remote.atFile(node, path -> {

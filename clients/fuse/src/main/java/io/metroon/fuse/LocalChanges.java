@@ -364,7 +364,7 @@ final class LocalChanges {
                                     && !replaced.stat.isDirectory()
                                     && isRemovable(replaced)
                                     && path(held, to, toName).isPresent();
-                    if (node == null || node.stat.isDirectory() || mode == RenameMode.EXCHANGE || !free) {
+                    if (node == null || node.stat.isDirectory() || !free) {
                         return Optional.empty();
                     }
                     return path(held, from, name)

@@ -6,7 +6,6 @@ import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
 import io.metroon.client.RefusedException;
 import io.metroon.client.UnavailableException;
-import io.metroon.files.OpenFiles;
 import io.metroon.fuse.kernel.KernelCache;
 import io.metroon.fuse.kernel.MountPoint;
 import io.metroon.fuse.kernel.MountPoint.Flag;
@@ -18,26 +17,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A directory of the namespace that is mounted on this machine. It uses the client until it has ended. */
 public final class Mount {
-    /** Of the heap, for names and attributes; for data to send; and for data that is read ahead. */
-    private static final double NODES_SHARE = 0.25;
-
-    private static final double WRITES_SHARE = 0.2;
-    private static final double READS_SHARE = 0.15;
-    /** With delegations: for changes to send, and as much for the content of small files. */
-    private static final double DELEGATED_SHARE = 0.05;
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(15);
     private static final String TOO_OLD =
@@ -46,11 +33,7 @@ public final class Mount {
     private final MetroonClient client;
     private final Settings settings;
     private final Owners owners;
-    private final OpenFiles files;
-    private final ScheduledExecutorService threads =
-            Executors.newScheduledThreadPool(Invalidator.THREADS + 1, daemons("fuse-cache"));
-    private volatile @Nullable Delegations delegations;
-    private @Nullable LostChangesException loss;
+    private volatile @Nullable Volume volume;
     private CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
 
     /**
@@ -76,20 +59,6 @@ public final class Mount {
         this.client = client;
         this.settings = settings;
         owners = new Owners(client.blocking().accounts().caller(), LocalIds.geteuid(), LocalIds.getegid());
-        files = OpenFiles.over(
-                client, new OpenFiles.Settings(settings.label(), share(WRITES_SHARE), share(READS_SHARE)));
-    }
-
-    private static ThreadFactory daemons(String name) {
-        return task -> {
-            Thread thread = new Thread(task, name);
-            thread.setDaemon(true);
-            return thread;
-        };
-    }
-
-    private long share(double part) {
-        return (long) (settings.heapBytes() * part);
     }
 
     /**
@@ -149,32 +118,9 @@ public final class Mount {
     }
 
     private Operations fileSystem(KernelCache kernel, Outcome.Done root) {
-        AtomicReference<Cache> made = new AtomicReference<>();
-        Invalidator invalidator =
-                new Invalidator(kernel, files, () -> Objects.requireNonNull(made.get()), threads, settings.failures());
-        MetroonPath path = settings.path();
-        Cache cache = new Cache(
-                path, root.entry(), root.revision(), share(NODES_SHARE), stat -> owners.allows(stat, 5), invalidator);
-        made.set(cache);
-        Delegations held = new Delegations(
-                client.blocking(), cache, settings.label(), share(DELEGATED_SHARE), settings.failures());
-        delegations = held;
-        if (settings.delegates()) {
-            held.start(daemons("fuse-delegations"));
-        }
-        Remote remote = new Remote(client.blocking(), files, cache, held, settings.failures());
-        if (cache.node(Operations.ROOT).isLive()) {
-            threads.execute(new Feed(client, path, root.revision(), cache, remote, settings.failures()));
-        }
-        Inodes inodes = new Inodes(cache, remote, owners, new LocalChanges(cache, held, owners));
-        FileHandles handles = new FileHandles(cache, remote, inodes, kernel, invalidator);
-        return new FileSystem(
-                cache,
-                remote,
-                inodes,
-                settings.delegates() ? new DelegatedFiles(cache, inodes, held, handles, invalidator) : handles,
-                new OpenDirectories(cache, remote, inodes),
-                new ExtendedAttributes(cache, remote, inodes));
+        Volume made = new Volume(client, settings, root, owners, kernel, client::watch);
+        volume = made;
+        return made.operations;
     }
 
     /** Whether the kernel has ended the mount. */
@@ -198,11 +144,7 @@ public final class Mount {
      *
      * @throws LostChangesException for a loss that no fsync has reported
      */
-    public synchronized void close() throws LostChangesException {
-        Optional.ofNullable(delegations).flatMap(Delegations::close).ifPresent(found -> loss = found);
-        files.close();
-        if (loss != null) {
-            throw loss;
-        }
+    public void close() throws LostChangesException {
+        Objects.requireNonNull(volume).close();
     }
 }

@@ -8,6 +8,7 @@ import io.metroon.client.RefusedException;
 import io.metroon.fuse.Cache.Found;
 import io.metroon.fuse.Cache.Item;
 import io.metroon.fuse.Cache.Listed;
+import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.Operations;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ final class OpenDirectories implements Operations.Directories {
     }
 
     @Override
-    public long open(long id) {
+    public long open(Caller caller, long id) {
         Node node = cache.node(id);
         if (!inodes.owners().servesManyUsers() && !inodes.owners().allows(remote.stat(node), READ)) {
             throw Errno.EACCES.exception();
@@ -59,7 +60,7 @@ final class OpenDirectories implements Operations.Directories {
 
     @Override
     public void sync(long handle) {
-        remote.delegations.sync();
+        // Each change of a name was durable when it was answered.
     }
 
     @Override
@@ -117,7 +118,7 @@ final class OpenDirectories implements Operations.Directories {
             cursor = null;
             lastName = null;
             directory.listedNanos = System.nanoTime();
-            List<Item> items = remote.delegations.cover(directory) ? cache.knownItems(directory) : null;
+            List<Item> items = remote.unsent.cover(directory) ? cache.knownItems(directory) : null;
             if (items == null && cache.isListed(directory)) {
                 remote.refresh(directory);
                 items = cache.items(directory);
@@ -131,8 +132,7 @@ final class OpenDirectories implements Operations.Directories {
         }
 
         private List<Item> next() {
-            remote.delegations.giveBackIn(directory);
-            return remote.delegations.asking(directory, this::fetch);
+            return remote.unsent.listing(directory, this::fetch);
         }
 
         private List<Item> fetch() {

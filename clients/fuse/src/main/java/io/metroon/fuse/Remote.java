@@ -41,7 +41,7 @@ final class Remote {
 
     final BlockingMetroonClient client;
     final OpenFiles files;
-    final Delegations delegations;
+    final Unsent unsent;
     final Gates gates = new Gates();
     private final Cache cache;
     private final BiConsumer<String, Throwable> failures;
@@ -51,11 +51,11 @@ final class Remote {
             BlockingMetroonClient client,
             OpenFiles files,
             Cache cache,
-            Delegations delegations,
+            Unsent unsent,
             BiConsumer<String, Throwable> failures) {
         this.client = client;
         this.files = files;
-        this.delegations = delegations;
+        this.unsent = unsent;
         this.cache = cache;
         this.failures = failures;
     }
@@ -176,7 +176,7 @@ final class Remote {
 
     /** The same, from the cluster. */
     Stat refresh(Node node) {
-        return delegations.asking(node, () -> {
+        return unsent.asking(node, () -> {
             Ticket ticket = cache.ticket();
             Outcome.Done done = atFile(node, path -> client.execute(new Operation.GetStat(path, false)));
             cache.read(node, done.entry(), ticket.answeredAt(done.revision()));

@@ -1,4 +1,35 @@
-/** A directory of the namespace as a file system of Linux. {@link io.metroon.fuse.Mount} starts one. */
+/**
+ * A directory of the namespace as a file system of Linux. {@link io.metroon.fuse.Mount} starts one, and {@code Volume} shows how its parts
+ * fit together.
+ *
+ * <h2>Rules</h2>
+ *
+ * <ol>
+ *   <li>What fstat has shown stays, until somebody changes the file.
+ *   <li>A reader sees only bytes that were written, of the file that it opened, and a size only with its bytes.
+ *   <li>Success means stored. An fsync answers for the whole file, and a loss is told to each program that it concerns.
+ *   <li>A write that has no room fails itself.
+ *   <li>A descriptor means its file, with the rights and the fence of its open.
+ *   <li>An open, a create and a removal resolve the whole path as it is now, with the rights as they are now.
+ *   <li>Nobody gets more through the mount than through REST.
+ *   <li>A pause is only a pause, and a handled signal is no error.
+ *   <li>A call that waits holds up no other.
+ * </ol>
+ *
+ * <h2>The order of locks</h2>
+ *
+ * <ol>
+ *   <li>an open directory
+ *   <li>{@code Delegation.turns} or {@code Delegation.returning}
+ *   <li>the lock of a local file that is handed over
+ *   <li>the gate of a node, then that of renames ({@code Gates})
+ *   <li>the {@code Cache}, which also guards the delegations, the journal and the local files
+ *   <li>a lane of the {@code Invalidator}
+ *   <li>the monitor of {@code io.metroon.files}, or that of a {@code Node}
+ * </ol>
+ *
+ * <p>The last three are never held while a thread waits for the cluster or the kernel.
+ */
 @NullMarked
 package io.metroon.fuse;
 

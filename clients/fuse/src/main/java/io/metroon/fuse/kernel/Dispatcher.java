@@ -68,7 +68,7 @@ record Dispatcher(Operations operations, Handshake agreed) {
         Caller caller = header.caller();
         switch (header.opcode()) {
             case LOOKUP -> entry(in, operations.lookup(caller, node, name(in)));
-            case GETATTR -> status(in, operations.status(node));
+            case GETATTR -> status(in, operations.status(caller, node));
             case SETATTR -> status(in, operations.change(caller, node, changes(in)));
             case READLINK -> Replies.begin(in).put(operations.readLink(node));
             case SYMLINK -> entry(in, operations.symlink(caller, node, name(in), name(in)));
@@ -80,7 +80,7 @@ record Dispatcher(Operations operations, Handshake agreed) {
                 NewName name = new NewName(node, name(in, 8), in.getInt(BODY) | S_IFDIR, in.getInt(BODY + 4));
                 entry(in, operations.make(caller, name, 0));
             }
-            case LINK -> entry(in, operations.link(in.getLong(), node, name(in)));
+            case LINK -> entry(in, operations.link(caller, in.getLong(), node, name(in)));
             case OPEN -> {
                 Opened opened =
                         operations.files().open(caller, node, in.getInt(), (in.getInt() & OPEN_KILL_SUIDGID) != 0);
@@ -105,7 +105,7 @@ record Dispatcher(Operations operations, Handshake agreed) {
             }
             case OPENDIR ->
                 Replies.opened(
-                        Replies.begin(in), new Opened(operations.directories().open(node), false, false));
+                        Replies.begin(in), new Opened(operations.directories().open(caller, node), false, false));
             case READDIR, READDIRPLUS ->
                 operations
                         .directories()
@@ -125,11 +125,13 @@ record Dispatcher(Operations operations, Handshake agreed) {
 
     /** The requests whose reply is empty. */
     private void execute(Header header, ByteBuffer in) {
+        Caller caller = header.caller();
         long node = header.node();
         switch (header.opcode()) {
-            case UNLINK, RMDIR -> operations.remove(node, name(in), header.opcode() == Opcode.RMDIR);
-            case RENAME -> operations.rename(node, name(in, 8), in.getLong(BODY), name(in), 0);
-            case RENAME2 -> operations.rename(node, name(in, 16), in.getLong(BODY), name(in), in.getInt(BODY + 8));
+            case UNLINK, RMDIR -> operations.remove(caller, node, name(in), header.opcode() == Opcode.RMDIR);
+            case RENAME -> operations.rename(caller, node, name(in, 8), in.getLong(BODY), name(in), 0);
+            case RENAME2 ->
+                operations.rename(caller, node, name(in, 16), in.getLong(BODY), name(in), in.getInt(BODY + 8));
             case FLUSH -> operations.files().flush(in.getLong(), in.getLong(BODY + 16));
             case FSYNC -> operations.files().sync(in.getLong());
             case RELEASE -> operations.files().release(in.getLong());

@@ -107,7 +107,7 @@ public interface Operations {
     /** Must not block. */
     void forget(long node, long count);
 
-    Status status(long node);
+    Status status(Caller caller, long node);
 
     Status change(Caller caller, long node, Changes changes);
 
@@ -121,12 +121,12 @@ public interface Operations {
 
     Entry symlink(Caller caller, long directory, byte[] name, byte[] target);
 
-    Entry link(long node, long directory, byte[] name);
+    Entry link(Caller caller, long node, long directory, byte[] name);
 
-    void remove(long directory, byte[] name, boolean isDirectory);
+    void remove(Caller caller, long directory, byte[] name, boolean isDirectory);
 
     /** The flags are those of renameat2(2). */
-    void rename(long directory, byte[] name, long toDirectory, byte[] toName, int flags);
+    void rename(Caller caller, long directory, byte[] name, long toDirectory, byte[] toName, int flags);
 
     Space space(long node);
 
@@ -175,7 +175,7 @@ public interface Operations {
 
     /** Open directories. */
     interface Directories {
-        long open(long node);
+        long open(Caller caller, long node);
 
         void read(long handle, long offset, Listing into);
 

@@ -1,4 +1,4 @@
-package io.metroon.files;
+package io.metroon.testing;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,16 +14,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Passes bytes between a client and a node, counts those of replies, and can hold requests back or lose a reply. */
-final class Relay implements AutoCloseable {
+public final class Relay implements AutoCloseable {
 
-    final AtomicLong replyBytes = new AtomicLong();
-    final AtomicBoolean loseNextReply = new AtomicBoolean();
+    public final AtomicLong replyBytes = new AtomicLong();
+    public final AtomicBoolean loseNextReply = new AtomicBoolean();
 
     private final ServerSocket listener;
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private volatile CompletableFuture<Void> gate = CompletableFuture.completedFuture(null);
 
-    Relay(String node) {
+    public Relay(String node) {
         try {
             listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         } catch (IOException e) {
@@ -41,15 +41,15 @@ final class Relay implements AutoCloseable {
         });
     }
 
-    String url() {
+    public String url() {
         return "http://127.0.0.1:" + listener.getLocalPort();
     }
 
-    void hold() {
+    public void hold() {
         gate = new CompletableFuture<>();
     }
 
-    void release() {
+    public void release() {
         gate.complete(null);
     }
 

@@ -1,0 +1,92 @@
+package io.metroon.fuse;
+
+import static org.awaitility.Awaitility.await;
+
+import io.metroon.client.MetroonClient;
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Operation;
+import io.metroon.embedded.InMemoryNode;
+import io.metroon.fuse.kernel.Caller;
+import io.metroon.fuse.kernel.Operations;
+import io.metroon.testing.Relay;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
+
+/** Root's mount under a {@link ModelKernel}, with a network and a feed that a test can hold back. */
+final class Machine implements AutoCloseable {
+    static final Caller ROOT = new Caller(0, 0, -1);
+    static final Caller NOBODY = new Caller(65_534, 65_534, -2);
+
+    final ModelKernel kernel = new ModelKernel(this::operations);
+    final Relay network;
+    final LateFeed feed;
+    final MetroonClient client;
+    final Volume volume;
+    final MetroonPath path;
+    private final Operations operations;
+
+    Machine(InMemoryNode node, MetroonPath path, boolean delegates, Bug bug) {
+        this.path = path;
+        network = new Relay(node.url());
+        client = MetroonClient.builder()
+                .endpoints(network.url())
+                .discovery(false)
+                .timeout(Duration.ofMinutes(1))
+                .executor(Runnable::run)
+                .batchedRequestsMax(0)
+                .build();
+        feed = new LateFeed(node.client());
+        volume = new Volume(
+                client,
+                new Mount.Settings(
+                        path,
+                        Path.of("/mnt"),
+                        Set.of(),
+                        "model",
+                        64 << 20,
+                        delegates,
+                        (what, failure) -> System.out.println(what + ": " + failure)),
+                client.blocking().execute(new Operation.GetStat(path, false)),
+                new Owners(client.blocking().accounts().caller(), 0, 0),
+                kernel,
+                feed);
+        operations = bug.plant(volume);
+    }
+
+    Operations operations() {
+        return operations;
+    }
+
+    /** Waits until the changes that a delegation has answered are stored. */
+    void sync() {
+        long handle = kernel.openDirectory(ROOT, "");
+        try {
+            operations.directories().sync(handle);
+        } finally {
+            operations.directories().release(handle);
+        }
+    }
+
+    /** Waits until the feed has brought everything that is stored. */
+    void catchUp() {
+        feed.release();
+        long revision =
+                client.blocking().putContent(path.resolve("mark"), new byte[0]).version();
+        await().pollInSameThread()
+                .pollInterval(Duration.ofMillis(1))
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> volume.cache.hasFollowedTo(revision));
+        kernel.takeNotifications();
+    }
+
+    @Override
+    public void close() throws IOException {
+        network.release();
+        try (network;
+                client) {
+            volume.close();
+        }
+    }
+}

@@ -1,0 +1,386 @@
+package io.metroon.fuse;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.metroon.client.EntryType;
+import io.metroon.fuse.kernel.Caller;
+import io.metroon.fuse.kernel.Errno;
+import io.metroon.fuse.kernel.ErrnoException;
+import io.metroon.fuse.kernel.KernelCache;
+import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.kernel.Operations.Changes;
+import io.metroon.fuse.kernel.Operations.Created;
+import io.metroon.fuse.kernel.Operations.Entry;
+import io.metroon.fuse.kernel.Operations.NewName;
+import io.metroon.fuse.kernel.Operations.Opened;
+import io.metroon.fuse.kernel.Operations.Status;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What Linux does between a system call and {@link Operations}, after fs/namei.c and fs/fuse/dir.c: it caches names and attributes, checks
+ * rights by them, and walks a path once more after ESTALE. It has no pages. Names are dropped only at {@link #takeNotifications}, so they
+ * are as late as a test wants. Paths are relative to the mounted directory. For one thread at a time.
+ */
+final class ModelKernel implements KernelCache {
+    static final int O_RDONLY = 0;
+    static final int O_WRONLY = 1;
+    static final int O_RDWR = 2;
+    static final int O_CREAT = 0100;
+    static final int O_TRUNC = 01000;
+
+    /** Whether the last call failed because of a cached name, about which the mount could do nothing. */
+    boolean failedByCache;
+
+    private final Supplier<Operations> mount;
+    private final Map<Name, Entry> names = new HashMap<>();
+    private final Map<Long, Status> attributes = new ConcurrentHashMap<>();
+    private final Map<Long, Long> lookups = new HashMap<>();
+    private final List<Descriptor> open = new ArrayList<>();
+    private final Queue<Runnable> notifications = new ConcurrentLinkedQueue<>();
+    private boolean revalidates;
+
+    private record Name(long directory, String text) {
+        byte[] bytes() {
+            return text.getBytes(UTF_8);
+        }
+    }
+
+    record Descriptor(Caller caller, long node, long handle, int flags) {}
+
+    ModelKernel(Supplier<Operations> mount) {
+        this.mount = mount;
+    }
+
+    @Override
+    public void dropAttributes(long node) {
+        attributes.remove(node);
+    }
+
+    @Override
+    public void dropPages(long node) {
+        dropAttributes(node);
+    }
+
+    @Override
+    public void dropName(long directory, byte[] name, boolean gone) {
+        notifications.add(() -> names.remove(new Name(directory, new String(name, UTF_8))));
+    }
+
+    @Override
+    public boolean prune(List<Long> nodes) {
+        return false;
+    }
+
+    void takeNotifications() {
+        for (Runnable next = notifications.poll(); next != null; next = notifications.poll()) {
+            next.run();
+        }
+    }
+
+    /** Forgets all nodes that are not open, as under memory pressure. */
+    void forget() {
+        names.clear();
+        for (long node : List.copyOf(lookups.keySet())) {
+            if (open.stream().noneMatch(file -> file.node == node)) {
+                dropAttributes(node);
+                mount.get().forget(node, Objects.requireNonNull(lookups.remove(node)));
+            }
+        }
+    }
+
+    // System calls
+
+    Status stat(Caller caller, String path) {
+        return call(() -> status(caller, walk(caller, path)));
+    }
+
+    Status stat(Descriptor file) {
+        return status(file.caller, file.node);
+    }
+
+    Descriptor open(Caller caller, String path, int flags) {
+        Descriptor file = call(() -> {
+            Name name = last(caller, path);
+            Entry entry = (flags & O_CREAT) == 0 ? existing(caller, name) : find(caller, name, false);
+            if (entry == null) {
+                require(caller, name.directory, 3);
+                Created made = mount.get()
+                        .files()
+                        .create(caller, new NewName(name.directory, name.bytes(), 0100666, 0), flags);
+                return new Descriptor(
+                        caller, added(name, made.entry()).node(), made.opened().handle(), flags);
+            }
+            requireType(entry, false);
+            require(caller, entry.node(), FileHandles.rights(flags));
+            Opened opened = mount.get().files().open(caller, entry.node(), flags & ~O_CREAT, false);
+            if ((flags & O_TRUNC) != 0) {
+                dropAttributes(entry.node());
+            }
+            return new Descriptor(caller, entry.node(), opened.handle(), flags);
+        });
+        open.add(file);
+        return file;
+    }
+
+    String read(Descriptor file) {
+        ByteBuffer bytes = ByteBuffer.allocate(4_096);
+        mount.get().files().read(file.handle, 0, bytes);
+        return UTF_8.decode(bytes.flip()).toString();
+    }
+
+    void write(Descriptor file, long offset, String text) {
+        mount.get().files().write(file.caller, file.handle, offset, UTF_8.encode(text), file.flags, false);
+        dropAttributes(file.node);
+    }
+
+    void close(Descriptor file) {
+        open.remove(file);
+        try {
+            mount.get().files().flush(file.handle, file.caller.pid());
+        } finally {
+            mount.get().files().release(file.handle);
+        }
+    }
+
+    String readFile(Caller caller, String path) {
+        Descriptor file = open(caller, path, O_RDONLY);
+        try {
+            return read(file);
+        } finally {
+            close(file);
+        }
+    }
+
+    void writeFile(Caller caller, String path, String text) {
+        Descriptor file = open(caller, path, O_WRONLY | O_CREAT | O_TRUNC);
+        try {
+            write(file, 0, text);
+        } finally {
+            close(file);
+        }
+    }
+
+    void mkdir(Caller caller, String path) {
+        call(() -> {
+            Name name = last(caller, path);
+            boolean cached = names.containsKey(name);
+            if (find(caller, name, true) != null) {
+                failedByCache = cached && name.directory != Operations.ROOT;
+                throw Errno.EEXIST.exception();
+            }
+            require(caller, name.directory, 3);
+            return added(name, mount.get().make(caller, new NewName(name.directory, name.bytes(), 0040777, 0), 0));
+        });
+    }
+
+    void remove(Caller caller, String path, boolean isDirectory) {
+        call(() -> {
+            Name name = last(caller, path);
+            Entry entry = existing(caller, name);
+            require(caller, name.directory, 3);
+            requireType(entry, isDirectory);
+            mount.get().remove(caller, name.directory, name.bytes(), isDirectory);
+            names.remove(name);
+            dropAttributes(name.directory);
+            dropAttributes(entry.node());
+            return entry;
+        });
+    }
+
+    void rename(Caller caller, String from, String to) {
+        call(() -> {
+            Name source = last(caller, from);
+            Name target = last(caller, to);
+            Entry entry = existing(caller, source);
+            Entry replaced = find(caller, target, true);
+            if (replaced != null) {
+                requireType(replaced, isDirectory(entry));
+            }
+            require(caller, source.directory, 3);
+            require(caller, target.directory, 3);
+            mount.get().rename(caller, source.directory, source.bytes(), target.directory, target.bytes(), 0);
+            names.remove(source);
+            names.put(target, entry);
+            List.of(source.directory, target.directory, entry.node()).forEach(this::dropAttributes);
+            return entry;
+        });
+    }
+
+    void chmod(Caller caller, String path, int mode) {
+        call(() -> {
+            long node = walk(caller, path);
+            return keep(node, mount.get().change(caller, node, new Changes(mode, null, null, null, null, null, false)));
+        });
+    }
+
+    long openDirectory(Caller caller, String path) {
+        return call(() -> {
+            long node = directory(caller, path);
+            require(caller, node, 4);
+            return mount.get().directories().open(caller, node);
+        });
+    }
+
+    /** At most so many names from an offset on, by the offset behind each. */
+    NavigableMap<Long, String> readDirectory(long handle, long offset, int count) {
+        NavigableMap<Long, String> read = new TreeMap<>();
+        mount.get().directories().read(handle, offset, new Operations.Listing() {
+            @Override
+            public boolean fits(int nameBytes) {
+                return read.size() < count;
+            }
+
+            @Override
+            public boolean takesEntries() {
+                return false;
+            }
+
+            @Override
+            public void add(byte[] name, long inode, int mode, long next, @Nullable Entry entry) {
+                read.put(next, new String(name, UTF_8));
+            }
+        });
+        return read;
+    }
+
+    /** The names of a small directory, without the dots. */
+    List<String> list(Caller caller, String path) {
+        long handle = openDirectory(caller, path);
+        try {
+            return readDirectory(handle, 0, 1_000).values().stream().skip(2).toList();
+        } finally {
+            mount.get().directories().release(handle);
+        }
+    }
+
+    // The walk
+
+    private <T> T call(Supplier<T> attempt) {
+        failedByCache = false;
+        revalidates = false;
+        try {
+            return attempt.get();
+        } catch (ErrnoException failed) {
+            if (failed.errno() != Errno.ESTALE) {
+                throw failed;
+            }
+            revalidates = true;
+            return attempt.get();
+        }
+    }
+
+    private long walk(Caller caller, String path) {
+        return existing(caller, last(caller, path)).node();
+    }
+
+    private long directory(Caller caller, String path) {
+        if (path.isEmpty()) {
+            return Operations.ROOT;
+        }
+        Entry entry = existing(caller, last(caller, path));
+        if (Stats.type(entry.status().mode()) == EntryType.SYMLINK) {
+            return directory(
+                    caller,
+                    path.substring(0, path.lastIndexOf('/') + 1)
+                            + new String(mount.get().readLink(entry.node()), UTF_8));
+        }
+        requireType(entry, true);
+        return entry.node();
+    }
+
+    private Name last(Caller caller, String path) {
+        int slash = path.lastIndexOf('/');
+        long directory = directory(caller, path.substring(0, Math.max(0, slash)));
+        require(caller, directory, 1);
+        return new Name(directory, path.substring(slash + 1));
+    }
+
+    private Entry existing(Caller caller, Name name) {
+        return Optional.ofNullable(find(caller, name, false)).orElseThrow(Errno.ENOENT::exception);
+    }
+
+    private @Nullable Entry find(Caller caller, Name name, boolean exclusive) {
+        Entry cached = names.get(name);
+        if (cached != null && cached.seconds() > 0 && !exclusive && !revalidates) {
+            return cached;
+        }
+        names.remove(name);
+        try {
+            return keep(name, mount.get().lookup(caller, name.directory, name.bytes()));
+        } catch (ErrnoException failed) {
+            if (cached != null) {
+                // fuse_dentry_revalidate() drops the name, and passes no error on.
+                failedByCache |= failed.errno() == Errno.ESTALE;
+                return find(caller, name, exclusive);
+            }
+            if (failed.errno() == Errno.ENOENT) {
+                return null;
+            }
+            throw failed;
+        }
+    }
+
+    private Entry added(Name name, Entry entry) {
+        dropAttributes(name.directory);
+        return keep(name, entry);
+    }
+
+    private Entry keep(Name name, Entry entry) {
+        if (isDirectory(entry)) {
+            names.values().removeIf(alias -> alias.node() == entry.node());
+        }
+        names.put(name, entry);
+        lookups.merge(entry.node(), 1L, Long::sum);
+        keep(entry.node(), entry.status());
+        return entry;
+    }
+
+    private Status keep(long node, Status status) {
+        attributes.put(node, status);
+        return status;
+    }
+
+    private Status status(Caller caller, long node) {
+        Status cached = attributes.get(node);
+        return cached != null && cached.seconds() > 0
+                ? cached
+                : keep(node, mount.get().status(caller, node));
+    }
+
+    /** As fuse_permission(), which asks again before it refuses. */
+    private void require(Caller caller, long node, int rights) {
+        if (!allows(caller, status(caller, node), rights)
+                && !allows(caller, keep(node, mount.get().status(caller, node)), rights)) {
+            throw Errno.EACCES.exception();
+        }
+    }
+
+    private static boolean allows(Caller caller, Status status, int rights) {
+        int shift = caller.uid() == status.uid() ? 6 : caller.gid() == status.gid() ? 3 : 0;
+        return caller.uid() == 0 || (status.mode() >> shift & rights) == rights;
+    }
+
+    private void requireType(Entry entry, boolean directory) {
+        if (isDirectory(entry) != directory) {
+            failedByCache = true;
+            throw (directory ? Errno.ENOTDIR : Errno.EISDIR).exception();
+        }
+    }
+
+    private static boolean isDirectory(Entry entry) {
+        return Stats.type(entry.status().mode()) == EntryType.DIRECTORY;
+    }
+}

@@ -1,0 +1,51 @@
+package io.metroon.fuse;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.metroon.testing.Effort;
+import io.metroon.testing.Seeds;
+import java.io.IOException;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Two mounts keep the rules of the package comment, without a kernel. {@link ModelRun} has the steps. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "owners come from the C library of Linux")
+class MountModelTest {
+    static LongStream seeds() {
+        return Seeds.of("mount", Effort.of(1, 4));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void oneSeed(boolean delegates) throws IOException {
+        run(Seeds.one("mount"), delegates, Bug.NONE, 200);
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void moreSeeds(long seed) throws IOException {
+        run(seed, false, Bug.NONE, 1_000);
+        run(seed, true, Bug.NONE, 1_000);
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    void aDeliberateBug_isCaught(Bug bug) {
+        assertThatThrownBy(() -> run(1, false, bug, 5_000))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining(bug.rule);
+    }
+
+    private static void run(long seed, boolean delegates, Bug bug, int steps) throws IOException {
+        try (ModelRun run = new ModelRun(seed, delegates, bug)) {
+            run.run(steps);
+        }
+    }
+}

@@ -1,0 +1,112 @@
+package io.metroon.fuse;
+
+import io.metroon.client.MetroonClient;
+import io.metroon.client.Outcome;
+import io.metroon.files.OpenFiles;
+import io.metroon.fuse.kernel.KernelCache;
+import io.metroon.fuse.kernel.Operations;
+import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** The parts of one mount, put together. It needs no kernel: {@link Mount} connects it to one. */
+final class Volume {
+    /** Of the heap, for names and attributes; for data to send; and for data that is read ahead. */
+    private static final double NODES_SHARE = 0.25;
+
+    private static final double WRITES_SHARE = 0.2;
+    private static final double READS_SHARE = 0.15;
+    /** With delegations: for changes to send, and as much for the content of small files. */
+    private static final double DELEGATED_SHARE = 0.05;
+
+    /** The feed, the journal and the keeper of delegations. */
+    private static final int LOOPS = 3;
+
+    final Cache cache;
+    final Operations operations;
+    private final OpenFiles files;
+    private final @Nullable Delegations delegations;
+    private final ScheduledExecutorService threads = new ScheduledThreadPoolExecutor(
+            Invalidator.THREADS + LOOPS,
+            task -> {
+                Thread thread = new Thread(task, "fuse-cache");
+                thread.setDaemon(true);
+                return thread;
+            },
+            new ThreadPoolExecutor.DiscardPolicy());
+    private @Nullable LostChangesException loss;
+
+    Volume(
+            MetroonClient client,
+            Mount.Settings settings,
+            Outcome.Done root,
+            Owners owners,
+            KernelCache kernel,
+            Feed.Source feed) {
+        BiConsumer<String, Throwable> failures = settings.failures();
+        files = OpenFiles.over(
+                client,
+                new OpenFiles.Settings(settings.label(), share(settings, WRITES_SHARE), share(settings, READS_SHARE)));
+        Invalidator invalidator = new Invalidator(kernel, files, this::cache, threads, failures);
+        cache = new Cache(
+                settings.path(),
+                root.entry(),
+                root.revision(),
+                share(settings, NODES_SHARE),
+                stat -> owners.allows(stat, 5),
+                invalidator);
+        delegations = settings.delegates()
+                ? new Delegations(
+                        client.blocking(), cache, settings.label(), share(settings, DELEGATED_SHARE), failures)
+                : null;
+        Remote remote =
+                new Remote(client.blocking(), files, cache, delegations == null ? Unsent.NONE : delegations, failures);
+        Inodes inodes = new Inodes(cache, remote, owners);
+        FileHandles handles = new FileHandles(cache, remote, inodes, kernel, invalidator);
+        FileSystem plain = new FileSystem(
+                cache,
+                remote,
+                inodes,
+                handles,
+                new OpenDirectories(cache, remote, inodes),
+                new ExtendedAttributes(cache, remote, inodes));
+        Operations all = plain;
+        if (delegations != null) {
+            LocalChanges local = new LocalChanges(cache, delegations, owners);
+            all = new DelegatedFileSystem(
+                    plain,
+                    delegations,
+                    local,
+                    new DelegatedFiles(cache, inodes, delegations, local, handles, invalidator));
+            delegations.start(threads);
+        }
+        operations = all;
+        if (cache.node(Operations.ROOT).isLive()) {
+            threads.execute(new Feed(feed, settings.path(), root.revision(), cache, remote, failures));
+        }
+    }
+
+    private Cache cache() {
+        return cache;
+    }
+
+    private static long share(Mount.Settings settings, double part) {
+        return (long) (settings.heapBytes() * part);
+    }
+
+    /** See {@link Mount#close}. */
+    synchronized void close() throws LostChangesException {
+        try {
+            Optional.ofNullable(delegations).flatMap(Delegations::close).ifPresent(found -> loss = found);
+            files.close();
+        } finally {
+            threads.shutdownNow();
+        }
+        if (loss != null) {
+            throw loss;
+        }
+    }
+}
