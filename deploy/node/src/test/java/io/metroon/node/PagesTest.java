@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -17,12 +18,42 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks the links of the documentation, and the form of the pages with measurements. */
+/** Checks the links of the documentation, that it describes only the present, and the form of its measurements. */
 class PagesTest {
     private static final Path CHECKOUT = Path.of("../..");
     private static final Pattern LINK = Pattern.compile("]\\(([^):#]*)(?:#([^)]+))?\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
     private static final Pattern NUMBER = Pattern.compile("\\d+([.,]\\d+)*");
+
+    /** Words of a work log: goals, untried ideas, and where a profiler found the time to go. */
+    private static final Pattern DIARY =
+            Pattern.compile("(?i)\\b(goals?|ideas?|profiler|could\\s+(help|save)|spends?\\s+\\d+\\s%)(?!\\w)");
+
+    private static final Pattern COMMIT =
+            Pattern.compile("(?<=`|commit )(?=\\d*[a-f])(?=[a-f]*\\d)[0-9a-f]{7,12}(?![\\w-])");
+
+    /** Their subject is releases and upgrades, so they name commits. */
+    private static final Pattern ABOUT_RELEASES =
+            Pattern.compile("(CHANGELOG|releasing|upgrade|feature-levels|testing/processes)\\.md$");
+
+    private static List<Path> pages() throws IOException {
+        try (Stream<Path> top = Files.list(CHECKOUT);
+                Stream<Path> docs = Files.walk(CHECKOUT.resolve("docs"))) {
+            return Stream.concat(top, docs)
+                    .filter(file -> file.toString().endsWith(".md"))
+                    .toList();
+        }
+    }
+
+    private static List<String> occurrences(Pattern pattern, Predicate<Path> isExempt) throws IOException {
+        List<String> found = new ArrayList<>();
+        for (Path page : pages().stream().filter(isExempt.negate()).toList()) {
+            pattern.matcher(Files.readString(page))
+                    .results()
+                    .forEach(match -> found.add(CHECKOUT.relativize(page) + ": " + match.group()));
+        }
+        return found;
+    }
 
     private static String withoutCodeBlocks(Path page) throws IOException {
         return Files.readString(page).replaceAll("(?ms)^```.*?^```$", "");
@@ -53,21 +84,35 @@ class PagesTest {
     @Test
     void everyLink_leadsToAFile_andToAHeadingInIt() throws IOException {
         List<String> broken = new ArrayList<>();
-        try (Stream<Path> top = Files.list(CHECKOUT);
-                Stream<Path> docs = Files.walk(CHECKOUT.resolve("docs"))) {
-            for (Path page : Stream.concat(top, docs)
-                    .filter(file -> file.toString().endsWith(".md"))
-                    .toList()) {
-                for (Matcher link = LINK.matcher(withoutCodeBlocks(page)); link.find(); ) {
-                    Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
-                    if (!Files.exists(target)
-                            || (link.group(2) != null && !anchors(target).contains(link.group(2)))) {
-                        broken.add(CHECKOUT.relativize(page) + ": " + link.group());
-                    }
+        for (Path page : pages()) {
+            for (Matcher link = LINK.matcher(withoutCodeBlocks(page)); link.find(); ) {
+                Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
+                if (!Files.exists(target)
+                        || (link.group(2) != null && !anchors(target).contains(link.group(2)))) {
+                    broken.add(CHECKOUT.relativize(page) + ": " + link.group());
                 }
             }
         }
         assertThat(broken).isEmpty();
+    }
+
+    @Test
+    void noPageButADecision_speaksOfGoalsProfilesOrIdeas() throws IOException {
+        assertThat(occurrences(DIARY, page -> page.startsWith(CHECKOUT.resolve("docs/adr"))))
+                .isEmpty();
+    }
+
+    @Test
+    void onlyPagesAboutReleases_nameCommits() throws IOException {
+        assertThat(occurrences(
+                        COMMIT, page -> ABOUT_RELEASES.matcher(page.toString()).find()))
+                .isEmpty();
+    }
+
+    @Test
+    void onlyThePerformancePage_showsRunsOfTheBenchmarkScripts() throws IOException {
+        Pattern run = Pattern.compile("\\b(peers|scale|mounts|content)\\.sh --");
+        assertThat(occurrences(run, page -> page.endsWith("performance.md"))).isEmpty();
     }
 
     @ParameterizedTest
