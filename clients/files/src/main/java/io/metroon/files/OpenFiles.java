@@ -258,6 +258,22 @@ public final class OpenFiles implements AutoCloseable {
         }
     }
 
+    /** As {@link #merge}, but first stores the file's writes. So the times are the cluster's, and stay until the next change. */
+    public Stat settle(Stat stat) {
+        flush(stat.inode());
+        return merge(stat);
+    }
+
+    /** Whether attributes from {@link #merge} stay as they are until the file is changed again. */
+    public boolean isSettled(Stat stat) {
+        synchronized (calls.monitor) {
+            SharedFile file = byInode.get(stat.inode());
+            return file == null
+                    || (!file.queue.holdsWrites()
+                            && stat.version() >= file.known().version());
+        }
+    }
+
     /**
      * Changes attributes of a file, open or not, behind its buffered writes and in one round trip with them. The times and permission
      * bits of a new file with buffered writes wait for these.

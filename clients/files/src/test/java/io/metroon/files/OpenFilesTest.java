@@ -148,6 +148,23 @@ class OpenFilesTest {
     }
 
     @Test
+    void settledAttributes_stayAfterTheClose_andCostNoFurtherEntry() {
+        files.open(B, CREATE).close();
+        long before = revision();
+        Stat shown;
+        try (OpenFile file = files.open(A, CREATE)) {
+            file.write(0, text("one"));
+            Stat provisional = file.stat();
+            assertThat(files.isSettled(provisional)).isFalse();
+            shown = files.settle(direct.stat(A));
+            assertThat(files.isSettled(shown)).isTrue();
+            assertThat(files.isSettled(provisional)).isFalse();
+        }
+        assertThat(direct.stat(A)).isEqualTo(shown);
+        assertThat(revision()).isEqualTo(before + 2);
+    }
+
+    @Test
     void writeAfterDeferredTimes_movesTheTimeAgain() {
         try (OpenFile file = files.open(A, CREATE)) {
             file.write(0, text("one"));

@@ -268,13 +268,7 @@ final class FileHandles implements Operations.Files {
 
     @Override
     public void sync(long number) {
-        Handle handle = handle(number);
-        long before = handle.node.stat.version();
-        change(handle, OpenFile::flush);
-        if (handle.node.stat.version() != before) {
-            // The cluster's times take the place of those that the buffered writes had.
-            kernel.dropAttributes(handle.node.id);
-        }
+        change(handle(number), OpenFile::flush);
     }
 
     /** The owners that are left are the open file itself: those of flock(2) and of F_OFD_SETLK. */

@@ -82,6 +82,12 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
 
     @Override
     public Status status(Caller caller, long id) {
+        inodes.settle(cache.node(id));
+        return statusForSize(caller, id);
+    }
+
+    @Override
+    public Status statusForSize(Caller caller, long id) {
         Node node = cache.node(id);
         return inodes.status(node, remote.stat(node));
     }

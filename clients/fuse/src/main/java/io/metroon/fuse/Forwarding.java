@@ -38,6 +38,11 @@ abstract class Forwarding implements Operations {
     }
 
     @Override
+    public Status statusForSize(Caller caller, long node) {
+        return next.statusForSize(caller, node);
+    }
+
+    @Override
     public Status change(Caller caller, long node, Changes changes) {
         return next.change(caller, node, changes);
     }

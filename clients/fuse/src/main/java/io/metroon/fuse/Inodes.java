@@ -38,6 +38,13 @@ record Inodes(Cache cache, Remote remote, Owners owners) {
         return node;
     }
 
+    /** Stores buffered writes before a program sees the file's times. Until then the kernel may not cache its attributes. */
+    void settle(Node node) {
+        if (node.writers > 0) {
+            cache.learnOwn(node, remote.call(() -> remote.files.settle(node.stat)));
+        }
+    }
+
     Entry entry(Found found) {
         Node node = found.node();
         return new Entry(
@@ -64,7 +71,7 @@ record Inodes(Cache cache, Remote remote, Owners owners) {
                 owners.idOrNobody(true, stat.owner()),
                 owners.idOrNobody(false, stat.group()),
                 Stats.kernelDevice(stat.device()),
-                seconds(node, fresh));
+                seconds(node, fresh && (node.writers == 0 || remote.files.isSettled(stat))));
     }
 
     private static int seconds(Node node, boolean trusted) {

@@ -142,7 +142,7 @@ final class NioFileSystem extends FileSystem {
     Stat stat(NioPath path, boolean follow) throws IOException {
         return call(path, at -> {
             Stat stat = cluster().stat(at, follow);
-            return isInSnapshot(at) ? stat : files.merge(stat);
+            return isInSnapshot(at) ? stat : files.settle(stat);
         });
     }
 

@@ -33,6 +33,7 @@ record Dispatcher(Operations operations, Handshake agreed) {
     private static final int FATTR_MTIME_NOW = 1 << 8;
     private static final int FATTR_KILL_SUIDGID = 1 << 11;
 
+    private static final int GETATTR_FH = 1;
     private static final int OPEN_KILL_SUIDGID = 1;
     private static final int WRITE_CACHE = 1;
     private static final int WRITE_KILL_SUIDGID = 1 << 2;
@@ -68,7 +69,12 @@ record Dispatcher(Operations operations, Handshake agreed) {
         Caller caller = header.caller();
         switch (header.opcode()) {
             case LOOKUP -> entry(in, operations.lookup(caller, node, name(in)));
-            case GETATTR -> status(in, operations.status(caller, node));
+            case GETATTR ->
+                status(
+                        in,
+                        (in.getInt(BODY) & GETATTR_FH) == 0
+                                ? operations.status(caller, node)
+                                : operations.statusForSize(caller, node));
             case SETATTR -> status(in, operations.change(caller, node, changes(in)));
             case READLINK -> Replies.begin(in).put(operations.readLink(node));
             case SYMLINK -> entry(in, operations.symlink(caller, node, name(in), name(in)));

@@ -109,6 +109,11 @@ public interface Operations {
 
     Status status(Caller caller, long node);
 
+    /** The same before a read or a seek, for which the kernel needs only the size. No program sees the times. */
+    default Status statusForSize(Caller caller, long node) {
+        return status(caller, node);
+    }
+
     Status change(Caller caller, long node, Changes changes);
 
     /** Only called if the kernel doesn't check permissions itself. */
