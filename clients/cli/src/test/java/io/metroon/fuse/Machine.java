@@ -30,13 +30,10 @@ final class Machine implements AutoCloseable {
     Machine(InMemoryNode node, MetroonPath path, boolean delegates, Bug bug) {
         this.path = path;
         network = new Relay(node.url());
-        client = MetroonClient.builder()
+        client = Mount.client(MetroonClient.builder()
                 .endpoints(network.url())
                 .discovery(false)
-                .timeout(Duration.ofMinutes(1))
-                .executor(Runnable::run)
-                .batchedRequestsMax(0)
-                .build();
+                .timeout(Duration.ofMinutes(1)));
         feed = new LateFeed(node.client());
         volume = new Volume(
                 client,

@@ -1,8 +1,10 @@
 package io.metroon.files;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +16,7 @@ final class FileLocks {
     /** The open through which each owner last asked for a lock. */
     private final Map<Owner, OpenFile> owners = new HashMap<>();
 
+    private final Set<Owner> granted = new HashSet<>();
     private CompletableFuture<Void> changed = new CompletableFuture<>();
 
     /** The owners of the two kinds of locks are separate. */
@@ -28,7 +31,16 @@ final class FileLocks {
         return owners.get(owner);
     }
 
+    void granted(Owner owner) {
+        granted.add(owner);
+    }
+
+    boolean wasGranted(Owner owner) {
+        return granted.contains(owner);
+    }
+
     void forget(Owner owner) {
+        granted.remove(owner);
         owners.remove(owner);
     }
 

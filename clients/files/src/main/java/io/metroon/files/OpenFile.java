@@ -280,7 +280,7 @@ public final class OpenFile implements AutoCloseable {
 
     /**
      * Takes, changes or releases a lock, after all writes so far. Returns false if another owner's lock is in the way. After a grant,
-     * reads see all that was written before it.
+     * reads see all that was written before it. As in Linux, a refused upgrade of a flock(2) lock releases the shared one.
      */
     public boolean tryLock(RangeLock lock) {
         FileLocks.Owner owner = new FileLocks.Owner(lock.owner(), lock.flock());
@@ -300,16 +300,28 @@ public final class OpenFile implements AutoCloseable {
             Outcome.Done unused = result(asked);
         } catch (RefusedException refused) {
             if (refused.isLocked()) {
+                giveUpSharedFlock(owner);
                 return false;
             }
             throw refused;
         }
-        if (Calls.failure(asked.join().get(1)) != null) {
-            synchronized (calls.monitor) {
+        synchronized (calls.monitor) {
+            file.locks.granted(owner);
+            if (Calls.failure(asked.join().get(1)) != null) {
                 file.invalidate();
             }
         }
         return true;
+    }
+
+    /** Otherwise two owners that upgrade at once would wait for each other. */
+    private void giveUpSharedFlock(FileLocks.Owner owner) {
+        synchronized (calls.monitor) {
+            if (!owner.flock() || !file.locks.wasGranted(owner)) {
+                return;
+            }
+        }
+        unlock(owner, everything(owner));
     }
 
     private CompletableFuture<List<Outcome>> sendLock(List<Operation> operations) {
@@ -327,16 +339,21 @@ public final class OpenFile implements AutoCloseable {
      */
     public void lock(RangeLock lock) {
         while (!tryLock(lock)) {
-            for (long pause = 1; ; pause = Math.min(2 * pause, POLL_MILLIS_MAX)) {
-                CompletableFuture<Void> changed;
-                synchronized (calls.monitor) {
-                    changed = file.locks.nextChange();
-                }
-                if (conflict(lock).isEmpty()) {
-                    break;
-                }
-                Waits.atMost(changed, pause);
+            awaitUnlock(lock);
+        }
+    }
+
+    /** Waits until no lock of another owner is in the way of this one, and changes nothing. */
+    public void awaitUnlock(RangeLock lock) {
+        for (long pause = 1; ; pause = Math.min(2 * pause, POLL_MILLIS_MAX)) {
+            CompletableFuture<Void> changed;
+            synchronized (calls.monitor) {
+                changed = file.locks.nextChange();
             }
+            if (conflict(lock).isEmpty()) {
+                break;
+            }
+            Waits.atMost(changed, pause);
         }
     }
 

@@ -132,7 +132,12 @@ record DelegatedFiles(
     }
 
     @Override
-    public void lock(long handle, Lock lock, boolean waits) {
-        ordinary.lock(handedOver(handle), lock, waits);
+    public void lock(long handle, Lock lock) {
+        ordinary.lock(handedOver(handle), lock);
+    }
+
+    @Override
+    public void awaitUnlock(long handle, Lock lock) {
+        ordinary.awaitUnlock(handedOver(handle), lock);
     }
 }

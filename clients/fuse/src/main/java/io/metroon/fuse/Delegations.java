@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
@@ -66,6 +67,7 @@ final class Delegations implements Unsent {
     /** By the inode of their directory. Guarded by the cache. */
     private final Map<Long, Delegation> byInode = new HashMap<>();
 
+    final AtomicLong recalls = new AtomicLong();
     private volatile boolean on;
     private int removals;
     private long removedNanos;
@@ -368,7 +370,9 @@ final class Delegations implements Unsent {
                     held(one -> !one.kept || System.nanoTime() - one.usedNanos > IDLE_NANOS)
                             .forEach(this::giveBack);
                 } catch (RuntimeException unexpected) {
-                    failures.accept("keeping delegations", unexpected);
+                    if (on) {
+                        failures.accept("keeping delegations", unexpected);
+                    }
                 }
             }
         } catch (InterruptedException stopped) {
@@ -397,6 +401,7 @@ final class Delegations implements Unsent {
                 if (!(answers.get(i) instanceof Outcome.Done done)
                         || done.lease().delegation().orElseThrow().recalled()) {
                     some.get(i).kept = false;
+                    recalls.addAndGet(answers.get(i) instanceof Outcome.Done ? 1 : 0);
                 } else if (renews) {
                     some.get(i).renewed(done.lease(), sent);
                 }

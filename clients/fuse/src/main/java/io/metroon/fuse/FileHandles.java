@@ -334,7 +334,13 @@ final class FileHandles implements Operations.Files {
     }
 
     @Override
-    public void lock(long number, Lock lock, boolean waits) {
+    public void awaitUnlock(long number, Lock lock) {
+        // The refused try has given the file a handle, so the wait needs no path.
+        remote.call(Forwarding.returning(() -> handle(number).file.awaitUnlock(range(lock))));
+    }
+
+    @Override
+    public void lock(long number, Lock lock) {
         Handle handle = handle(number);
         Node node = handle.node;
         if (!node.isLive()) {
@@ -350,14 +356,7 @@ final class FileHandles implements Operations.Files {
         handle.owners.add(new Owner(lock.owner(), lock.flock()));
         Ticket ticket = cache.ticket();
         if (!tryLock(handle, range)) {
-            if (!waits) {
-                throw Errno.EAGAIN.exception();
-            }
-            // The first try has given the file a handle, so the wait needs no path.
-            remote.call(() -> {
-                handle.file.lock(range);
-                return range;
-            });
+            throw Errno.EAGAIN.exception();
         }
         Stat stat = handle.file.stat();
         long version = node.stat.version();

@@ -160,8 +160,13 @@ abstract class Forwarding implements Operations {
         }
 
         @Override
-        public void lock(long handle, Lock lock, boolean waits) {
-            next.lock(handle, lock, waits);
+        public void lock(long handle, Lock lock) {
+            next.lock(handle, lock);
+        }
+
+        @Override
+        public void awaitUnlock(long handle, Lock lock) {
+            next.awaitUnlock(handle, lock);
         }
     }
 

@@ -6,6 +6,7 @@ import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
 import io.metroon.client.RefusedException;
 import io.metroon.client.UnavailableException;
+import io.metroon.fuse.kernel.Activity;
 import io.metroon.fuse.kernel.KernelCache;
 import io.metroon.fuse.kernel.MountPoint;
 import io.metroon.fuse.kernel.MountPoint.Flag;
@@ -16,15 +17,22 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A directory of the namespace that is mounted on this machine. It uses the client until it has ended. */
 public final class Mount {
+
+    /** More than the requests that a session serves at once. */
+    private static final int CONNECTIONS_MAX = 1_024;
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(15);
     private static final String TOO_OLD =
@@ -33,6 +41,7 @@ public final class Mount {
     private final MetroonClient client;
     private final Settings settings;
     private final Owners owners;
+    private final Activity activity;
     private volatile @Nullable Volume volume;
     private CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
 
@@ -42,8 +51,7 @@ public final class Mount {
      * @param directory absolute, without symlinks
      * @param label what operators see of this mount in the list of leases
      * @param heapBytes the heap that the mount has; its caches and buffers take 60 % of it at most, with delegations 70 %
-     * @param delegates whether to take delegations. The client must then send each call in a request of its own: a call that waits for
-     *     a recall must not hold up those that answer it
+     * @param delegates whether to take delegations
      * @param failures is told why a program has got EIO, and of other trouble
      */
     public record Settings(
@@ -55,7 +63,20 @@ public final class Mount {
             boolean delegates,
             BiConsumer<String, Throwable> failures) {}
 
-    private Mount(MetroonClient client, Settings settings) {
+    /**
+     * The client for a mount. Each call has its own request and connection, so that one which waits for a recall holds up no other. Nothing that
+     * the mount does when a future completes can block, so an answer goes straight to its thread.
+     */
+    public static MetroonClient client(MetroonClient.Builder builder) {
+        return builder.batchedRequestsMax(0)
+                .connectionsMax(CONNECTIONS_MAX)
+                .executor(Runnable::run)
+                .build();
+    }
+
+    private Mount(MetroonClient client, Settings settings, Consumer<String> log, boolean traces) {
+        activity = new Activity(
+                (node, name) -> Objects.requireNonNull(volume).show(node, name), log, traces, System::nanoTime);
         this.client = client;
         this.settings = settings;
         owners = new Owners(client.blocking().accounts().caller(), LocalIds.geteuid(), LocalIds.getegid());
@@ -64,11 +85,15 @@ public final class Mount {
     /**
      * Mounts, and returns when programs can use the directory. Ask {@link MountPoint#missing} first.
      *
+     * @param client from {@link #client}
+     * @param log gets a line for each slow request
+     * @param traces whether it gets one for every request
      * @throws IOException if the path is no directory, the cluster is too old, or the kernel refuses
      */
-    public static Mount start(MetroonClient client, Settings settings) throws IOException {
+    public static Mount start(MetroonClient client, Settings settings, Consumer<String> log, boolean traces)
+            throws IOException {
         Outcome.Done root = root(client, settings.path());
-        Mount mount = new Mount(client, settings);
+        Mount mount = new Mount(client, settings, log, traces);
         mount.serve(root);
         return mount;
     }
@@ -110,7 +135,10 @@ public final class Mount {
         Session session = point.mount("metroon:" + settings.path().encoded(), flags);
         try {
             ended = session.start(
-                    flags.contains(Flag.DEFAULT_PERMISSIONS), kernel -> fileSystem(kernel, root), settings.failures());
+                    flags.contains(Flag.DEFAULT_PERMISSIONS),
+                    kernel -> fileSystem(kernel, root),
+                    activity,
+                    settings.failures());
         } catch (IOException | RuntimeException failed) {
             point.unmount(true);
             throw failed;
@@ -121,6 +149,16 @@ public final class Mount {
         Volume made = new Volume(client, settings, root, owners, kernel, client::watch);
         volume = made;
         return made.operations;
+    }
+
+    /** The counters, in the text format of Prometheus. */
+    public String counters() {
+        Map<String, Number> all = new TreeMap<>(activity.counters());
+        all.putAll(Objects.requireNonNull(volume).counters());
+        all.put("round_trips_total", client.requestsSent());
+        return all.entrySet().stream()
+                .map(one -> "metroon_mount_" + one.getKey() + " " + one.getValue() + "\n")
+                .collect(Collectors.joining());
     }
 
     /** Whether the kernel has ended the mount. */

@@ -1,10 +1,13 @@
 package io.metroon.fuse;
 
 import io.metroon.client.MetroonClient;
+import io.metroon.client.Octets;
 import io.metroon.client.Outcome;
 import io.metroon.files.OpenFiles;
+import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.KernelCache;
 import io.metroon.fuse.kernel.Operations;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -87,6 +90,26 @@ final class Volume {
         if (cache.node(Operations.ROOT).isLive()) {
             threads.execute(new Feed(feed, settings.path(), root.revision(), cache, remote, failures));
         }
+    }
+
+    /** The path of a node, or of a name in it, for the log. */
+    String show(long node, byte[] name) {
+        String last = name.length == 0 ? "" : "/" + Octets.of(name).encoded();
+        try {
+            return (cache.path(cache.node(node)).encoded() + last).replace("//", "/");
+        } catch (ErrnoException forgotten) {
+            return "node " + node + last;
+        }
+    }
+
+    Map<String, Number> counters() {
+        return Map.of(
+                "cache_bytes",
+                cache.bytes(),
+                "delegations",
+                delegations == null ? 0 : delegations.all().size(),
+                "recalls_total",
+                delegations == null ? 0 : delegations.recalls.get());
     }
 
     private Cache cache() {

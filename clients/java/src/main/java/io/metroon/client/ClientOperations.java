@@ -88,6 +88,10 @@ final class ClientOperations {
                 sender, calls.holding(token), none, timeout, inFlight, executor, readMode, watching);
     }
 
+    long requestsSent() {
+        return sender.sent.get();
+    }
+
     /** The time limit for a call. */
     Duration timeout() {
         return timeout;

@@ -68,6 +68,11 @@ public final class MetroonClient implements AutoCloseable {
         return new MetroonClient(transport, inFlight, executor, operations.within(Transport.positive(timeout)));
     }
 
+    /** How many requests this client and its views have sent, without repetitions, watches and streams of content. */
+    public long requestsSent() {
+        return operations.requestsSent();
+    }
+
     /** A view of this client with blocking methods. Closing either closes both. */
     public BlockingMetroonClient blocking() {
         return new BlockingMetroonClient(this, operations);

@@ -29,6 +29,7 @@ final class RetryingSender {
     /** After a node refused protobuf: while a cluster is upgraded, some nodes know it and some don't. */
     private static final long JSON_ONLY_NANOS = Duration.ofSeconds(30).toNanos();
 
+    final AtomicLong sent = new AtomicLong();
     private final Transport transport;
     private final Endpoints endpoints;
     private final Discovery discovery;
@@ -78,6 +79,7 @@ final class RetryingSender {
 
     /** Sends a request until there is a final reply or the clock reaches {@code deadlineNanos}. */
     CompletableFuture<HttpReply> send(HttpCall call, long deadlineNanos) {
+        sent.incrementAndGet();
         discovery.touch();
         Attempts attempts = new Attempts(call, deadlineNanos, transport::send);
         attempts.next();

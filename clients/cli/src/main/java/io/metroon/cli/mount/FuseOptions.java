@@ -47,6 +47,9 @@ final class FuseOptions {
                     "Answer changes in new directories, and rm -r, at once and store them later. Only fsync then means durable.")
     private boolean delegate;
 
+    @Option(names = "--trace", description = "Log each request of the kernel, with its path, caller, result and time.")
+    private boolean trace;
+
     @Option(
             names = "--read",
             paramLabel = "LEVEL",
@@ -68,7 +71,17 @@ final class FuseOptions {
     private List<KernelOption> options = List.of();
 
     boolean areGiven() {
-        return readOnly || foreground || delegate || allowOther || read != Read.LINEARIZABLE || !options.isEmpty();
+        return readOnly
+                || foreground
+                || delegate
+                || trace
+                || allowOther
+                || read != Read.LINEARIZABLE
+                || !options.isEmpty();
+    }
+
+    boolean traces() {
+        return trace;
     }
 
     boolean delegates() {

@@ -6,25 +6,38 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.function.BiConsumer;
 
-/** Says on standard error why programs get EIO, once a second at most, and each loss of changes. */
+/** Says on standard error why programs get EIO, once a second at most, each loss of changes, and the slow or traced requests. */
 final class MountLog implements BiConsumer<String, Throwable> {
     private static final Duration PAUSE = Duration.ofSeconds(1);
-    private static final long BYTES_MAX = 1 << 20;
+    private static final long BYTES_MAX = 8 << 20;
 
     private final PrintStream err;
     private final Path file;
     private long lastNanos = System.nanoTime() - PAUSE.toNanos();
     private long skipped;
 
-    /** The file is where standard error goes in the background. It is emptied when it is full. */
+    /** The file is where standard error goes in the background. When it is full, its lines move to {@code log.1}. */
     MountLog(PrintStream err, Path file) {
         this.err = err;
         this.file = file;
+    }
+
+    synchronized void line(String text) {
+        if (file.toFile().length() > BYTES_MAX) {
+            try {
+                Files.copy(file, file.resolveSibling("log.1"), StandardCopyOption.REPLACE_EXISTING);
+                Files.write(file, new byte[0]);
+            } catch (IOException unwritable) {
+                return;
+            }
+        }
+        err.println(Instant.now().truncatedTo(ChronoUnit.MILLIS) + " " + text);
     }
 
     @Override
@@ -35,14 +48,7 @@ final class MountLog implements BiConsumer<String, Throwable> {
             return;
         }
         lastNanos = System.nanoTime();
-        if (file.toFile().length() > BYTES_MAX) {
-            try {
-                Files.write(file, new byte[0]);
-            } catch (IOException unwritable) {
-                return;
-            }
-        }
-        err.println(Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + what + " failed: " + failure.getMessage()
+        line(what + " failed: " + failure.getMessage()
                 + (skipped == 0 ? "" : " (after " + skipped + " failures that are not shown)"));
         skipped = 0;
         if (!((loss ? failure.getCause() : failure) instanceof MetroonException)) {

@@ -33,6 +33,10 @@ record MountProcess(MountPoint point, Path state) {
         return state.resolve("log");
     }
 
+    private Path counters() {
+        return state.resolve("counters");
+    }
+
     private Path pid() {
         return state.resolve("pid");
     }
@@ -75,8 +79,10 @@ record MountProcess(MountPoint point, Path state) {
     /** Serves a mount in this process until it is unmounted, or the process is told to end. */
     void serve(Mount mount, Terminal terminal, Runnable ready) throws IOException {
         AtomicBoolean ended = new AtomicBoolean();
+        CounterFile counters = new CounterFile(counters(), mount::counters);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             if (!ended.get()) {
+                counters.close();
                 stop(mount, terminal);
             }
         }));
@@ -87,7 +93,8 @@ record MountProcess(MountPoint point, Path state) {
             MountPoint.leaveWorkingDirectory();
             file.write(StandardCharsets.US_ASCII.encode(ProcessHandle.current().pid() + "\n"));
             ready.run();
-            try {
+            try (counters) {
+                counters.start();
                 mount.awaitEnd();
             } catch (LostChangesException lost) {
                 ended.set(true);
@@ -121,6 +128,7 @@ record MountProcess(MountPoint point, Path state) {
 
     /** Leaves a log that has something to say. */
     private void tidy() throws IOException {
+        Files.deleteIfExists(counters());
         if (log().toFile().length() == 0) {
             Files.deleteIfExists(log());
             // It stays if a WebDAV mount has left files in it.

@@ -96,7 +96,7 @@ public final class MountVerb implements Callable<Integer> {
         if (throughWebDav && fuse.areGiven()) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--webdav takes none of --read-only, --foreground, --delegate, --read, --allow-other and --options");
+                    "--webdav takes none of --read-only, --foreground, --delegate, --trace, --read, --allow-other and --options");
         }
         if (cluster.hasPassword()) {
             throw new IOException("a mount needs a token instead of a password: \"metroon token create --path " + path
@@ -129,10 +129,8 @@ public final class MountVerb implements Callable<Integer> {
             return code;
         }
         String node = cluster.listener();
-        // Nothing that the mount does when a future completes can block, so the answer goes straight to its thread.
-        MetroonClient.Builder builder =
-                cluster.builder(WAIT_SECONDS).readMode(fuse.readMode()).executor(Runnable::run);
-        try (MetroonClient client = (fuse.delegates() ? builder.batchedRequestsMax(0) : builder).build()) {
+        MountLog log = new MountLog(terminal.err(), process.log());
+        try (MetroonClient client = Mount.client(cluster.builder(WAIT_SECONDS).readMode(fuse.readMode()))) {
             Mount.Settings settings = new Mount.Settings(
                     path,
                     target,
@@ -140,8 +138,11 @@ public final class MountVerb implements Callable<Integer> {
                     label(target),
                     Runtime.getRuntime().maxMemory(),
                     fuse.delegates(),
-                    new MountLog(terminal.err(), process.log()));
-            process.serve(Mount.start(client, settings), terminal, () -> tell(target, "fuse", node, ""));
+                    log);
+            process.serve(
+                    Mount.start(client, settings, log::line, fuse.traces()),
+                    terminal,
+                    () -> tell(target, "fuse", node, ""));
         }
         return 0;
     }

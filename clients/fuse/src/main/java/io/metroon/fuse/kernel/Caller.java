@@ -16,8 +16,8 @@ import java.util.concurrent.locks.LockSupport;
  * @param pid 0 if it is outside this process's namespace of ids
  */
 public record Caller(int uid, int gid, int pid) {
-    /** SIGHUP, SIGINT, SIGQUIT, SIGKILL and SIGTERM. The kernel adds SIGKILL for any signal that ends the process. */
-    private static final long ENDING_SIGNALS = 1 | 1 << 1 | 1 << 2 | 1 << 8 | 1 << 14;
+    /** SIGCHLD to SIGURG, and SIGWINCH. All others end a process that neither handles nor ignores them. */
+    private static final long HARMLESS_SIGNALS = 0x7f << 16 | 1 << 27;
 
     private static final int LOOKS_MAX = 2;
     private static final int O_CREAT = 0100;
@@ -70,14 +70,15 @@ public record Caller(int uid, int gid, int pid) {
         return !CALLS.withoutOpen.contains(call[0]);
     }
 
-    /** Whether it has a signal that is meant to end it; empty if that can't be seen. */
-    Optional<Boolean> isToldToEnd() {
-        return proc("status").map(Caller::hasEndingSignal);
+    /** Whether it has a signal that ends it as soon as its request is answered. False if that can't be seen. */
+    boolean isDying() {
+        return proc("status").filter(Caller::hasFatalSignal).isPresent();
     }
 
-    static boolean hasEndingSignal(String status) {
+    static boolean hasFatalSignal(String status) {
         long pending = signals(status, "SigPnd") | signals(status, "ShdPnd");
-        return (pending & ~signals(status, "SigBlk") & ENDING_SIGNALS) != 0;
+        long survived = signals(status, "SigBlk") | signals(status, "SigIgn") | signals(status, "SigCgt");
+        return (pending & ~survived & ~HARMLESS_SIGNALS) != 0;
     }
 
     private static long signals(String status, String name) {

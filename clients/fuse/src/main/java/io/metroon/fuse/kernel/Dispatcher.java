@@ -41,27 +41,55 @@ record Dispatcher(Operations operations, Handshake agreed) {
     private static final int LK_FLOCK = 1;
     private static final int SEEK_HOLE = 4;
 
-    /** Serves a request, whose header has been read. False if it has no reply. */
-    boolean serve(Header header, ByteBuffer bytes) {
+    /** Serves FORGET or BATCH_FORGET, which have no reply. */
+    void forget(Header header, ByteBuffer bytes) {
         if (header.opcode() == Opcode.FORGET) {
             operations.forget(header.node(), bytes.getLong());
-            return false;
+            return;
         }
-        if (header.opcode() == Opcode.BATCH_FORGET) {
-            int count = bytes.getInt();
-            bytes.position(BODY + 8);
-            for (int i = 0; i < count; i++) {
-                operations.forget(bytes.getLong(), bytes.getLong());
+        int count = bytes.getInt();
+        bytes.position(BODY + 8);
+        for (int i = 0; i < count; i++) {
+            operations.forget(bytes.getLong(), bytes.getLong());
+        }
+    }
+
+    /** Serves any other request, whose header has been read. If that fails, the caller writes the reply. */
+    void serve(Interrupts.Call call, ByteBuffer bytes) {
+        if (call.header.opcode() == Opcode.SETLKW) {
+            waitForLock(call, bytes.getLong(), lock(bytes));
+            Replies.begin(bytes);
+        } else {
+            answer(call.header, bytes);
+        }
+        Replies.end(bytes, call.header.unique(), 0);
+    }
+
+    /** A signal ends only the wait between two tries, so a program always knows whether it has the lock. */
+    private void waitForLock(Interrupts.Call call, long handle, Lock lock) {
+        while (true) {
+            try {
+                operations.files().lock(handle, lock);
+                return;
+            } catch (ErrnoException refused) {
+                if (refused.errno() != Errno.EAGAIN) {
+                    throw refused;
+                }
             }
-            return false;
+            call.interruptibly(() -> operations.files().awaitUnlock(handle, lock));
         }
-        try {
-            answer(header, bytes);
-            Replies.end(bytes, header.unique(), 0);
-        } catch (ErrnoException refused) {
-            Replies.error(bytes, header.unique(), refused.errno());
-        }
-        return true;
+    }
+
+    /** The name that a request concerns in its directory; empty if it has none. Leaves the position. */
+    static byte[] nameIn(Header header, ByteBuffer in) {
+        byte[] name = switch (header.opcode()) {
+            case LOOKUP, UNLINK, RMDIR, SYMLINK -> name(in, 0);
+            case MKDIR, LINK, RENAME -> name(in, 8);
+            case MKNOD, CREATE, RENAME2 -> name(in, 16);
+            default -> new byte[0];
+        };
+        in.position(BODY);
+        return name;
     }
 
     private void answer(Header header, ByteBuffer in) {
@@ -145,7 +173,7 @@ record Dispatcher(Operations operations, Handshake agreed) {
             case RELEASEDIR -> operations.directories().release(in.getLong());
             case FALLOCATE ->
                 operations.files().allocate(in.getLong(), in.getInt(BODY + 24), in.getLong(), in.getLong());
-            case SETLK, SETLKW -> operations.files().lock(in.getLong(), lock(in), header.opcode() == Opcode.SETLKW);
+            case SETLK -> operations.files().lock(in.getLong(), lock(in));
             case ACCESS -> operations.access(node, in.getInt());
             case SETXATTR -> setXattr(node, in);
             case REMOVEXATTR -> operations.xattrs().remove(node, name(in));

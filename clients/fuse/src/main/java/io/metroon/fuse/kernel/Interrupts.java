@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,17 +12,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The kernel sends INTERRUPT once, for the first signal of any kind that a waiting program gets. Programs expect EINTR
  * from a wait for a lock, but not from mkdir(2), and timers and runtimes send signals all the time. So other requests
- * go on, and are interrupted only when their program has a signal that is meant to end it.
+ * go on, and are interrupted only when their program will not live to see the error. The signals of a program outside the mount's
+ * container can't be seen, so its request always goes on.
  */
 final class Interrupts {
     private static final long CHECK_MILLIS = 100;
-    /** How often a program whose signals can't be seen is checked before it is taken to have given up. */
-    private static final int BLIND_CHECKS = 50;
 
     private final Map<Long, Call> calls = new ConcurrentHashMap<>();
     private final ScheduledExecutorService timer;
 
-    Interrupts(ScheduledExecutorService timer) {
+    private final Predicate<Caller> isDying;
+
+    Interrupts(ScheduledExecutorService timer, Predicate<Caller> isDying) {
+        this.isDying = isDying;
         this.timer = timer;
     }
 
@@ -30,6 +33,8 @@ final class Interrupts {
         final Header header;
         private @Nullable Thread thread;
         private boolean interrupted;
+        private boolean signalled;
+        private boolean interruptible;
 
         private Call(Header header) {
             this.header = header;
@@ -48,6 +53,33 @@ final class Interrupts {
             calls.remove(header.unique());
             thread = null;
             boolean unused = Thread.interrupted();
+        }
+
+        /** Runs a wait that any signal ends, also an earlier one. */
+        void interruptibly(Runnable wait) {
+            synchronized (this) {
+                if (signalled) {
+                    throw Errno.EINTR.exception();
+                }
+                interruptible = true;
+            }
+            try {
+                wait.run();
+            } finally {
+                synchronized (this) {
+                    interruptible = false;
+                    if (!interrupted) {
+                        boolean unused = Thread.interrupted();
+                    }
+                }
+            }
+        }
+
+        private synchronized void signal() {
+            signalled = true;
+            if (interruptible && thread != null) {
+                thread.interrupt();
+            }
         }
 
         private synchronized void interrupt() {
@@ -70,26 +102,23 @@ final class Interrupts {
         if (call == null) {
             return false;
         }
-        if (call.header.opcode() == Opcode.SETLKW) {
-            call.interrupt();
-        } else {
-            checkLater(call, 1);
-        }
+        call.signal();
+        checkLater(call);
         return true;
     }
 
-    private void checkLater(Call call, int round) {
-        var unused = timer.schedule(() -> check(call, round), CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    private void checkLater(Call call) {
+        var unused = timer.schedule(() -> check(call), CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void check(Call call, int round) {
+    private void check(Call call) {
         if (!calls.containsKey(call.header.unique())) {
             return;
         }
-        if (call.header.caller().isToldToEnd().orElse(round >= BLIND_CHECKS)) {
+        if (isDying.test(call.header.caller())) {
             call.interrupt();
         } else {
-            checkLater(call, round + 1);
+            checkLater(call);
         }
     }
 }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a file system does for the kernel. Many threads call it at once. Methods may block, and fail with an
- * {@link ErrnoException}. If a program gives up waiting, the thread that serves it is interrupted.
+ * {@link ErrnoException}. If a waiting program is killed, the thread that serves it is interrupted.
  *
  * <p>A <em>node</em> is the file system's number for an entry. The kernel counts each {@link Entry} that it gets, and may
  * use the node until it has given all of them back with {@link #forget}. A <em>handle</em> is the file system's number for
@@ -175,7 +175,11 @@ public interface Operations {
         /** Empty if the lock could be taken. */
         Optional<Lock> conflict(long handle, Lock lock);
 
-        void lock(long handle, Lock lock, boolean waits);
+        /** Takes, changes or releases a lock: EAGAIN if another is in the way. */
+        void lock(long handle, Lock lock);
+
+        /** Waits until a refused lock is worth another try. It must change nothing, since any signal interrupts it. */
+        void awaitUnlock(long handle, Lock lock);
     }
 
     /** Open directories. */

@@ -3,12 +3,12 @@ package io.metroon.fuse.kernel;
 import io.metroon.fuse.kernel.Interrupts.Call;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -22,12 +22,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The thread that reads a request also serves it, so a cached answer costs no hand-over. One thread is always left to
  * read, or neither an INTERRUPT nor an unlock would arrive while requests wait. It starts another before it serves; if
- * there are {@link #READERS_MAX}, it queues the request for the next thread that is done. Waits for locks can last for
- * ever, so they get threads of their own.
+ * there are {@link #READERS_MAX}, it hands the request to another thread, since all of them may be waiting for one directory. Reads and writes
+ * take much memory, so they share a few threads. Waits for locks can last for ever, so they never take a reader.
  */
 public final class Session {
     private static final int READERS_MAX = 24;
     private static final int QUEUED_BYTES_MAX = 8 << 20;
+    private static final int TRANSFERS_MAX = 4;
+    private static final int OTHERS_MAX = 512;
     private static final int LOCK_WAITERS_MAX = 256;
     private static final int SLOT_BYTES = Handshake.WRITE_BYTES_MAX + 4096;
 
@@ -37,13 +39,22 @@ public final class Session {
         thread.setDaemon(true);
         return thread;
     };
-    private final Interrupts interrupts = new Interrupts(Executors.newSingleThreadScheduledExecutor(threads));
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(threads);
+    private final Interrupts interrupts = new Interrupts(timer, Caller::isDying);
+    private final ExecutorService transfers = Executors.newFixedThreadPool(TRANSFERS_MAX, threads);
+    private final ExecutorService others = new ThreadPoolExecutor(
+            0,
+            OTHERS_MAX,
+            10,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            threads,
+            (task, full) -> transfers.execute(task));
     private final ExecutorService lockWaiters =
             new ThreadPoolExecutor(0, LOCK_WAITERS_MAX, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
     private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
 
-    private final Queue<Queued> queue = new ArrayDeque<>();
-    private int queuedBytes;
+    private final Semaphore queuedBytes = new Semaphore(QUEUED_BYTES_MAX);
     private int readers;
     private int reading;
 
@@ -72,7 +83,10 @@ public final class Session {
      * @return completes when the file system is unmounted and no program uses it any longer
      */
     public CompletableFuture<@Nullable Void> start(
-            boolean acls, Function<KernelCache, Operations> fileSystem, BiConsumer<String, Throwable> failures)
+            boolean acls,
+            Function<KernelCache, Operations> fileSystem,
+            Activity activity,
+            BiConsumer<String, Throwable> failures)
             throws IOException {
         try (Channel.Slot slot = channel.slot(SLOT_BYTES)) {
             if (!slot.receive()) {
@@ -84,22 +98,25 @@ public final class Session {
             Replies.end(slot.bytes(), header.unique(), 0);
             slot.send();
             Dispatcher dispatcher = new Dispatcher(fileSystem.apply(new Notifications(channel, agreed)), agreed);
-            new Reader(dispatcher, failures).startThread();
+            new Reader(dispatcher, activity, failures).startThread();
+            var unused = timer.scheduleWithFixedDelay(activity::logWaiting, 1, 1, TimeUnit.SECONDS);
         }
         return ended;
     }
 
     private final class Reader implements Runnable {
         private final Dispatcher dispatcher;
+        private final Activity activity;
         private final BiConsumer<String, Throwable> failures;
 
-        Reader(Dispatcher dispatcher, BiConsumer<String, Throwable> failures) {
+        Reader(Dispatcher dispatcher, Activity activity, BiConsumer<String, Throwable> failures) {
+            this.activity = activity;
             this.dispatcher = dispatcher;
             this.failures = failures;
         }
 
         void startThread() {
-            synchronized (queue) {
+            synchronized (this) {
                 readers++;
                 reading++;
             }
@@ -120,7 +137,7 @@ public final class Session {
 
         private void take(Header header, Channel.Slot slot) throws IOException {
             switch (header.opcode()) {
-                case FORGET, BATCH_FORGET -> dispatcher.serve(header, slot.bytes());
+                case FORGET, BATCH_FORGET -> dispatcher.forget(header, slot.bytes());
                 case INTERRUPT -> {
                     if (!interrupts.signal(slot.bytes().getLong())) {
                         // The kernel sends it again if the request is still open.
@@ -131,40 +148,41 @@ public final class Session {
                 case SETLKW -> waitForLock(interrupts.add(header), slot);
                 default -> {
                     Call call = interrupts.add(header);
-                    if (stopReading(call, slot.bytes())) {
-                        for (; call != null; call = nextOrRead(slot)) {
-                            serve(call, slot);
+                    if (stopReading()) {
+                        serve(call, slot);
+                        synchronized (this) {
+                            reading++;
                         }
+                    } else {
+                        handOver(Queued.of(call, slot.bytes()));
                     }
                 }
             }
         }
 
-        /** False if this thread must go on reading, and has queued the request. */
-        private boolean stopReading(Call call, ByteBuffer request) {
-            synchronized (queue) {
-                if (reading == 1 && readers < READERS_MAX) {
-                    startThread();
-                } else if (reading == 1 && queuedBytes < QUEUED_BYTES_MAX) {
-                    queuedBytes += request.limit();
-                    queue.add(Queued.of(call, request));
+        /** False if this thread must go on reading. */
+        private synchronized boolean stopReading() {
+            if (reading == 1) {
+                if (readers == READERS_MAX) {
                     return false;
                 }
-                reading--;
-                return true;
+                startThread();
             }
+            reading--;
+            return true;
         }
 
-        private @Nullable Call nextOrRead(Channel.Slot slot) {
-            synchronized (queue) {
-                Queued next = queue.poll();
-                if (next == null) {
-                    reading++;
-                    return null;
+        private void handOver(Queued queued) {
+            Opcode opcode = queued.call.header.opcode();
+            queuedBytes.acquireUninterruptibly(queued.request.length);
+            (opcode == Opcode.READ || opcode == Opcode.WRITE ? transfers : others).execute(() -> {
+                // Only the pages of a slot that are used take memory.
+                try (Channel.Slot own = channel.slot(SLOT_BYTES)) {
+                    serve(queued.into(own), own);
+                } finally {
+                    queuedBytes.release(queued.request.length);
                 }
-                queuedBytes -= next.request.length;
-                return next.into(slot);
-            }
+            });
         }
 
         private void waitForLock(Call call, Channel.Slot slot) throws IOException {
@@ -184,14 +202,22 @@ public final class Session {
 
         private void serve(Call call, Channel.Slot slot) {
             Header header = call.header;
+            Activity.Request request = activity.begin(header, Dispatcher.nameIn(header, slot.bytes()));
+            Errno error = null;
             call.begin();
             try {
-                dispatcher.serve(header, slot.bytes());
+                dispatcher.serve(call, slot.bytes());
+            } catch (ErrnoException refused) {
+                error = refused.errno();
             } catch (RuntimeException unexpected) {
                 failures.accept(header.opcode().name(), unexpected);
-                Replies.error(slot.bytes(), header.unique(), Errno.EIO);
+                error = Errno.EIO;
             } finally {
                 call.end();
+            }
+            request.end(error);
+            if (error != null) {
+                Replies.error(slot.bytes(), header.unique(), error);
             }
             try {
                 slot.send();

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The protocol without a kernel. The requests in {@code requests.csv} were recorded from Linux on x86-64. */
 @Timeout(60)
@@ -61,6 +63,9 @@ class SessionTest {
     private final List<String> calls = new CopyOnWriteArrayList<>();
     private final List<String> failures = new CopyOnWriteArrayList<>();
     private final CompletableFuture<KernelCache> cache = new CompletableFuture<>();
+    private final List<String> log = new CopyOnWriteArrayList<>();
+    private final AtomicLong nanos = new AtomicLong();
+    private Activity activity = activity(false);
     private final CountDownLatch answerLookups = new CountDownLatch(1);
 
     private final Channel channel = size -> new Channel.Slot() {
@@ -95,6 +100,10 @@ class SessionTest {
         @Override
         public void close() {}
     };
+
+    private Activity activity(boolean traces) {
+        return new Activity((node, name) -> node + "/" + text(name), log::add, traces, nanos::get);
+    }
 
     private static ByteBuffer little(int size) {
         return ByteBuffer.allocate(size).order(ByteOrder.LITTLE_ENDIAN);
@@ -132,6 +141,7 @@ class SessionTest {
                             cache.complete(kernel);
                             return operations;
                         },
+                        activity,
                         (what, failure) -> failures.add(what));
     }
 
@@ -143,7 +153,10 @@ class SessionTest {
     private @Nullable Object call(String name, Object[] arguments) {
         calls.add(name + Arrays.stream(arguments).map(SessionTest::text).collect(Collectors.joining(" ", "(", ")")));
         try {
-            if (name.equals("lookup") || (name.equals("lock") && ((Operations.Lock) arguments[1]).end() == 0)) {
+            if (name.equals("lock") && ((Operations.Lock) arguments[1]).end() == 0) {
+                throw Errno.EAGAIN.exception();
+            }
+            if (name.equals("lookup") || name.equals("awaitUnlock")) {
                 answerLookups.await();
             }
         } catch (InterruptedException interrupted) {
@@ -290,6 +303,50 @@ class SessionTest {
     }
 
     @Test
+    void requestsThatWait_holdUpNoOther() throws Exception {
+        started();
+        for (int i = 0; i < 100; i++) {
+            send(LOOKUP, 100 + 2 * i, new byte[] {'a', 0});
+        }
+        send(READDIRPLUS, 4, little(40).putLong(1).putLong(0).putInt(479).array());
+
+        assertThat(replies.take().getLong(8)).isEqualTo(4);
+    }
+
+    @Test
+    void aTrace_hasEachRequest_andTheCountersToo() throws Exception {
+        activity = activity(true);
+        started();
+        answerLookups.countDown();
+        send(LOOKUP, 4, new byte[] {'a', 0});
+        replies.take();
+        send(GETATTR, 6, new byte[16]);
+        replies.take();
+
+        assertThat(log)
+                .containsExactly("LOOKUP 1/a uid=0 pid=0: ok, 0.000 ms", "GETATTR 1/ uid=0 pid=0: EIO, 0.000 ms");
+        assertThat(activity.counters())
+                .containsEntry("requests_total{request=\"LOOKUP\"}", 1L)
+                .containsEntry("request_errors_total{request=\"GETATTR\"}", 1L);
+    }
+
+    @Test
+    void aSlowRequest_isLoggedOnceWhileItWaits_andWhenItEnds() {
+        Header header = new Header(Opcode.OPEN, 4, 7, new Caller(1, 2, 3));
+        activity.begin(header, new byte[0]).end(null);
+        Activity.Request slow = activity.begin(header, new byte[0]);
+        nanos.set(6_000_000_000L);
+        activity.logWaiting();
+        activity.logWaiting();
+        slow.end(Errno.EIO);
+
+        assertThat(log)
+                .containsExactly(
+                        "slow: OPEN 7/ uid=1 pid=3: still waiting, 6000.000 ms",
+                        "slow: OPEN 7/ uid=1 pid=3: EIO, 6000.000 ms");
+    }
+
+    @Test
     void theSession_endsWithTheMount() throws Exception {
         CompletableFuture<@Nullable Void> ended = start(45);
         assertThat(ended).isNotDone();
@@ -299,21 +356,19 @@ class SessionTest {
         assertThat(ended.get()).isNull();
     }
 
-    @Test
-    void onlySignalsThatEndAProgram_endItsRequest() {
-        String none = "0000000000000000";
-        String alarmAndChild = "0000000000012000";
-        String interrupt = "0000000000000002";
-
-        assertThat(Caller.hasEndingSignal(status(alarmAndChild, alarmAndChild, none)))
-                .isFalse();
-        assertThat(Caller.hasEndingSignal(status("0000000000000100", none, none)))
-                .isTrue();
-        assertThat(Caller.hasEndingSignal(status(none, interrupt, none))).isTrue();
-        assertThat(Caller.hasEndingSignal(status(none, interrupt, interrupt))).isFalse();
-    }
-
-    private static String status(String thread, String process, String blocked) {
-        return "Name:\tcat\nSigPnd:\t" + thread + "\nShdPnd:\t" + process + "\nSigBlk:\t" + blocked + "\n";
+    @ParameterizedTest
+    @CsvSource({
+        "SigPnd, 100, None, true",
+        "ShdPnd, 4, None, true",
+        "ShdPnd, 10000, None, false",
+        "ShdPnd, 80000, None, false",
+        "ShdPnd, 2, SigBlk, false",
+        "ShdPnd, 1, SigCgt, false",
+        "SigPnd, 4000, SigCgt, false",
+        "ShdPnd, 1, SigIgn, false"
+    })
+    void onlySignalsThatEndAProgram_endItsRequest(String pending, String bits, String survived, boolean fatal) {
+        assertThat(Caller.hasFatalSignal(pending + ":\t" + bits + "\n" + survived + ":\t" + bits + "\n"))
+                .isEqualTo(fatal);
     }
 }
