@@ -3,8 +3,14 @@ package io.metroon.fuse;
 import io.metroon.client.Octets;
 import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.Errno;
+import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.kernel.Operations.Created;
 import io.metroon.fuse.kernel.Operations.Entry;
+import io.metroon.fuse.kernel.Operations.Lock;
+import io.metroon.fuse.kernel.Operations.NewName;
+import io.metroon.fuse.kernel.Operations.Opened;
+import java.nio.file.Files;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -14,6 +20,60 @@ enum Bug {
         @Override
         Operations plant(Volume volume) {
             return volume.operations;
+        }
+    },
+
+    /** A second walk is made for the kernel, so a call ends up in a directory that has moved. */
+    FOLLOWS_MOVES(ModelRun.PATHS) {
+        @Override
+        Operations plant(Volume volume) {
+            return withFiles(volume, new Forwarding.OfFiles(volume.operations.files()) {
+                @Override
+                public Created create(Caller caller, NewName name, int flags) {
+                    try {
+                        return super.create(caller, name, flags);
+                    } catch (ErrnoException stale) {
+                        return super.create(caller, name, flags);
+                    }
+                }
+            });
+        }
+    },
+
+    /** An open relies on the kernel's check of the caller. */
+    OPENS_AS_ROOT(ModelRun.RIGHTS) {
+        @Override
+        Operations plant(Volume volume) {
+            return withFiles(volume, new Forwarding.OfFiles(volume.operations.files()) {
+                @Override
+                public Opened open(Caller caller, long node, int flags, boolean clearsSetId) {
+                    return super.open(Machine.ROOT, node, flags, clearsSetId);
+                }
+            });
+        }
+    },
+
+    /** Signals are judged before a request reaches the mount, so the scene itself plants this one. */
+    OVERLOOKS_HANDLERS(ModelRun.SIGNALS) {
+        @Override
+        Operations plant(Volume volume) {
+            return volume.operations;
+        }
+    },
+
+    /** A flock upgrade keeps its shared lock while it waits. */
+    KEEPS_SHARED_LOCK(ModelRun.WAITS) {
+        @Override
+        Operations plant(Volume volume) {
+            return withFiles(volume, new Forwarding.OfFiles(volume.operations.files()) {
+                @Override
+                public void lock(long handle, Lock lock) {
+                    if (conflict(handle, lock).isPresent()) {
+                        throw Errno.EAGAIN.exception();
+                    }
+                    super.lock(handle, lock);
+                }
+            });
         }
     },
 
@@ -45,4 +105,13 @@ enum Bug {
     }
 
     abstract Operations plant(Volume volume);
+
+    private static Operations withFiles(Volume volume, Operations.Files files) {
+        return new Forwarding(volume.operations) {
+            @Override
+            public Files files() {
+                return files;
+            }
+        };
+    }
 }

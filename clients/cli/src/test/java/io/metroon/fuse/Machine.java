@@ -48,6 +48,7 @@ final class Machine implements AutoCloseable {
                 client.blocking().execute(new Operation.GetStat(path, false)),
                 new Owners(client.blocking().accounts().caller(), 0, 0),
                 kernel,
+                kernel,
                 feed);
         operations = bug.plant(volume);
     }

@@ -3,6 +3,7 @@ package io.metroon.fuse;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.metroon.client.EntryType;
+import io.metroon.client.Octets;
 import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
@@ -14,7 +15,10 @@ import io.metroon.fuse.kernel.Operations.Entry;
 import io.metroon.fuse.kernel.Operations.NewName;
 import io.metroon.fuse.kernel.Operations.Opened;
 import io.metroon.fuse.kernel.Operations.Status;
+import io.metroon.fuse.kernel.SystemCall;
+import io.metroon.fuse.kernel.SystemCall.Intent;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -34,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * rights by them, and walks a path once more after ESTALE. It has no pages. Names are dropped only at {@link #takeNotifications}, so they
  * are as late as a test wants. Paths are relative to the mounted directory. For one thread at a time.
  */
-final class ModelKernel implements KernelCache {
+final class ModelKernel implements KernelCache, Host {
     static final int O_RDONLY = 0;
     static final int O_WRONLY = 1;
     static final int O_RDWR = 2;
@@ -51,6 +55,12 @@ final class ModelKernel implements KernelCache {
     private final List<Descriptor> open = new ArrayList<>();
     private final Queue<Runnable> notifications = new ConcurrentLinkedQueue<>();
     private boolean revalidates;
+    private boolean usedCache;
+    private int calls;
+    /** What the current call does with the last name of these paths. */
+    private Intent intent = Intent.USES;
+
+    private String paths = "";
 
     private record Name(long directory, String text) {
         byte[] bytes() {
@@ -84,6 +94,26 @@ final class ModelKernel implements KernelCache {
         return false;
     }
 
+    @Override
+    public SystemCall callOf(Caller caller) {
+        return new SystemCall(caller.pid(), List.of("call " + calls));
+    }
+
+    @Override
+    public Intent intent(Caller caller, byte[] name) {
+        return intent == Intent.EXAMINES || SystemCall.isOnlyLast(new String(name, UTF_8), paths)
+                ? intent
+                : Intent.USES;
+    }
+
+    @Override
+    public Duration walkTime() {
+        return Duration.ofHours(1);
+    }
+
+    @Override
+    public void walk(List<List<Octets>> moved) {}
+
     void takeNotifications() {
         for (Runnable next = notifications.poll(); next != null; next = notifications.poll()) {
             next.run();
@@ -104,7 +134,7 @@ final class ModelKernel implements KernelCache {
     // System calls
 
     Status stat(Caller caller, String path) {
-        return call(() -> status(caller, walk(caller, path)));
+        return call(Intent.EXAMINES, path, () -> status(caller, walk(caller, path)));
     }
 
     Status stat(Descriptor file) {
@@ -112,7 +142,7 @@ final class ModelKernel implements KernelCache {
     }
 
     Descriptor open(Caller caller, String path, int flags) {
-        Descriptor file = call(() -> {
+        Descriptor file = call((flags & O_CREAT) == 0 ? Intent.USES : Intent.CREATES, path, () -> {
             Name name = last(caller, path);
             Entry entry = (flags & O_CREAT) == 0 ? existing(caller, name) : find(caller, name, false);
             if (entry == null) {
@@ -174,12 +204,11 @@ final class ModelKernel implements KernelCache {
     }
 
     void mkdir(Caller caller, String path) {
-        call(() -> {
+        call(Intent.CREATES, path, () -> {
             Name name = last(caller, path);
-            boolean cached = names.containsKey(name);
+
             if (find(caller, name, true) != null) {
-                failedByCache = cached && name.directory != Operations.ROOT;
-                throw Errno.EEXIST.exception();
+                throw refusal(Errno.EEXIST);
             }
             require(caller, name.directory, 3);
             return added(name, mount.get().make(caller, new NewName(name.directory, name.bytes(), 0040777, 0), 0));
@@ -201,12 +230,13 @@ final class ModelKernel implements KernelCache {
     }
 
     void rename(Caller caller, String from, String to) {
-        call(() -> {
+        call(Intent.REPLACES, from + "/" + to, () -> {
             Name source = last(caller, from);
             Name target = last(caller, to);
             Entry entry = existing(caller, source);
             Entry replaced = find(caller, target, true);
             if (replaced != null) {
+                usedCache = true;
                 requireType(replaced, isDirectory(entry));
             }
             require(caller, source.directory, 3);
@@ -268,7 +298,21 @@ final class ModelKernel implements KernelCache {
 
     // The walk
 
+    /** An error that the kernel decides by itself. */
+    private ErrnoException refusal(Errno errno) {
+        failedByCache |= usedCache;
+        return errno.exception();
+    }
+
     private <T> T call(Supplier<T> attempt) {
+        return call(Intent.USES, "", attempt);
+    }
+
+    private <T> T call(Intent wanted, String named, Supplier<T> attempt) {
+        intent = wanted;
+        paths = named;
+        calls++;
+        usedCache = false;
         failedByCache = false;
         revalidates = false;
         try {
@@ -278,6 +322,7 @@ final class ModelKernel implements KernelCache {
                 throw failed;
             }
             revalidates = true;
+            usedCache = false;
             return attempt.get();
         }
     }
@@ -315,6 +360,7 @@ final class ModelKernel implements KernelCache {
     private @Nullable Entry find(Caller caller, Name name, boolean exclusive) {
         Entry cached = names.get(name);
         if (cached != null && cached.seconds() > 0 && !exclusive && !revalidates) {
+            usedCache = true;
             return cached;
         }
         names.remove(name);
@@ -364,7 +410,7 @@ final class ModelKernel implements KernelCache {
     private void require(Caller caller, long node, int rights) {
         if (!allows(caller, status(caller, node), rights)
                 && !allows(caller, keep(node, mount.get().status(caller, node)), rights)) {
-            throw Errno.EACCES.exception();
+            throw refusal(Errno.EACCES);
         }
     }
 
@@ -375,8 +421,7 @@ final class ModelKernel implements KernelCache {
 
     private void requireType(Entry entry, boolean directory) {
         if (isDirectory(entry) != directory) {
-            failedByCache = true;
-            throw (directory ? Errno.ENOTDIR : Errno.EISDIR).exception();
+            throw refusal(directory ? Errno.ENOTDIR : Errno.EISDIR);
         }
     }
 

@@ -1,6 +1,8 @@
 package io.metroon.fuse;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.metroon.client.Attributes;
 import io.metroon.client.BlockingMetroonClient;
@@ -15,11 +17,17 @@ import io.metroon.embedded.InMemoryNode;
 import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
+import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.kernel.Operations.Lock;
+import io.metroon.fuse.kernel.Operations.LockType;
+import io.metroon.fuse.kernel.Signals;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -33,6 +41,9 @@ import java.util.function.Supplier;
  */
 final class ModelRun implements AutoCloseable {
     static final String PATHS = "a call resolves the path as it is now";
+    static final String RIGHTS = "nobody gets more than through REST";
+    static final String SIGNALS = "a handled signal is no error";
+    static final String WAITS = "a call that waits holds up no other";
     private static final String OK = "ok";
     /** A call that takes so long may be waiting for the feed, and gets it. */
     private static final long PATIENCE_MILLIS = 30;
@@ -71,6 +82,14 @@ final class ModelRun implements AutoCloseable {
         add(60, PATHS, this::call);
         add(1, PATHS, this::fullQuota);
         add(1, PATHS, this::snapshot);
+        add(2, PATHS, this::replacedDirectory);
+        add(1, PATHS, this::otherWays);
+        add(1, PATHS, this::seekDirectory);
+        add(2, RIGHTS, this::closedMeanwhile);
+        add(1, RIGHTS, this::closedInSnapshots);
+        add(1, SIGNALS, () -> signalInAPause(bug));
+        add(1, WAITS, this::hungHolder);
+        add(1, WAITS, this::twoUpgrades);
         if (bug != Bug.NONE) {
             steps.removeIf(step -> !step.rule.isEmpty() && !step.rule.equals(bug.rule));
         }
@@ -114,9 +133,7 @@ final class ModelRun implements AutoCloseable {
     }
 
     private void call() {
-        other().sync();
-        here.catchUp();
-        here.kernel.forget();
+
         Caller who = any(List.of(Machine.ROOT, Machine.NOBODY));
         ModelKernel kernel = here.kernel;
         String path = path();
@@ -139,7 +156,7 @@ final class ModelRun implements AutoCloseable {
                 change(
                         (flag ? "restrict " : "permit ") + path,
                         () -> tree.setClosed(path, flag),
-                        () -> kernel.chmod(Machine.ROOT, path, flag ? 0700 : 0777));
+                        () -> chmod(path, flag ? 0700 : 0777));
             default -> {
                 if (!path.startsWith(to) && !to.startsWith(path)) {
                     change(
@@ -149,6 +166,12 @@ final class ModelRun implements AutoCloseable {
                 }
             }
         }
+    }
+
+    /** A change of attributes may come from a descriptor, so it doesn't resolve the path again. */
+    private void chmod(String path, int mode) {
+        here.kernel.forget();
+        here.kernel.chmod(Machine.ROOT, path, mode);
     }
 
     private void change(String what, Runnable model, Runnable mount) {
@@ -213,6 +236,142 @@ final class ModelRun implements AutoCloseable {
 
     private static MetroonPath stored(String path) {
         return MetroonPath.of("/m/" + path);
+    }
+
+    private void expectRead(String what, Object expected, Caller who, String path) {
+        assertThat(outcome(() -> here.kernel.readFile(who, path))).as(what).isEqualTo(expected.toString());
+    }
+
+    /** A stage with the file {@code d/f}, which this machine has cached. Its feed may be held back from now on. */
+    private String cachedStage() {
+        String top = stage();
+        here.kernel.mkdir(Machine.ROOT, top + "/d");
+        here.kernel.writeFile(Machine.ROOT, top + "/d/f", "old");
+        here.catchUp();
+        expectRead("first read", "old", Machine.NOBODY, top + "/d/f");
+        if (random.nextBoolean()) {
+            here.feed.hold();
+        }
+        return top;
+    }
+
+    private void replacedDirectory() {
+        String top = cachedStage();
+        rest.rename(stored(top + "/d"), stored(top + "/old"));
+        rest.createDirectory(stored(top + "/d"));
+        compare(
+                "create in a replaced directory",
+                () -> OK,
+                ok(() -> here.kernel.writeFile(Machine.ROOT, top + "/d/g", "new")));
+        assertThat(rest.exists(stored(top + "/d/g"))).isTrue();
+    }
+
+    private void otherWays() {
+        String top = cachedStage();
+        rest.createSymlink(stored(top + "/current"), Octets.of("d"));
+        rest.createDirectory(stored(top + "/e"));
+        rest.execute(new Operation.Link(stored(top + "/d/f"), stored(top + "/e/f")));
+        List<String> ways = List.of(top + "/current/f", top + "/e/f");
+        ways.forEach(way -> expectRead(way, "old", Machine.ROOT, way));
+        rest.delete(stored(top + "/e/f"));
+        rest.putContent(stored(top + "/e/f"), "new".getBytes(UTF_8));
+        rest.delete(stored(top + "/current"));
+        rest.createSymlink(stored(top + "/current"), Octets.of("e"));
+        ways.forEach(way -> expectRead(way, "new", Machine.ROOT, way));
+    }
+
+    private void seekDirectory() {
+        String top = stage();
+        List.of("/a", "/b", "/c").forEach(name -> here.kernel.writeFile(Machine.ROOT, top + name, ""));
+        long handle = here.kernel.openDirectory(Machine.ROOT, top);
+        long afterA = here.kernel.readDirectory(handle, 0, 3).lastKey();
+        assertThat(here.kernel.readDirectory(
+                        handle, here.kernel.readDirectory(handle, afterA, 9).lastKey(), 9))
+                .isEmpty();
+        any(machines).kernel.remove(Machine.ROOT, top + "/a", false);
+        assertThat(here.kernel.readDirectory(handle, afterA, 9).values()).containsExactly("b", "c");
+        here.operations().directories().release(handle);
+    }
+
+    private void closedMeanwhile() {
+        String top = cachedStage();
+        MetroonPath closed = stored(top + any(List.of("", "/d", "/d/f")));
+        rest.setAttributes(
+                closed, Attributes.NONE.mode(0770).owner("user-elsewhere").group("group-elsewhere"));
+        expectRead("read after " + closed + " was closed", Errno.EACCES, Machine.NOBODY, top + "/d/f");
+        rest.setAttributes(closed, Attributes.NONE.mode(0777));
+        expectRead("read after " + closed + " was opened", "old", Machine.NOBODY, top + "/d/f");
+    }
+
+    private void closedInSnapshots() {
+        String top = cachedStage();
+        String past = top + "/.snapshot/s/d/f";
+        rest.snapshots().create(stored(top), Octets.of("s"), false);
+        expectRead("read of a snapshot", "old", Machine.NOBODY, past);
+        rest.setAttributes(stored(top + "/d"), Attributes.NONE.mode(0700));
+        expectRead("after its directory was closed", Errno.EACCES, Machine.NOBODY, past);
+        rest.rename(stored(top + "/d"), stored(top + "/moved"));
+        expectRead("and moved", Errno.EACCES, Machine.NOBODY, past);
+    }
+
+    private void signalInAPause(Bug bug) {
+        here.network.hold();
+        assertThat(outcome(
+                        () -> Signals.handled(ok(this::stage), here.network::release, bug == Bug.OVERLOOKS_HANDLERS)))
+                .isEqualTo(OK);
+    }
+
+    /** Lookups wait for a delegation whose holder never answers. */
+    private void hungHolder() {
+        String name = "hung-" + names++;
+        rest.createDirectory(stored(name));
+        if (!(rest.batch(List.of(new LeaseOperation.Delegate(stored(name), "hung")))
+                        .get(0)
+                instanceof Outcome.Done granted)) {
+            // The cluster grants none for a while after a recall.
+            return;
+        }
+        long lease = granted.lease().id();
+        Operations mount = here.operations();
+        List<CompletableFuture<?>> waiting = new ArrayList<>();
+        for (int i = 0; i < 8; i++) {
+            waiting.add(CompletableFuture.supplyAsync(
+                    () -> mount.lookup(new Caller(0, 0, -3), Operations.ROOT, name.getBytes(UTF_8)),
+                    task -> new Thread(task).start()));
+        }
+        await().pollInterval(Duration.ofMillis(1))
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> rest.execute(new LeaseOperation.Get(lease))
+                        .lease()
+                        .delegation()
+                        .orElseThrow()
+                        .recalled());
+        here.kernel.writeFile(Machine.ROOT, "beside", name);
+        expectRead("read beside waiting calls", name, Machine.ROOT, "beside");
+        assertThat(waiting).noneMatch(CompletableFuture::isDone);
+        rest.leases().evict(lease);
+        waiting.forEach(CompletableFuture::join);
+    }
+
+    private void twoUpgrades() {
+        String path = stage() + "/f";
+        Machine second = any(machines);
+        var one = here.kernel.open(Machine.ROOT, path, ModelKernel.O_RDWR | ModelKernel.O_CREAT);
+        var two = second.kernel.open(Machine.ROOT, path, ModelKernel.O_RDWR);
+        assertThat(List.of(
+                        flock(here, one, LockType.SHARED),
+                        flock(second, two, LockType.SHARED),
+                        flock(here, one, LockType.EXCLUSIVE),
+                        flock(second, two, LockType.EXCLUSIVE)))
+                .containsExactly(OK, OK, "EAGAIN", OK);
+        here.kernel.close(one);
+        second.kernel.close(two);
+    }
+
+    private String flock(Machine machine, ModelKernel.Descriptor file, LockType type) {
+        return outcome(ok(() -> machine.operations()
+                .files()
+                .lock(file.handle(), new Lock(file.handle(), true, type, 0, Long.MAX_VALUE, 1))));
     }
 
     private void fullQuota() {

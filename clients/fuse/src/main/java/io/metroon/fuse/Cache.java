@@ -63,6 +63,9 @@ final class Cache {
 
         void name(Node directory, Octets name, boolean gone);
 
+        /** Another client has moved a directory that the kernel knows. */
+        void moved(Node directory);
+
         void everything();
 
         /** The table is above its bound: call {@link #evict}. */
@@ -126,6 +129,19 @@ final class Cache {
     /** The links on the way to a node, from below. */
     synchronized List<Link> above(Node node) {
         return table.above(node);
+    }
+
+    /** A node and the directories above it. */
+    synchronized List<Node> way(Node node) {
+        List<Node> way = new ArrayList<>(List.of(node));
+        table.above(node).forEach(link -> way.add(link.directory));
+        return way;
+    }
+
+    /** The names that lead from the mounted directory to a node. */
+    synchronized List<Octets> names(Node node) {
+        List<Octets> all = table.path(node).names();
+        return all.subList(table.rootPath.names().size(), all.size());
     }
 
     synchronized boolean isFresh(Node node) {
@@ -247,9 +263,19 @@ final class Cache {
         return handOut(place(directory, name, stat, ticket));
     }
 
+    /** The same without handing it out. */
+    synchronized Node seen(Node directory, Octets name, Stat stat, Ticket ticket) {
+        return place(directory, name, stat, ticket).node;
+    }
+
     private Link place(Node directory, Octets name, Stat stat, Ticket ticket) {
         Node node = table.nodeOf(directory, name, stat);
         boolean current = isCurrent(node, ticket);
+        Link old = directory.child(name);
+        if (old != null && old.node != node) {
+            noteTaken(old);
+            outdated.name(directory, name, false);
+        }
         Link link = link(directory, name, node);
         link.seen = Math.max(link.seen, ticket.time());
         link.trusted |= current && watchable.test(directory.stat);
@@ -279,7 +305,22 @@ final class Cache {
         Link link = directory.child(name);
         if (link != null) {
             directory.complete = false;
+            noteTaken(link);
             table.unlink(link, Fate.EXISTS);
+        }
+    }
+
+    /** Takes the answer that the path of one name of a node doesn't lead there. */
+    synchronized void misled(Link link) {
+        noteTaken(link);
+        table.above(link.directory).forEach(this::distrust);
+        distrust(link);
+    }
+
+    private static void noteTaken(Link link) {
+        if (link.node.lookups > 0) {
+            link.node.moved = Moment.now();
+            link.directory.lostName = link.node.moved;
         }
     }
 
@@ -346,6 +387,7 @@ final class Cache {
     }
 
     private void withdraw(Link link, Fate fate) {
+        noteTaken(link);
         link.directory.complete = false;
         outdated.name(link.directory, link.name, fate == Fate.GONE);
         table.unlink(link, fate);
@@ -361,6 +403,7 @@ final class Cache {
         touch(directory, stat.ctime(), stat.isDirectory() ? 1 : 0, ticket);
         link.node.complete = stat.isDirectory() && unheardOf && link.trusted && watchable.test(stat);
         link.node.listedVersion = stat.version();
+        link.node.onlyOurs = true;
         return handOut(link);
     }
 
@@ -600,6 +643,9 @@ final class Cache {
             outdateNames(directory, path.name());
         }
         if (node != null && node.links.isEmpty() && node.fate != Fate.REMOVED_HERE) {
+            if (node.lookups > 0 && node.stat.isDirectory()) {
+                outdated.moved(node);
+            }
             if (directory != null && directory.child(path.name()) == null) {
                 link(directory, path.name(), node);
             } else {
@@ -609,6 +655,7 @@ final class Cache {
     }
 
     private void outdateNames(Node directory, Octets name) {
+        directory.onlyOurs = false;
         doubtNames(directory, name);
         recent.note(directory.inode);
         outdate(directory);

@@ -9,10 +9,11 @@ import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
 import io.metroon.client.Precondition;
 import io.metroon.client.Quota;
+import io.metroon.client.RefusedException;
 import io.metroon.client.RenameMode;
 import io.metroon.client.Stat;
+import io.metroon.client.Transaction;
 import io.metroon.client.Usage;
-import io.metroon.fuse.Cache.Found;
 import io.metroon.fuse.Cache.Ticket;
 import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.Errno;
@@ -20,7 +21,9 @@ import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.Operations;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +35,8 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
     private static final int NAME_BYTES_MAX = 255;
     static final int RENAME_NOREPLACE = 1;
     private static final int RENAME_EXCHANGE = 2;
+    private static final int RENAME_WHITEOUT = 4;
+    private static final int REPLACEMENTS_MAX = 64;
     private static final int WRITE = 2;
     /** The namespace has no limit of entries but the disk. */
     private static final int ENTRY_BYTES = 256;
@@ -43,29 +48,22 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
         return Octets.of(bytes);
     }
 
-    /**
-     * An open must find a file that another machine has just made, so the kernel may not cache that a name is missing, and
-     * the cache says so only to other calls. A cached name that exists is checked by the open itself.
-     */
     @Override
     public Entry lookup(Caller caller, long directory, byte[] bytes) {
         Node parent = cache.node(directory);
         Octets name = name(bytes);
-        Found known = cache.find(parent, name);
-        if (known != null) {
-            return inodes.entry(known);
-        }
-        if (cache.lacks(parent, name) && (remote.unsent.cover(parent) || !caller.mayNeedToOpen())) {
-            throw Errno.ENOENT.exception();
-        }
+
         return remote.unsent.asking(parent, () -> fetch(parent, name));
+    }
+
+    private Outcome.Done stat(Node parent, Octets name) {
+        return remote.at(parent, path -> remote.client.execute(new Operation.GetStat(path.resolve(name), false)));
     }
 
     private Entry fetch(Node parent, Octets name) {
         Ticket ticket = cache.ticket();
         try {
-            Outcome.Done done =
-                    remote.at(parent, path -> remote.client.execute(new Operation.GetStat(path.resolve(name), false)));
+            Outcome.Done done = stat(parent, name);
             return inodes.entry(cache.found(parent, name, done.entry(), ticket.answeredAt(done.revision())));
         } catch (ErrnoException failed) {
             if (failed.errno() == Errno.ENOENT) {
@@ -176,18 +174,65 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
         Node parent = inodes.writable(directory);
         Octets name = name(bytes);
 
-        removing(cache.child(parent, name), parent, name, () -> {
-            Ticket ticket = cache.ticket();
-            Outcome after = remote.at(parent, path -> {
-                List<Outcome> both = remote.client.batch(List.of(
-                        new Operation.Delete(path.resolve(name), false, Precondition.NONE),
-                        new Operation.GetStat(path, false)));
-                both.get(0).done();
-                return both.get(1);
-            });
-            cache.removed(parent, name, after instanceof Outcome.Done ? after.entry() : null, ticket);
-            return after;
+        withEntry(parent, name, node -> {
+            if (node.stat.isDirectory() != isDirectory) {
+                throw (isDirectory ? Errno.ENOTDIR : Errno.EISDIR).exception();
+            }
+            return removing(
+                    node,
+                    parent,
+                    name,
+                    () -> remote.at(
+                            parent,
+                            path -> unlessReplaced(path, name, node, entry -> {
+                                Ticket ticket = cache.ticket();
+                                List<Outcome> both = remote.client.batch(List.of(
+                                        new Operation.Delete(entry, false, Precondition.NONE),
+                                        new Operation.GetStat(path, false)));
+                                both.get(0).done();
+                                cache.removed(
+                                        parent,
+                                        name,
+                                        both.get(1) instanceof Outcome.Done after ? after.entry() : null,
+                                        ticket);
+                            })));
         });
+    }
+
+    /** Tries a change of the entry that has a name. If that returns false, finds out which entry has the name now, and tries again. */
+    private void withEntry(Node directory, Octets name, Predicate<Node> change) {
+        Node known = cache.child(directory, name);
+        // The inode of a file with several names doesn't confirm the directory.
+        if (known != null && (known.stat.isDirectory() || known.stat.nlink() == 1) && change.test(known)) {
+            return;
+        }
+        for (int i = 0; i < REPLACEMENTS_MAX; i++) {
+            Ticket ticket = cache.ticket();
+            Outcome.Done now = remote.changingName(directory, name, () -> stat(directory, name));
+            if (change.test(cache.seen(directory, name, now.entry(), ticket.answeredAt(now.revision())))) {
+                return;
+            }
+        }
+        throw Errno.ESTALE.exception();
+    }
+
+    /** Makes a change with a path that must lead to this entry. False if it doesn't. */
+    private boolean unlessReplaced(MetroonPath directory, Octets name, Node entry, Consumer<MetroonPath> change) {
+        MetroonPath path = directory.resolve(name).ofInode(entry.inode);
+        try {
+            change.accept(path);
+            return true;
+        } catch (RefusedException refused) {
+            // A rename has a second path that can be stale.
+            if (!refused.code().equals("ESTALE")
+                    || remote.client
+                                    .batch(List.of(new Operation.GetStat(path, false)))
+                                    .get(0)
+                            instanceof Outcome.Done) {
+                throw refused;
+            }
+            return false;
+        }
     }
 
     /** Changes a name that a node may lose by it. The programs that have the node open can go on using it. */
@@ -212,7 +257,7 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
 
     @Override
     public void rename(Caller caller, long directory, byte[] name, long toDirectory, byte[] toName, int flags) {
-        RenameMode mode = switch (flags) {
+        RenameMode mode = switch (flags & ~RENAME_WHITEOUT) {
             case 0 -> RenameMode.REPLACE;
             case RENAME_NOREPLACE -> RenameMode.NOREPLACE;
             case RENAME_EXCHANGE -> RenameMode.EXCHANGE;
@@ -223,19 +268,42 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
         Octets source = name(name);
         Octets target = name(toName);
 
-        removing(
-                mode == RenameMode.REPLACE ? cache.child(to, target) : null,
-                to,
-                target,
-                () -> remote.at(
-                        List.of(from, to),
-                        paths -> remote.gates.renaming(() -> {
-                            Ticket ticket = cache.ticket();
-                            Stat stat = remote.client.rename(
-                                    paths.get(0).resolve(source), paths.get(1).resolve(target), mode);
-                            cache.renamed(from, source, to, target, mode == RenameMode.EXCHANGE, stat, ticket);
-                            return stat;
-                        })));
+        Attributes whiteout = (flags & RENAME_WHITEOUT) == 0
+                ? null
+                : inodes.owners()
+                        .ofNew(
+                                caller,
+                                remote.stat(from),
+                                new NewName(directory, name, Stats.typeBits(EntryType.CHARACTER_DEVICE), 0));
+        Predicate<Node> move = node -> remote.at(
+                List.of(from, to),
+                paths -> remote.gates.renaming(() -> unlessReplaced(paths.get(0), source, node, entry -> {
+                    Ticket ticket = cache.ticket();
+                    Operation rename = new Operation.Rename(entry, paths.get(1).resolve(target), mode);
+                    Outcome.Done done = whiteout == null
+                            ? remote.client.execute(rename)
+                            : withWhiteout(rename, paths.get(0).resolve(source), whiteout);
+                    cache.renamed(from, source, to, target, mode == RenameMode.EXCHANGE, done.entry(), ticket);
+                })));
+        withEntry(
+                from,
+                source,
+                node -> removing(
+                        mode == RenameMode.REPLACE ? cache.child(to, target) : null,
+                        to,
+                        target,
+                        () -> move.test(node)));
+        if (whiteout != null) {
+            cache.doubtNames(from, source);
+        }
+    }
+
+    /** Leaves the device 0:0 at the old name, by which overlayfs hides a name of its lower layer. */
+    private Outcome.Done withWhiteout(Operation rename, MetroonPath source, Attributes attributes) {
+        Transaction both = remote.client.transaction();
+        both.add(rename);
+        both.add(Operation.Create.special(source, EntryType.CHARACTER_DEVICE, 0).with(attributes));
+        return both.commit().get(0);
     }
 
     /** For bytes and for entries, the disk or the quota at or above the node that leaves the least. */

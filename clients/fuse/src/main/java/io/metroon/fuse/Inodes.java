@@ -47,10 +47,12 @@ record Inodes(Cache cache, Remote remote, Owners owners) {
 
     Entry entry(Found found) {
         Node node = found.node();
+        // The request at the end of a path confirms nothing about the symlinks that led there.
+        boolean symlink = found.stat().type() == EntryType.SYMLINK;
         return new Entry(
                 node.id,
                 status(node, remote.merged(node, found.stat()), found.fresh()),
-                seconds(node, found.trusted()));
+                symlink ? 0 : seconds(node, found.trusted()));
     }
 
     Status status(Node node, Stat stat) {
@@ -58,6 +60,13 @@ record Inodes(Cache cache, Remote remote, Owners owners) {
     }
 
     private Status status(Node node, Stat stat, boolean fresh) {
+        Stat shown = node.shownToKernel;
+        Stat known = node.stat;
+        if (shown != null && !KernelChecks.haveSameRights(shown, stat)) {
+            node.rightsChanged = Moment.now();
+        }
+        // The cache's copy takes no more memory.
+        node.shownToKernel = KernelChecks.haveSameRights(known, stat) ? known : stat;
         long stored = Math.max(0, stat.size() - stat.holeBytes());
         return new Status(
                 node.shown(node.inode),
@@ -68,8 +77,8 @@ record Inodes(Cache cache, Remote remote, Owners owners) {
                 stat.ctime(),
                 Stats.typeBits(stat.type()) | stat.mode(),
                 stat.nlink(),
-                owners.idOrNobody(true, stat.owner()),
-                owners.idOrNobody(false, stat.group()),
+                owners.idOrUnknown(true, stat.owner()),
+                owners.idOrUnknown(false, stat.group()),
                 Stats.kernelDevice(stat.device()),
                 seconds(node, fresh && (node.writers == 0 || remote.files.isSettled(stat))));
     }
@@ -118,7 +127,7 @@ record Inodes(Cache cache, Remote remote, Owners owners) {
         }
         Stat stat = remote.stat(node);
         boolean mayClear =
-                caller.uid() == 0 || caller.uid() == owners.idOrNobody(true, stat.owner()) || node.writers > 0;
+                caller.uid() == 0 || caller.uid() == owners.idOrUnknown(true, stat.owner()) || node.writers > 0;
         if (empty && !mayClear && owners.clearsSetId() && owners.withoutSetId(caller, stat) != stat.mode()) {
             throw Errno.EPERM.exception();
         }

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -22,13 +23,14 @@ import java.util.function.Supplier;
  * that is on its way can bring back what was just dropped, so names and attributes are dropped again a moment later.
  */
 final class Invalidator implements Cache.Outdated {
-    /** One for each lane, and one for evictions. */
-    static final int THREADS = 4;
+    /** One for each lane, one for evictions and one for moves. */
+    static final int THREADS = 5;
 
     private static final Duration AGAIN = Duration.ofMillis(40);
     private static final int QUEUED_MAX = 32_768;
 
     private final KernelCache kernel;
+    private final Host host;
     private final OpenFiles files;
     private final Supplier<Cache> cache;
     private final ScheduledExecutorService threads;
@@ -37,6 +39,8 @@ final class Invalidator implements Cache.Outdated {
     private final Lane<Node> attributes;
     private final Lane<Node> pages;
     private final Lane<Name> names;
+    private final Set<Node> moved = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean walking = new AtomicBoolean();
     private final AtomicBoolean sweepWanted = new AtomicBoolean();
     private final AtomicBoolean evicting = new AtomicBoolean();
 
@@ -44,11 +48,13 @@ final class Invalidator implements Cache.Outdated {
 
     Invalidator(
             KernelCache kernel,
+            Host host,
             OpenFiles files,
             Supplier<Cache> cache,
             ScheduledExecutorService threads,
             BiConsumer<String, Throwable> failures) {
         this.kernel = kernel;
+        this.host = host;
         this.files = files;
         this.cache = cache;
         this.threads = threads;
@@ -84,6 +90,36 @@ final class Invalidator implements Cache.Outdated {
     @Override
     public void name(Node directory, Octets name, boolean gone) {
         names.add(new Name(directory.id, name, gone));
+    }
+
+    /** The time up to which the kernel has been told of all outdated names. */
+    long namesDroppedUntil() {
+        return names.doneUntil();
+    }
+
+    /** FUSE can't tell of a move. The kernel makes it when it finds the directory under its new name, and getcwd(2) is wrong until then. */
+    @Override
+    public void moved(Node directory) {
+        if (moved.size() < QUEUED_MAX) {
+            moved.add(directory);
+        }
+        walkSoon();
+    }
+
+    private void walkSoon() {
+        if (!moved.isEmpty() && walking.compareAndSet(false, true)) {
+            later(AGAIN, () -> {
+                try {
+                    host.walk(List.copyOf(moved).stream()
+                            .filter(moved::remove)
+                            .map(cache.get()::names)
+                            .toList());
+                } finally {
+                    walking.set(false);
+                    walkSoon();
+                }
+            });
+        }
     }
 
     @Override
@@ -161,6 +197,8 @@ final class Invalidator implements Cache.Outdated {
         private Set<T> first = new LinkedHashSet<>();
         private Set<T> second = new LinkedHashSet<>();
         private boolean running;
+        /** While it runs: all that was added before this time has been dropped. */
+        private long doneNanos;
 
         Lane(BiConsumer<T, Boolean> drop, boolean twice) {
             this.drop = drop;
@@ -174,7 +212,12 @@ final class Invalidator implements Cache.Outdated {
                 everything();
             }
             first.add(item);
+            doneNanos = doneUntil();
             wake();
+        }
+
+        synchronized long doneUntil() {
+            return running ? doneNanos : System.nanoTime();
         }
 
         private synchronized void repeat(Set<T> items) {
@@ -190,6 +233,7 @@ final class Invalidator implements Cache.Outdated {
         }
 
         private void run() {
+            long began = System.nanoTime();
             Set<T> now;
             Set<T> again;
             synchronized (this) {
@@ -207,6 +251,7 @@ final class Invalidator implements Cache.Outdated {
                 }
                 synchronized (this) {
                     running = false;
+                    doneNanos = began;
                     wake();
                 }
             }

@@ -50,7 +50,7 @@ public final class Mount {
      *
      * @param directory absolute, without symlinks
      * @param label what operators see of this mount in the list of leases
-     * @param heapBytes the heap that the mount has; its caches and buffers take 60 % of it at most, with delegations 70 %
+     * @param heapBytes the heap that the mount has; its caches and buffers take 65 % of it at most, with delegations 75 %
      * @param delegates whether to take delegations
      * @param failures is told why a program has got EIO, and of other trouble
      */
@@ -146,7 +146,8 @@ public final class Mount {
     }
 
     private Operations fileSystem(KernelCache kernel, Outcome.Done root) {
-        Volume made = new Volume(client, settings, root, owners, kernel, client::watch);
+        Volume made =
+                new Volume(client, settings, root, owners, kernel, new Host.Linux(settings.directory()), client::watch);
         volume = made;
         return made.operations;
     }

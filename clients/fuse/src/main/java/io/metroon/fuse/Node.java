@@ -60,6 +60,17 @@ final class Node {
     /** When a program last began to list it; 0 for never. */
     volatile long listedNanos;
 
+    /** When the mount last learned that another client has taken one of its names. */
+    volatile Moment moved = Moment.NEVER;
+    /** The same for a name in this directory. */
+    volatile Moment lostName = Moment.NEVER;
+    /** The attributes by which the kernel checks rights; null if it has none. */
+    volatile @Nullable Stat shownToKernel;
+    /** When the rights in those last changed. */
+    volatile Moment rightsChanged = Moment.NEVER;
+    /** Whether this mount has made the directory, and has seen no other client's change in it. */
+    volatile boolean onlyOurs;
+
     enum Fate {
         EXISTS,
         /** This mount has removed its last known name. */

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class NodeTable {
     static final Octets SNAPSHOTS = Octets.of(".snapshot");
 
-    private static final int NODE_BYTES = 460;
+    private static final int NODE_BYTES = 480;
     private static final int LINK_BYTES = 110;
     private static final int DEPTH_MAX = 1024;
 

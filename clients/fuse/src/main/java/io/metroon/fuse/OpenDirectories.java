@@ -5,6 +5,7 @@ import io.metroon.client.Listing;
 import io.metroon.client.Octets;
 import io.metroon.client.Page;
 import io.metroon.client.RefusedException;
+import io.metroon.client.Stat;
 import io.metroon.fuse.Cache.Found;
 import io.metroon.fuse.Cache.Item;
 import io.metroon.fuse.Cache.Listed;
@@ -14,17 +15,28 @@ import io.metroon.fuse.kernel.Operations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads directories. Like the open of a file, a listing sees all that was done before it began: it comes from the cluster,
- * or from the cache if the cluster confirms the directory's version. An open directory holds one page of names. An offset
- * counts names from the beginning, so a seek before the page lists again.
+ * or from the cache if the cluster confirms the directory's version.
+ *
+ * <p>An offset counts names from the beginning. An open directory keeps the pages that it has read, so an offset stays with its name while
+ * others are removed. If all kept pages together pass a bound, it keeps only its last two. A seek before those lists again, and fails with
+ * ESTALE if the names before them are no longer the same.
  */
 final class OpenDirectories implements Operations.Directories {
     private static final int READ = 4;
+    private static final int ITEM_BYTES = 88;
+    /** A listing that begins within this time after its open needs no second confirmation. */
+    private static final long CONFIRMED_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final Cache cache;
     private final Remote remote;
@@ -32,7 +44,10 @@ final class OpenDirectories implements Operations.Directories {
     private final Map<Long, Reading> open = new ConcurrentHashMap<>();
     private final AtomicLong handles = new AtomicLong();
 
-    OpenDirectories(Cache cache, Remote remote, Inodes inodes) {
+    private final AtomicLong freeBytes;
+
+    OpenDirectories(Cache cache, Remote remote, Inodes inodes, long bytesMax) {
+        freeBytes = new AtomicLong(bytesMax);
         this.cache = cache;
         this.remote = remote;
         this.inodes = inodes;
@@ -41,11 +56,13 @@ final class OpenDirectories implements Operations.Directories {
     @Override
     public long open(Caller caller, long id) {
         Node node = cache.node(id);
-        if (!inodes.owners().servesManyUsers() && !inodes.owners().allows(remote.stat(node), READ)) {
+        boolean asks = !remote.unsent.cover(node) && !cache.isRemoved(node);
+        Stat stat = asks ? remote.refresh(node) : remote.stat(node);
+        if (!inodes.owners().servesManyUsers() && !inodes.owners().allows(stat, READ)) {
             throw Errno.EACCES.exception();
         }
         long handle = handles.incrementAndGet();
-        open.put(handle, new Reading(node));
+        open.put(handle, new Reading(node, asks ? Moment.now() : Moment.NEVER));
         return handle;
     }
 
@@ -65,38 +82,63 @@ final class OpenDirectories implements Operations.Directories {
 
     @Override
     public void release(long handle) {
-        open.remove(handle);
+        Optional.ofNullable(open.remove(handle)).ifPresent(Reading::clear);
+    }
+
+    private static long bytes(List<Item> page) {
+        return page.stream()
+                .mapToLong(item -> ITEM_BYTES + item.name().length())
+                .sum();
+    }
+
+    private static long hash(long before, List<Item> page) {
+        return page.stream()
+                .mapToLong(item -> item.name().hashCode())
+                .reduce(before, (all, one) -> all * 0x9E3779B97F4A7C15L + one);
     }
 
     private final class Reading {
         private final Node directory;
-        private List<Item> page = List.of();
-        /** The offset of the page's first name. */
-        private long first = Long.MAX_VALUE;
+        /** By the offset of their first name. */
+        private final NavigableMap<Long, List<Item>> pages = new TreeMap<>();
+        /** The offset behind the last page; 0 before the first. */
+        private long end;
+        /** How many names are no longer kept, and a hash of them. */
+        private long dropped;
+
+        private long droppedHash;
+        private Moment confirmed;
 
         private @Nullable Listed listed;
         private @Nullable String cursor;
         private @Nullable Octets lastName;
 
-        Reading(Node directory) {
+        Reading(Node directory, Moment confirmed) {
+            this.confirmed = confirmed;
             this.directory = directory;
         }
 
         synchronized void read(long offset, Operations.Listing into) {
-            if (offset == 0 || offset < first) {
+            if (offset < 0) {
+                throw Errno.EINVAL.exception();
+            }
+            if (offset > 0 && offset < dropped) {
+                requireSameBeginning();
+            }
+            if (offset == 0 || end == 0 || offset < dropped) {
                 begin();
             }
             // Not after names were added: a failure would lose the kernel's count of them.
-            while (offset >= first + page.size() && cursor != null) {
-                List<Item> next = next();
-                first += page.size();
-                page = next;
+            while (offset >= end && cursor != null) {
+                add(next());
             }
-            if (offset >= first + page.size()) {
+            if (offset >= end) {
                 // Programs keep the directories above them open.
-                first += page.size();
-                page = List.of();
+                shrink(0);
+                return;
             }
+            long first = pages.floorKey(offset);
+            List<Item> page = Objects.requireNonNull(pages.get(first));
             for (long at = offset; at < first + page.size(); at++) {
                 Item item = page.get((int) (at - first));
                 if (!into.fits(item.name().length())) {
@@ -113,22 +155,70 @@ final class OpenDirectories implements Operations.Directories {
             }
         }
 
+        private void add(List<Item> page) {
+            if (!page.isEmpty()) {
+                pages.put(end, page);
+                end += page.size();
+                freeBytes.addAndGet(-bytes(page));
+                shrink(2);
+            }
+        }
+
+        private void shrink(int pagesMin) {
+            while (freeBytes.get() < 0 && pages.size() > pagesMin) {
+                List<Item> oldest = pages.pollFirstEntry().getValue();
+                freeBytes.addAndGet(bytes(oldest));
+                dropped += oldest.size();
+                droppedHash = hash(droppedHash, oldest);
+            }
+        }
+
+        synchronized void clear() {
+            pages.values().forEach(page -> freeBytes.addAndGet(bytes(page)));
+            pages.clear();
+            end = 0;
+            dropped = 0;
+            droppedHash = 0;
+        }
+
+        private void requireSameBeginning() {
+            Reading again = new Reading(directory, Moment.NEVER);
+            long hash = 0;
+            long left = dropped;
+            for (List<Item> page = again.first(); ; page = again.next()) {
+                hash = hash(hash, page.subList(0, (int) Math.min(left, page.size())));
+                left -= page.size();
+                if (left <= 0 || again.cursor == null) {
+                    break;
+                }
+            }
+            if (hash != droppedHash) {
+                throw Errno.ESTALE.exception();
+            }
+        }
+
         private void begin() {
-            first = Long.MAX_VALUE;
+            clear();
+            add(first());
+        }
+
+        private List<Item> first() {
             cursor = null;
             lastName = null;
             directory.listedNanos = System.nanoTime();
             List<Item> items = remote.unsent.cover(directory) ? cache.knownItems(directory) : null;
             if (items == null && cache.isListed(directory)) {
-                remote.refresh(directory);
+                if (!confirmed.isAfter(System.nanoTime() - CONFIRMED_NANOS)) {
+                    remote.refresh(directory);
+                }
                 items = cache.items(directory);
             }
             List<Item> all = new ArrayList<>();
             all.add(new Item(Octets.of("."), directory.shown(directory.inode), EntryType.DIRECTORY));
             all.add(new Item(Octets.of(".."), cache.shownParent(directory), EntryType.DIRECTORY));
             all.addAll(items == null ? next() : items);
-            page = all;
-            first = 0;
+            confirmed = Moment.NEVER;
+            return all;
         }
 
         private List<Item> next() {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * Who owns entries: the namespace has names, and the kernel ids.
@@ -22,7 +23,9 @@ import java.util.concurrent.ConcurrentHashMap;
  * cluster checks, and whose entries show with the ids of the mount's process.
  */
 final class Owners {
-    private static final int NOBODY = 65_534;
+    /** For names that this machine doesn't know. Programs run as nobody, but Linux gives no user or group the 16-bit form of -1. */
+    private static final int UNKNOWN = 65_535;
+
     private static final int CACHED_MAX = 4_096;
     private static final Duration LIFE = Duration.ofMinutes(1);
     private static final int GROUP_EXECUTES = 010;
@@ -71,8 +74,8 @@ final class Owners {
         return ids.computeIfAbsent(new Named(user, name), unknown -> LocalIds.id(user, name));
     }
 
-    int idOrNobody(boolean user, String name) {
-        return id(user, name).orElse(NOBODY);
+    int idOrUnknown(boolean user, String name) {
+        return id(user, name).orElse(UNKNOWN);
     }
 
     String name(boolean user, int id) {
@@ -118,7 +121,7 @@ final class Owners {
     int withoutSetId(Caller caller, Stat stat) {
         boolean keepsGroup = (stat.mode() & Stats.SET_GROUP) == 0
                 || ((stat.mode() & GROUP_EXECUTES) == 0
-                        && (caller.uid() == 0 || caller.isIn(idOrNobody(false, stat.group()))));
+                        && (caller.uid() == 0 || caller.isIn(idOrUnknown(false, stat.group()))));
         return stat.mode() & ~(keepsGroup ? Stats.SET_USER : Stats.SET_USER | Stats.SET_GROUP);
     }
 
@@ -136,6 +139,24 @@ final class Owners {
         if (superuser) {
             return (rights & 1) == 0 || stat.isDirectory() || (stat.mode() & 0111) != 0;
         }
+        return allows(userName, groups, stat, rights);
+    }
+
+    /** The same for a local user other than root. */
+    boolean allows(Caller caller, Stat stat, int rights) {
+        boolean owns = caller.uid() == idOrUnknown(true, stat.owner());
+        return owns
+                ? allows(stat.owner(), List.of(), stat, rights)
+                : allows(
+                        name(true, caller.uid()),
+                        caller.groups().stream()
+                                .flatMap(id -> Stream.of(name(false, id), Integer.toUnsignedString(id)))
+                                .toList(),
+                        stat,
+                        rights);
+    }
+
+    private static boolean allows(String userName, List<String> groups, Stat stat, int rights) {
         if (stat.owner().equals(userName)) {
             return (stat.mode() >> 6 & rights) == rights;
         }

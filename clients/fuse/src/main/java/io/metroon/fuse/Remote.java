@@ -36,6 +36,7 @@ import java.util.stream.Collectors;
 final class Remote {
     private static final Duration FEED_WAIT = Duration.ofSeconds(5);
     private static final int MOVES_MAX = 64;
+    private static final ThreadLocal<Runnable> GUARD = ThreadLocal.withInitial(() -> () -> {});
     private static final Map<String, Errno> SAME_NAME =
             Arrays.stream(Errno.values()).collect(Collectors.toUnmodifiableMap(Errno::name, errno -> errno));
 
@@ -60,6 +61,16 @@ final class Remote {
         this.failures = failures;
     }
 
+    /** Serves a request. A check runs whenever it has chosen paths, and ends it by throwing. */
+    <T> T guarded(Runnable check, Supplier<T> request) {
+        GUARD.set(check);
+        try {
+            return request.get();
+        } finally {
+            GUARD.remove();
+        }
+    }
+
     /** Calls with the anchored path of a node. */
     <T> T at(Node node, Function<MetroonPath, T> call) {
         return at(List.of(node), paths -> call.apply(paths.get(0)));
@@ -78,6 +89,7 @@ final class Remote {
                     // It has been granted just now. An entry crosses its border only after a recall.
                     paths.replaceAll(path -> path.ofInode(anchor(path).number(), 0));
                 }
+                GUARD.get().run();
                 return call.apply(paths);
             };
             try {

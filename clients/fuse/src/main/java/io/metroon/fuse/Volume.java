@@ -6,6 +6,7 @@ import io.metroon.client.Outcome;
 import io.metroon.files.OpenFiles;
 import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.KernelCache;
+import io.metroon.fuse.kernel.MountPoint;
 import io.metroon.fuse.kernel.Operations;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +23,8 @@ final class Volume {
 
     private static final double WRITES_SHARE = 0.2;
     private static final double READS_SHARE = 0.15;
+    /** For the pages that open directories have read. */
+    private static final double LISTINGS_SHARE = 0.05;
     /** With delegations: for changes to send, and as much for the content of small files. */
     private static final double DELEGATED_SHARE = 0.05;
 
@@ -48,12 +51,13 @@ final class Volume {
             Outcome.Done root,
             Owners owners,
             KernelCache kernel,
+            Host host,
             Feed.Source feed) {
         BiConsumer<String, Throwable> failures = settings.failures();
         files = OpenFiles.over(
                 client,
                 new OpenFiles.Settings(settings.label(), share(settings, WRITES_SHARE), share(settings, READS_SHARE)));
-        Invalidator invalidator = new Invalidator(kernel, files, this::cache, threads, failures);
+        Invalidator invalidator = new Invalidator(kernel, host, files, this::cache, threads, failures);
         cache = new Cache(
                 settings.path(),
                 root.entry(),
@@ -74,7 +78,7 @@ final class Volume {
                 remote,
                 inodes,
                 handles,
-                new OpenDirectories(cache, remote, inodes),
+                new OpenDirectories(cache, remote, inodes, share(settings, LISTINGS_SHARE)),
                 new ExtendedAttributes(cache, remote, inodes));
         Operations all = plain;
         if (delegations != null) {
@@ -86,7 +90,10 @@ final class Volume {
                     new DelegatedFiles(cache, inodes, delegations, local, handles, invalidator));
             delegations.start(threads);
         }
-        operations = all;
+        boolean checksRights = owners.servesManyUsers() || settings.flags().contains(MountPoint.Flag.ALLOW_OTHER);
+        Operations.Files guarded = new SqliteWal(all.files(), cache, remote, kernel, handles);
+        operations = new CurrentPaths(
+                all, guarded, inodes, new KernelChecks(cache, remote, owners, kernel, checksRights), invalidator, host);
         if (cache.node(Operations.ROOT).isLive()) {
             threads.execute(new Feed(feed, settings.path(), root.revision(), cache, remote, failures));
         }

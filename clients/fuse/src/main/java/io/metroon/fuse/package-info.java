@@ -10,8 +10,8 @@
  *   <li>Success means stored. An fsync answers for the whole file, and a loss is told to each program that it concerns.
  *   <li>A write that has no room fails itself.
  *   <li>A descriptor means its file, with the rights and the fence of its open.
- *   <li>An open, a create and a removal resolve the whole path as it is now, with the rights as they are now.
- *   <li>Nobody gets more through the mount than through REST.
+ *   <li>An open, a create and a removal resolve the whole path as it is now, with the rights as they are now ({@code CurrentPaths}).
+ *   <li>Nobody gets more through the mount than through REST ({@code KernelChecks}).
  *   <li>A pause is only a pause, and a handled signal is no error.
  *   <li>A call that waits holds up no other.
  * </ol>

@@ -45,6 +45,9 @@ class CacheTest {
                 }
 
                 @Override
+                public void moved(Node directory) {}
+
+                @Override
                 public void everything() {
                     dropped.add("everything");
                 }

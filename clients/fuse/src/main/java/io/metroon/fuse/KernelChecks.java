@@ -1,0 +1,178 @@
+package io.metroon.fuse;
+
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
+import io.metroon.client.Operation;
+import io.metroon.client.Outcome;
+import io.metroon.client.RefusedException;
+import io.metroon.client.Stat;
+import io.metroon.fuse.Cache.Ticket;
+import io.metroon.fuse.CurrentPaths.End;
+import io.metroon.fuse.Node.Link;
+import io.metroon.fuse.kernel.Caller;
+import io.metroon.fuse.kernel.Errno;
+import io.metroon.fuse.kernel.KernelCache;
+import io.metroon.fuse.linux.PosixAcl;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Holds the kernel's checks against the cluster. Where a mount serves several local users, the cluster knows only the mount's token, and
+ * the kernel checks each user by the attributes that it has cached.
+ *
+ * @param checksRights whether the kernel does so in this mount
+ */
+record KernelChecks(Cache cache, Remote remote, Owners owners, KernelCache kernel, boolean checksRights) {
+    static final int READ = 4;
+    static final int SEARCH = 1;
+
+    private static final int STICKY = 01000;
+    private static final int BATCH_MAX = 500;
+
+    boolean concern(Caller caller) {
+        return checksRights && caller.uid() != 0;
+    }
+
+    /** Before it refuses, the kernel asks again for attributes that it has. The right may have been granted a moment ago. */
+    boolean mayBeRefusing(Caller caller, Node node) {
+        Stat shown = node.shownToKernel;
+        Stat stat = node.stat;
+        return concern(caller)
+                && shown != null
+                && shown.version() == stat.version()
+                && shown.ctime().equals(stat.ctime())
+                && node.opens == 0
+                && cache.isFresh(node)
+                && !remote.unsent.cover(node)
+                && !owners.allows(caller, stat, stat.isDirectory() ? 7 : 6);
+    }
+
+    /**
+     * Asks the cluster for what the request itself will not confirm: the rights on the way, and the other names by which the kernel may have
+     * come to a file. The cache learns of names that are gone.
+     *
+     * @return false if the kernel has checked outdated rights
+     */
+    boolean confirm(Caller caller, End end) {
+        Node node = end.node();
+        List<Link> names = cache.kernelLinks(node);
+        if ((!concern(caller) && names.size() < 2) || cache.isGone(node) || remote.unsent.cover(node)) {
+            return true;
+        }
+        return remote.unsent.asking(node, () -> {
+            if (names.size() > 1) {
+                confirmNames(names);
+            }
+            return !concern(caller) || confirmRights(end);
+        });
+    }
+
+    private void confirmNames(List<Link> names) {
+        List<Outcome> found = remote.call(() -> stats(names.stream()
+                .map(link -> cache.path(link.directory).resolve(link.name).ofInode(link.node.inode))
+                .toList()));
+        for (int i = 0; i < names.size(); i++) {
+            if (!(found.get(i) instanceof Outcome.Done)) {
+                cache.misled(names.get(i));
+            }
+        }
+    }
+
+    private boolean confirmRights(End end) {
+        return remote.at(end.node(), path -> {
+            Set<Node> all = new LinkedHashSet<>(cache.way(end.node()));
+            cache.kernelLinks(end.node()).forEach(link -> all.addAll(cache.way(link.directory)));
+            Optional.ofNullable(end.name())
+                    .map(name -> cache.child(end.node(), name))
+                    .ifPresent(all::add);
+            List<Node> nodes = List.copyOf(all);
+            Ticket ticket = cache.ticket();
+            List<Outcome> found = stats(nodes.stream().map(cache::path).toList());
+            boolean same = isAsShown(end.node(), found.get(0).done(), ticket);
+            for (int i = 1; i < nodes.size(); i++) {
+                same &= !(found.get(i) instanceof Outcome.Done done) || isAsShown(nodes.get(i), done, ticket);
+            }
+            return same;
+        });
+    }
+
+    private boolean isAsShown(Node node, Outcome.Done now, Ticket ticket) {
+        Stat shown = node.shownToKernel;
+        if (shown == null || haveSameRights(shown, remote.merged(node, now.entry()))) {
+            return true;
+        }
+        cache.read(node, now.entry(), ticket.answeredAt(now.revision()));
+        node.rightsChanged = Moment.now();
+        node.shownToKernel = null;
+        kernel.dropAttributes(node.id);
+        return false;
+    }
+
+    static boolean haveSameRights(Stat one, Stat other) {
+        String list = PosixAcl.Use.ACCESS.inNamespace;
+        return ((one.mode() ^ other.mode()) & (STICKY | 0777)) == 0
+                && one.owner().equals(other.owner())
+                && one.group().equals(other.group())
+                && Objects.equals(one.xattrs().get(list), other.xattrs().get(list));
+    }
+
+    /** An answer or a refusal for each path. */
+    private List<Outcome> stats(List<MetroonPath> paths) {
+        List<Outcome> all = new ArrayList<>();
+        while (all.size() < paths.size()) {
+            all.addAll(remote.client.batch(paths.stream()
+                    .skip(all.size())
+                    .limit(BATCH_MAX)
+                    .map(path -> new Operation.GetStat(path, false))
+                    .toList()));
+        }
+        for (Outcome one : all) {
+            if (one instanceof Outcome.Failed failed && !(failed.cause() instanceof RefusedException)) {
+                throw failed.cause();
+            }
+        }
+        return all;
+    }
+
+    /**
+     * Whoever closes a directory closes it in its snapshots too, where the kernel sees only the rights of then: EACCES.
+     *
+     * @param rights that the caller needs if the node itself is a directory
+     */
+    void requireOpenToday(Caller caller, Node node, int rights) {
+        if (node.isLive() || !concern(caller)) {
+            return;
+        }
+        for (Node passed : cache.way(node)) {
+            if (!passed.isLive()
+                    && passed.stat.isDirectory()
+                    && !remote.at(
+                            passed,
+                            path -> isOpenToday(
+                                    caller, passed.stat, path, passed == node ? rights | SEARCH : SEARCH))) {
+                throw Errno.EACCES.exception();
+            }
+        }
+    }
+
+    private boolean isOpenToday(Caller caller, Stat then, MetroonPath path, int rights) {
+        List<Octets> names = new ArrayList<>(path.names());
+        int at = names.indexOf(NodeTable.SNAPSHOTS);
+        if (at < 0) {
+            throw Errno.ESTALE.exception();
+        }
+        names.subList(at, Math.min(names.size(), at + 2)).clear();
+        MetroonPath today = MetroonPath.ROOT;
+        for (Octets name : names) {
+            today = today.resolve(name);
+        }
+        if (stats(List.of(today.ofInode(then.inode()))).get(0) instanceof Outcome.Done same) {
+            return owners.allows(caller, same.entry(), rights);
+        }
+        return caller.uid() == owners.idOrUnknown(true, then.owner());
+    }
+}

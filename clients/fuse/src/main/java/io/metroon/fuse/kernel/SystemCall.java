@@ -1,0 +1,147 @@
+package io.metroon.fuse.kernel;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * The system call in which a thread waits. A lookup doesn't tell what it is for, so this comes from {@code /proc/PID/syscall}. It only
+ * saves round trips: a call that can't be seen is taken to need the newest answer.
+ *
+ * @param words its number, its six arguments and two addresses; none if it can't be seen
+ */
+public record SystemCall(int pid, List<String> words) {
+    private static final int WORDS = 9;
+    private static final int LOOKS_MAX = 2;
+    private static final int O_CREAT = 0100;
+    private static final int PATH_BYTES_MAX = 4_096;
+
+    /** By number, on this processor. */
+    private static final Map<String, Kind> KINDS = kinds(System.getProperty("os.arch", ""));
+
+    /** What a call does with a name that it looks up. */
+    public enum Intent {
+        /** It only reads attributes. */
+        EXAMINES,
+        /** It creates the name if that is missing. */
+        CREATES,
+        /** It moves an entry to the name, whether that exists or not. */
+        REPLACES,
+        /** Anything else, or unknown. */
+        USES
+    }
+
+    /** Calls with the same arguments. Those are counted from 1, and 0 is none. */
+    private enum Kind {
+        STAT(0, 0, "4 5 6 21 89 191 192 194 195 262 267 269 332 439", "8 9 11 12 48 78 79 80 291 439"),
+        OPEN(1, 0, "2", ""),
+        OPENAT(2, 0, "257", "56"),
+        MKDIR(1, 0, "83 85 133", ""),
+        MKDIRAT(2, 0, "88 258 259", "33 34"),
+        SYMLINKAT(3, 0, "266", "36"),
+        LINK(2, 1, "86", ""),
+        LINKAT(4, 2, "265", "37"),
+        RENAME(2, 1, "82", ""),
+        RENAMEAT(4, 2, "264", "38"),
+        RENAMEAT2(4, 2, "316", "276");
+
+        final int newPath;
+        final int oldPath;
+        final String onAmd64;
+        final String onArmAndRiscV;
+
+        Kind(int newPath, int oldPath, String onAmd64, String onArmAndRiscV) {
+            this.newPath = newPath;
+            this.oldPath = oldPath;
+            this.onAmd64 = onAmd64;
+            this.onArmAndRiscV = onArmAndRiscV;
+        }
+    }
+
+    private static Map<String, Kind> kinds(String processor) {
+        Map<String, Kind> kinds = new HashMap<>();
+        for (Kind kind : Kind.values()) {
+            String numbers = switch (processor) {
+                case "amd64" -> kind.onAmd64;
+                case "aarch64", "riscv64" -> kind.onArmAndRiscV;
+                default -> "";
+            };
+            List.of(numbers.split(" ", -1)).forEach(number -> kinds.put(number, kind));
+        }
+        return Map.copyOf(kinds);
+    }
+
+    /** The call of a request that has no answer yet. */
+    public static SystemCall of(Caller caller) {
+        String text = caller.proc("syscall").orElse("");
+        // It may not have fallen asleep yet, above all if this thread has taken its processor.
+        for (int i = 0; i < LOOKS_MAX && text.startsWith("running"); i++) {
+            LockSupport.parkNanos(1);
+            text = caller.proc("syscall").orElse("");
+        }
+        List<String> words = List.of(text.split(" ", -1));
+        return new SystemCall(caller.pid(), words.size() == WORDS ? words : List.of());
+    }
+
+    /** False only if they are certainly two calls. */
+    public boolean mayBe(SystemCall other) {
+        return words.isEmpty() || other.words.isEmpty() || equals(other);
+    }
+
+    /** What it does with a name. */
+    public Intent intent(byte[] name) {
+        Kind kind = words.isEmpty() ? null : KINDS.get(words.get(0));
+        if (kind == null) {
+            return Intent.USES;
+        }
+        Intent atItsEnd = switch (kind) {
+            case STAT -> Intent.EXAMINES;
+            case OPEN, OPENAT -> (argument(kind.newPath + 1) & O_CREAT) == 0 ? Intent.USES : Intent.CREATES;
+            case MKDIR, MKDIRAT, SYMLINKAT, LINK, LINKAT -> Intent.CREATES;
+            case RENAME, RENAMEAT -> Intent.REPLACES;
+            case RENAMEAT2 ->
+                switch ((int) argument(5)) {
+                    case 0 -> Intent.REPLACES;
+                    case 1 -> Intent.CREATES;
+                    default -> Intent.USES;
+                };
+        };
+        return kind == Kind.STAT || (atItsEnd != Intent.USES && endsWith(kind, name)) ? atItsEnd : Intent.USES;
+    }
+
+    private boolean endsWith(Kind kind, byte[] name) {
+        try (RandomAccessFile memory = new RandomAccessFile("/proc/" + pid + "/mem", "r")) {
+            return isOnlyLast(
+                    new String(name, StandardCharsets.ISO_8859_1),
+                    (kind.oldPath == 0 ? "" : path(memory, kind.oldPath)) + "/" + path(memory, kind.newPath));
+        } catch (IOException hidden) {
+            return false;
+        }
+    }
+
+    /** Whether a name is the last of a path, and none of the others. */
+    public static boolean isOnlyLast(String name, String path) {
+        String whole = "/" + path + (path.endsWith("/") ? "" : "/");
+        int first = whole.indexOf("/" + name + "/");
+        return first >= 0 && first == whole.length() - name.length() - 2;
+    }
+
+    private String path(RandomAccessFile memory, int index) throws IOException {
+        byte[] bytes = new byte[PATH_BYTES_MAX];
+        memory.seek(argument(index));
+        for (int length = memory.read(bytes), end = 0; end < length; end++) {
+            if (bytes[end] == 0) {
+                return new String(bytes, 0, end, StandardCharsets.ISO_8859_1);
+            }
+        }
+        throw new IOException("a path without an end");
+    }
+
+    private long argument(int index) {
+        return Long.parseUnsignedLong(words.get(index).substring(2), 16);
+    }
+}
