@@ -49,6 +49,10 @@ paths:
           in: query
           description: Whether a symlink in the last component is followed; not with `list`
           schema: {type: boolean, default: true}
+        - name: successor
+          in: query
+          description: For superusers, the attributes of the directory whose rights of today apply to this one in a snapshot
+          schema: {type: boolean, default: false}
         - name: list
           in: query
           allowEmptyValue: true
@@ -2141,10 +2145,11 @@ components:
       maximum: 9007199254740991
     Anchor:
       type: string
-      pattern: "^(inode(:[0-9]+)?|handle):[0-9]+:[0-9]+$"
+      pattern: "^(inode(:[0-9]+){0,2}|handle):[0-9]+:[0-9]+$"
       description: >-
         `inode:DEPTH:NUMBER`: the first DEPTH names of the path must lead to this inode, otherwise 410 `ESTALE`.
         `inode:DEPTH:NUMBER:LEASE`: the same, and the path enters one's own delegation with this lease without recalling it.
+        `inode:DEPTH:NUMBER:LEASE:RIGHTS`: the same, and the rights on the path have this checksum, otherwise 412 `ECONDITION`.
         `handle:LEASE:ID`: the file of this handle, wherever it is; the path is only for messages
     Ranges:
       type: object
@@ -2481,7 +2486,7 @@ components:
         handle: {type: integer, description: Chosen by the client}
         inode: {type: integer, description: "Of the next new entry, from the numbers of the delegation"}
         time: {type: string, format: date-time, description: When the holder of the delegation has answered the changes}
-        access: {type: string, enum: [read, write, read-write, sole-write], default: read}
+        access: {type: string, enum: [read, write, read-write, sole-write, temporary], default: read}
         create: {$ref: "#/components/schemas/Attributes"}
         exclusive: {type: boolean}
         truncate: {type: boolean}

@@ -312,6 +312,8 @@ final class ModelRun implements AutoCloseable {
         expectRead("after its directory was closed", Errno.EACCES, Machine.NOBODY, past);
         rest.rename(stored(top + "/d"), stored(top + "/moved"));
         expectRead("and moved", Errno.EACCES, Machine.NOBODY, past);
+        rest.setAttributes(stored(top + "/moved"), Attributes.NONE.mode(0755));
+        expectRead("and opened there", "old", Machine.NOBODY, past);
     }
 
     private void signalInAPause(Bug bug) {

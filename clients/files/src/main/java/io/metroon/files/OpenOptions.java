@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param truncates whether to empty an existing file
  * @param sole whether nobody else can change the content until the file is closed
  * @param replaced the number of the file at the path that is deleted in the same step; 0 for none
+ * @param temporary whether to create a file without a name, for which the path is the directory
  */
 public record OpenOptions(
         boolean reads,
@@ -22,7 +23,8 @@ public record OpenOptions(
         boolean mustBeNew,
         boolean truncates,
         boolean sole,
-        long replaced) {
+        long replaced,
+        boolean temporary) {
     /** For reading. */
     public static final OpenOptions READ = new OpenOptions(true, false, null, false, false);
     /** For writing. */
@@ -42,6 +44,18 @@ public record OpenOptions(
         this(reads, writes, initial, mustBeNew, truncates, false, 0);
     }
 
+    /** Options of a file with a name. */
+    public OpenOptions(
+            boolean reads,
+            boolean writes,
+            @Nullable Attributes initial,
+            boolean mustBeNew,
+            boolean truncates,
+            boolean sole,
+            long replaced) {
+        this(reads, writes, initial, mustBeNew, truncates, sole, replaced, false);
+    }
+
     /** Checks that the file can be read or written. */
     public OpenOptions {
         if (!reads && !writes) {
@@ -52,24 +66,29 @@ public record OpenOptions(
         }
     }
 
+    /** Creates a file without a name, as O_TMPFILE does. A link from {@link OpenFile#path} names it. Needs feature level 12. */
+    public static OpenOptions nameless(Attributes attributes) {
+        return new OpenOptions(true, true, attributes, false, false, false, 0, true);
+    }
+
     /** Creates the file with these attributes if it doesn't exist. */
     public OpenOptions create(Attributes attributes) {
-        return new OpenOptions(reads, writes, attributes, mustBeNew, truncates, sole, replaced);
+        return new OpenOptions(reads, writes, attributes, mustBeNew, truncates, sole, replaced, temporary);
     }
 
     /** With {@link #create}, refuses an existing file. */
     public OpenOptions exclusive() {
-        return new OpenOptions(reads, writes, initial, true, truncates, sole, replaced);
+        return new OpenOptions(reads, writes, initial, true, truncates, sole, replaced, temporary);
     }
 
     /** Empties an existing file. */
     public OpenOptions truncate() {
-        return new OpenOptions(reads, writes, initial, mustBeNew, true, sole, replaced);
+        return new OpenOptions(reads, writes, initial, mustBeNew, true, sole, replaced, temporary);
     }
 
     /** With {@link #create}, deletes this file at the path in the same step. Refused with {@code ESTALE} if another or none is there. */
     public OpenOptions replacing(long inode) {
-        return new OpenOptions(reads, writes, initial, true, truncates, sole, inode);
+        return new OpenOptions(reads, writes, initial, true, truncates, sole, inode, temporary);
     }
 
     /** Whether the open itself changes nothing, and no change follows through it. */
@@ -78,7 +97,9 @@ public record OpenOptions(
     }
 
     LeaseOperation.Access access() {
-        if (!writes) {
+        if (temporary) {
+            return LeaseOperation.Access.TEMPORARY;
+        } else if (!writes) {
             return LeaseOperation.Access.READ;
         } else if (sole) {
             return LeaseOperation.Access.SOLE_WRITE;

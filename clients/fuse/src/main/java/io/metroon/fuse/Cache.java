@@ -407,6 +407,14 @@ final class Cache {
         return handOut(link);
     }
 
+    /** Takes a new file without a name, and hands it out. */
+    synchronized Found nameless(Node directory, Stat stat) {
+        Node node = table.add(0, stat);
+        table.setStray(node, table.path(directory), Fate.REMOVED_HERE);
+        node.lookups++;
+        return new Found(node, node.stat, false, false);
+    }
+
     /** Takes the removal of a name, with the attributes of the directory after it if they are known. */
     synchronized void removed(Node directory, Octets name, @Nullable Stat after, Ticket ticket) {
         Link link = directory.child(name);

@@ -1,5 +1,6 @@
 package io.metroon.fuse;
 
+import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.fuse.Cache.Found;
 import io.metroon.fuse.kernel.Caller;
@@ -26,6 +27,10 @@ import org.jspecify.annotations.Nullable;
 final class CurrentPaths extends Forwarding {
     /** A thread that has made an entry within this time is taken to be filling its directories. */
     private static final long FILLING_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private static final int READ = 4;
+    private static final int WRITE_AND_SEARCH = 3;
+    private static final int EXECUTE = 1;
 
     private final Files files;
     private final Cache cache;
@@ -58,7 +63,7 @@ final class CurrentPaths extends Forwarding {
         long since = unsureSince();
         return retries.serving(caller, () -> {
             try {
-                checks.requireOpenToday(caller, parent, KernelChecks.SEARCH);
+                checks.requireSearchableToday(caller, parent);
                 Found known = cached(caller, parent, name, retry);
                 return known != null ? inodes.entry(known) : super.lookup(caller, directory, name);
             } catch (ErrnoException failed) {
@@ -143,7 +148,7 @@ final class CurrentPaths extends Forwarding {
     public Entry link(Caller caller, long node, long directory, byte[] name) {
         return resolving(
                 caller,
-                List.of(new End(cache.node(directory)), new End(cache.node(node))),
+                List.of(new End(cache.node(directory), WRITE_AND_SEARCH), new End(cache.node(node), 0)),
                 () -> super.link(caller, node, directory, name));
     }
 
@@ -168,7 +173,12 @@ final class CurrentPaths extends Forwarding {
         return new OfFiles(files) {
             @Override
             public Opened open(Caller caller, long node, int flags, boolean clearsSetId) {
-                return opening(caller, node, () -> super.open(caller, node, flags, clearsSetId));
+                return opening(caller, node, checkedRights(flags), () -> super.open(caller, node, flags, clearsSetId));
+            }
+
+            @Override
+            public Created createNameless(Caller caller, NewName name, int flags) {
+                return creating(caller, name.directory(), () -> super.createNameless(caller, name, flags));
             }
 
             @Override
@@ -183,32 +193,38 @@ final class CurrentPaths extends Forwarding {
         return new OfDirectories(super.directories()) {
             @Override
             public long open(Caller caller, long node) {
-                return opening(caller, node, () -> super.open(caller, node));
+                return opening(caller, node, READ, () -> super.open(caller, node));
             }
         };
     }
 
-    /** Where a walk has ended: at a node, or at a name in it that is to be removed. */
-    record End(Node node, @Nullable Octets name) {
-        End(Node node) {
-            this(node, null);
+    /** Where a walk has ended: at a node, or at a name in it that is to be removed. The call needs these rights to the node. */
+    record End(Node node, @Nullable Octets name, int rights) {
+        End(Node node, int rights) {
+            this(node, null, rights);
         }
     }
 
-    private End end(long directory, byte[] name) {
-        return new End(cache.node(directory), FileSystem.name(name));
+    /** A program can be run without the right to read it. */
+    private static int checkedRights(int flags) {
+        int rights = FileHandles.rights(flags);
+        return (rights & EXECUTE) != 0 ? EXECUTE : rights;
     }
 
-    private <T> T opening(Caller caller, long id, Supplier<T> request) {
+    private End end(long directory, byte[] name) {
+        return new End(cache.node(directory), FileSystem.name(name), WRITE_AND_SEARCH);
+    }
+
+    private <T> T opening(Caller caller, long id, int rights, Supplier<T> request) {
         Node node = cache.node(id);
-        return resolving(caller, List.of(new End(node)), () -> {
-            checks.requireOpenToday(caller, node, KernelChecks.READ);
+        return resolving(caller, List.of(new End(node, rights)), () -> {
+            checks.requireOpenToday(caller, node);
             return request.get();
         });
     }
 
     private <T> T creating(Caller caller, long directory, Supplier<T> request) {
-        T made = resolving(caller, List.of(new End(cache.node(directory))), request);
+        T made = resolving(caller, List.of(new End(cache.node(directory), WRITE_AND_SEARCH)), request);
         lastMade = new Made(caller, System.nanoTime());
         return made;
     }
@@ -223,17 +239,36 @@ final class CurrentPaths extends Forwarding {
             }
         };
         return retries.serving(caller, () -> {
-            // First, so that the second walk knows of all that has changed.
-            boolean confirmed = true;
-            for (End end : ends) {
-                confirmed &= checks.confirm(caller, end);
-            }
-            if (!confirmed) {
+            boolean inAnchors = !retry && ends.stream().allMatch(end -> checks.fitAnchor(caller, end));
+            if (!inAnchors && !confirm(caller, ends)) {
                 throw Errno.ESTALE.exception();
             }
-            guard.run();
-            return remote.guarded(guard, request);
+            try {
+                guard.run();
+                ends.forEach(end -> checks.repeat(caller, end, since));
+                return remote.guarded(
+                        (node, path) -> {
+                            MetroonPath sent = inAnchors ? checks.withRights(node, path) : path;
+                            guard.run();
+                            return sent;
+                        },
+                        request);
+            } catch (ErrnoException failed) {
+                if (inAnchors && failed.errno() == Errno.ESTALE) {
+                    // The second walk must know of all that has changed.
+                    confirm(caller, ends);
+                }
+                throw failed;
+            }
         });
+    }
+
+    private boolean confirm(Caller caller, List<End> ends) {
+        boolean confirmed = true;
+        for (End end : ends) {
+            confirmed &= checks.confirm(caller, end);
+        }
+        return confirmed;
     }
 
     private boolean hasChanged(Caller caller, End end, long since) {

@@ -39,6 +39,12 @@ record DelegatedFiles(
     }
 
     @Override
+    public Created createNameless(Caller caller, NewName name, int flags) {
+        return delegations.changing(
+                inodes.writable(name.directory()), false, () -> ordinary.createNameless(caller, name, flags));
+    }
+
+    @Override
     public Created create(Caller caller, NewName name, int flags) {
         Node parent = inodes.writable(name.directory());
         long handle = ordinary.nextHandle();

@@ -111,6 +111,18 @@ final class FileHandles implements Operations.Files {
     }
 
     @Override
+    public Created createNameless(Caller caller, NewName name, int flags) {
+        if (!remote.features.contains("temporary-files")) {
+            throw Errno.EOPNOTSUPP.exception();
+        }
+        Node parent = inodes.writable(name.directory());
+        OpenOptions options = OpenOptions.nameless(inodes.owners().ofNew(caller, remote.stat(parent), name));
+        OpenFile file = remote.at(parent, path -> remote.files.open(path, options));
+        Found found = cache.nameless(parent, file.stat());
+        return new Created(inodes.entry(found), add(nextHandle(), found.node(), file, flags, false));
+    }
+
+    @Override
     public Created create(Caller caller, NewName wanted, int flags) {
         Node parent = inodes.writable(wanted.directory());
         Octets name = FileSystem.name(wanted.name());

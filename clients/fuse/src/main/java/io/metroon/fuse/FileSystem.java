@@ -20,6 +20,7 @@ import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.Operations;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -152,6 +153,15 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
             throw Errno.EXDEV.exception();
         }
         Octets name = name(bytes);
+        Optional<MetroonPath> nameless = cache.isRemoved(node) ? remote.files.handlePath(node.inode) : Optional.empty();
+        if (nameless.isPresent()) {
+            // Programs use O_TMPFILE so that the file appears with its content.
+            remote.call(Forwarding.returning(() -> remote.files.flush(node.inode)));
+            return add(
+                    List.of(parent),
+                    name,
+                    paths -> new Operation.Link(nameless.get(), paths.get(0).resolve(name)));
+        }
         return add(
                 List.of(parent, node),
                 name,

@@ -115,6 +115,11 @@ abstract class Forwarding implements Operations {
         }
 
         @Override
+        public Created createNameless(Caller caller, NewName name, int flags) {
+            return next.createNameless(caller, name, flags);
+        }
+
+        @Override
         public Created create(Caller caller, NewName name, int flags) {
             return next.create(caller, name, flags);
         }

@@ -27,8 +27,8 @@ import java.util.Set;
  * @param checksRights whether the kernel does so in this mount
  */
 record KernelChecks(Cache cache, Remote remote, Owners owners, KernelCache kernel, boolean checksRights) {
-    static final int READ = 4;
-    static final int SEARCH = 1;
+    private static final int READ = 4;
+    private static final int SEARCH = 1;
 
     private static final int STICKY = 01000;
     private static final int BATCH_MAX = 500;
@@ -49,6 +49,50 @@ record KernelChecks(Cache cache, Remote remote, Owners owners, KernelCache kerne
                 && cache.isFresh(node)
                 && !remote.unsent.cover(node)
                 && !owners.allows(caller, stat, stat.isDirectory() ? 7 : 6);
+    }
+
+    /**
+     * Checks again the rights that another client has changed: EACCES. If an invalidation overtakes a reply, the kernel discards the attributes in
+     * it, and decides by its old ones. The groups of a thread outside the mount's container are unknown, so for it only changes since a time count.
+     */
+    void repeat(Caller caller, End end, long since) {
+        if (!concern(caller)) {
+            return;
+        }
+        for (Node node : cache.way(end.node())) {
+            boolean changed = caller.pid() == 0 ? node.rightsChanged.isAfter(since) : node.rightsChanged.happened();
+            if (changed
+                    && !owners.allows(caller, node.stat, node == end.node() ? end.rights() : SEARCH)
+                    && !caller.overridesRights()) {
+                throw Errno.EACCES.exception();
+            }
+        }
+    }
+
+    /** Whether the request itself can confirm the rights that the kernel has checked, which saves the round trip of {@link #confirm}. */
+    boolean fitAnchor(Caller caller, End end) {
+        Node node = end.node();
+        if (!concern(caller)
+                || !remote.features.contains("anchor-rights")
+                || cache.isGone(node)
+                || cache.kernelLinks(node).size() > 1) {
+            return false;
+        }
+        // The rights of the entry itself count in a sticky directory, and if it is a directory that moves.
+        Node entry = end.name() == null ? null : cache.child(node, end.name());
+        return entry == null || ((node.stat.mode() & STICKY) == 0 && !entry.stat.isDirectory());
+    }
+
+    /** A path that the cluster refuses if the rights on it aren't those that the kernel has. */
+    MetroonPath withRights(Node node, MetroonPath path) {
+        List<Stat> checked = new ArrayList<>();
+        cache.way(node)
+                .forEach(passed -> checked.add(0, Objects.requireNonNullElse(passed.shownToKernel, passed.stat)));
+        if (checked.size() > Remote.anchor(path).depth() + 1) {
+            // It has moved just now.
+            throw Errno.ESTALE.exception();
+        }
+        return path.anchored(Remote.anchor(path).withRights(checked));
     }
 
     /**
@@ -102,14 +146,14 @@ record KernelChecks(Cache cache, Remote remote, Owners owners, KernelCache kerne
 
     private boolean isAsShown(Node node, Outcome.Done now, Ticket ticket) {
         Stat shown = node.shownToKernel;
-        if (shown == null || haveSameRights(shown, remote.merged(node, now.entry()))) {
+        if (haveSameRights(Objects.requireNonNullElse(shown, node.stat), remote.merged(node, now.entry()))) {
             return true;
         }
         cache.read(node, now.entry(), ticket.answeredAt(now.revision()));
         node.rightsChanged = Moment.now();
         node.shownToKernel = null;
         kernel.dropAttributes(node.id);
-        return false;
+        return shown == null;
     }
 
     static boolean haveSameRights(Stat one, Stat other) {
@@ -138,28 +182,32 @@ record KernelChecks(Cache cache, Remote remote, Owners owners, KernelCache kerne
         return all;
     }
 
-    /**
-     * Whoever closes a directory closes it in its snapshots too, where the kernel sees only the rights of then: EACCES.
-     *
-     * @param rights that the caller needs if the node itself is a directory
-     */
-    void requireOpenToday(Caller caller, Node node, int rights) {
-        if (node.isLive() || !concern(caller)) {
-            return;
+    /** Whoever closes a directory closes it in its snapshots too, where the kernel sees only the rights of then: EACCES. */
+    void requireOpenToday(Caller caller, Node node) {
+        if (!node.isLive()) {
+            cache.way(node).forEach(passed -> requireToday(caller, passed, passed == node ? READ | SEARCH : SEARCH));
         }
-        for (Node passed : cache.way(node)) {
-            if (!passed.isLive()
-                    && passed.stat.isDirectory()
-                    && !remote.at(
-                            passed,
-                            path -> isOpenToday(
-                                    caller, passed.stat, path, passed == node ? rights | SEARCH : SEARCH))) {
-                throw Errno.EACCES.exception();
-            }
+    }
+
+    void requireSearchableToday(Caller caller, Node directory) {
+        requireToday(caller, directory, SEARCH);
+    }
+
+    private void requireToday(Caller caller, Node node, int rights) {
+        if (!node.isLive()
+                && node.stat.isDirectory()
+                && concern(caller)
+                && !remote.at(node, path -> isOpenToday(caller, node.stat, path, rights))) {
+            throw Errno.EACCES.exception();
         }
     }
 
     private boolean isOpenToday(Caller caller, Stat then, MetroonPath path, int rights) {
+        if (owners.isSuperuser()
+                && remote.features.contains("successors")
+                && !path.name().equals(NodeTable.SNAPSHOTS)) {
+            return owners.allows(caller, remote.client.snapshots().successor(path), rights);
+        }
         List<Octets> names = new ArrayList<>(path.names());
         int at = names.indexOf(NodeTable.SNAPSHOTS);
         if (at < 0) {
@@ -173,6 +221,7 @@ record KernelChecks(Cache cache, Remote remote, Owners owners, KernelCache kerne
         if (stats(List.of(today.ofInode(then.inode()))).get(0) instanceof Outcome.Done same) {
             return owners.allows(caller, same.entry(), rights);
         }
+        // It was deleted, or has moved and may be closed there.
         return caller.uid() == owners.idOrUnknown(true, then.owner());
     }
 }

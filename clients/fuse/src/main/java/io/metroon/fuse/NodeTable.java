@@ -100,7 +100,7 @@ final class NodeTable {
         return ((hash >>> 42) | (1L << 22)) << 40;
     }
 
-    private Node add(long snapshot, Stat stat) {
+    Node add(long snapshot, Stat stat) {
         Node node = new Node(nextId++, snapshot, Stats.compact(stat));
         byId.put(node.id, node);
         if (node.isLive()) {

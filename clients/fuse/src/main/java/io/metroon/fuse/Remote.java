@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -36,11 +37,14 @@ import java.util.stream.Collectors;
 final class Remote {
     private static final Duration FEED_WAIT = Duration.ofSeconds(5);
     private static final int MOVES_MAX = 64;
-    private static final ThreadLocal<Runnable> GUARD = ThreadLocal.withInitial(() -> () -> {});
+    private static final ThreadLocal<Guard> GUARD = ThreadLocal.withInitial(() -> (node, path) -> path);
     private static final Map<String, Errno> SAME_NAME =
             Arrays.stream(Errno.values()).collect(Collectors.toUnmodifiableMap(Errno::name, errno -> errno));
 
     final BlockingMetroonClient client;
+    /** Of the cluster, when the mount began. */
+    final Set<String> features;
+
     final OpenFiles files;
     final Unsent unsent;
     final Gates gates = new Gates();
@@ -55,14 +59,20 @@ final class Remote {
             Unsent unsent,
             BiConsumer<String, Throwable> failures) {
         this.client = client;
+        features = client.features();
         this.files = files;
         this.unsent = unsent;
         this.cache = cache;
         this.failures = failures;
     }
 
-    /** Serves a request. A check runs whenever it has chosen paths, and ends it by throwing. */
-    <T> T guarded(Runnable check, Supplier<T> request) {
+    /** Sees each path that a request is about to send. It may add to the anchor, or end the request by throwing. */
+    interface Guard {
+        MetroonPath pass(Node node, MetroonPath path);
+    }
+
+    /** Serves a request of the kernel under a guard. */
+    <T> T guarded(Guard check, Supplier<T> request) {
         GUARD.set(check);
         try {
             return request.get();
@@ -82,19 +92,24 @@ final class Remote {
             Ticket ticket = cache.ticket();
             List<MetroonPath> paths = new ArrayList<>();
             Supplier<T> attempt = () -> {
-                nodes.forEach(node -> paths.add(cache.path(node)));
+                nodes.forEach(node -> paths.add(GUARD.get().pass(node, cache.path(node))));
                 if (paths.size() > 1
                         && anchor(paths.get(0)).delegation()
                                 != anchor(paths.get(1)).delegation()) {
                     // It has been granted just now. An entry crosses its border only after a recall.
                     paths.replaceAll(path -> path.ofInode(anchor(path).number(), 0));
                 }
-                GUARD.get().run();
+
                 return call.apply(paths);
             };
             try {
                 return moves == 0 ? attempt.get() : gates.withoutRenames(attempt);
             } catch (MetroonException failure) {
+                if (failure instanceof RefusedException refused
+                        && refused.isConditionFailed()
+                        && paths.stream().anyMatch(path -> anchor(path).rights() != 0)) {
+                    throw Errno.ESTALE.exception();
+                }
                 ErrnoException error = errno(failure);
                 if (error.errno() != Errno.ESTALE || !(failure instanceof RefusedException refused)) {
                     throw error;
@@ -107,7 +122,7 @@ final class Remote {
         }
     }
 
-    private static Anchor.Inode anchor(MetroonPath path) {
+    static Anchor.Inode anchor(MetroonPath path) {
         return (Anchor.Inode) Objects.requireNonNull(path.anchor());
     }
 

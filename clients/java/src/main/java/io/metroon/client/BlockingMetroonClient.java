@@ -13,10 +13,12 @@ import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
@@ -863,6 +865,16 @@ public final class BlockingMetroonClient implements AutoCloseable {
     /** The users and tokens of the cluster. */
     public Accounts accounts() {
         return new Accounts(operations);
+    }
+
+    /** The features that {@code GET /v1} lists. */
+    public Set<String> features() {
+        return operations
+                .document("/v1")
+                .path("features")
+                .valueStream()
+                .map(feature -> feature.asText())
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /**

@@ -63,7 +63,9 @@ public sealed interface LeaseOperation extends Operation {
         /** Both. */
         READ_WRITE,
         /** Only write, and nobody else may: their changes of the content are refused with {@code ELOCKED}. */
-        SOLE_WRITE
+        SOLE_WRITE,
+        /** Read and write a new file without a name. The path is the directory that it inherits from. A link from the handle names it. */
+        TEMPORARY
     }
 
     /**

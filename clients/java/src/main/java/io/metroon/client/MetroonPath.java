@@ -147,7 +147,8 @@ public final class MetroonPath implements Comparable<MetroonPath> {
     /** The same with the lease of another {@linkplain Anchor.Inode#delegation delegation} than this path has; 0 for none. */
     public MetroonPath ofInode(long inode, long delegation) {
         int depth = isRoot() ? 0 : (int) encoded().chars().filter(c -> c == '/').count();
-        return anchored(new Anchor.Inode(depth, inode, delegation));
+        return anchored(
+                new Anchor.Inode(depth, inode, delegation, anchor instanceof Anchor.Inode own ? own.rights() : 0));
     }
 
     /** The file of a handle, with these names for messages. */

@@ -39,7 +39,8 @@ final class OperationHttp implements Operation.Handler<HttpCall> {
     static String anchor(char separator, MetroonPath path) {
         if (path.anchor() instanceof Anchor.Inode inode) {
             return separator + "anchor=inode:" + inode.depth() + ':' + inode.number()
-                    + (inode.delegation() == 0 ? "" : ":" + inode.delegation());
+                    + (inode.delegation() == 0 && inode.rights() == 0 ? "" : ":" + inode.delegation())
+                    + (inode.rights() == 0 ? "" : ":" + inode.rights());
         }
         return path.anchor() instanceof Anchor.Opened opened
                 ? separator + "anchor=handle:" + opened.handle().lease() + ':'

@@ -79,6 +79,7 @@ final class OperationProtobuf implements Operation.Handler<OperationMessage.Buil
                         .setDepth(inode.depth())
                         .setInode(inode.number())
                         .setDelegation(inode.delegation())
+                        .setRights(inode.rights())
                 : AnchorMessage.newBuilder().setHandle(LeaseProtobuf.handle(((Anchor.Opened) anchor).handle()));
     }
 

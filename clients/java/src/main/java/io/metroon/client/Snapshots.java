@@ -191,6 +191,14 @@ public final class Snapshots {
                 json.path("complete").asBoolean());
     }
 
+    /**
+     * The attributes of the directory whose rights of today also apply to one in a snapshot; without one, those of that directory. For superusers.
+     * Needs the feature {@code successors}.
+     */
+    public Stat successor(MetroonPath directory) {
+        return StatJson.read(operations.document("/v1/fs" + directory.encoded() + "?successor=true"));
+    }
+
     /** Deletes a snapshot. */
     public void delete(MetroonPath directory, Octets name) {
         JsonNode unused = operations.json("DELETE", target(directory, name), HttpCall.NO_BODY);

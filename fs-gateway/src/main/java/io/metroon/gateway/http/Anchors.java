@@ -6,10 +6,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Parses the anchor of a path: {@code inode:DEPTH:NUMBER}, {@code inode:DEPTH:NUMBER:LEASE} or {@code handle:LEASE:ID}. */
+/** Parses the anchor of a path: {@code inode:DEPTH:NUMBER[:LEASE[:RIGHTS]]} or {@code handle:LEASE:ID}. */
 public final class Anchors {
-    private static final Pattern ANCHOR =
-            Pattern.compile("inode:(\\d{1,4}):(\\d{1,16})(?::(\\d{1,16}))?|handle:(\\d{1,16}):(\\d{1,16})");
+    private static final Pattern ANCHOR = Pattern.compile(
+            "inode:(\\d{1,4}):(\\d{1,16})(?::(\\d{1,16}))?(?::(\\d{1,16}))?|handle:(\\d{1,16}):(\\d{1,16})");
 
     private Anchors() {}
 
@@ -27,7 +27,8 @@ public final class Anchors {
                         ? new Anchor.Inode(
                                 Integer.parseInt(parts.group(1)),
                                 Long.parseLong(parts.group(2)),
-                                parts.group(3) == null ? 0 : Long.parseLong(parts.group(3)))
-                        : new Anchor.Handle(Long.parseLong(parts.group(4)), Long.parseLong(parts.group(5))));
+                                parts.group(3) == null ? 0 : Long.parseLong(parts.group(3)),
+                                parts.group(4) == null ? 0 : Long.parseLong(parts.group(4)))
+                        : new Anchor.Handle(Long.parseLong(parts.group(5)), Long.parseLong(parts.group(6))));
     }
 }

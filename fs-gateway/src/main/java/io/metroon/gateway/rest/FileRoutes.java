@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/fs/PATH}: entries and their attributes. */
 final class FileRoutes {
-    private static final Set<String> STAT_PARAMETERS = Set.of("follow", "anchor");
+    private static final Set<String> STAT_PARAMETERS = Set.of("follow", "successor", "anchor");
     private static final Set<String> LIST_PARAMETERS = Set.of("list", "limit", "cursor", "glob", "anchor");
     private static final Set<String> CREATE_PARAMETERS =
             Set.of("type", "target", "parents", "exists", "major", "minor", "anchor");
@@ -58,7 +58,9 @@ final class FileRoutes {
     private Future<Response> stat(Exchange call, QueryParameters parameters) {
         Target target = target(call);
         Preconditions conditions = Preconditions.of(call.headers(), false);
-        Query query = new Query.GetStat(target.path(), parameters.flag("follow", true), target.mustBeDirectory());
+        Query query = parameters.flag("successor", false)
+                ? new Query.GetSuccessor(target.path())
+                : new Query.GetStat(target.path(), parameters.flag("follow", true), target.mustBeDirectory());
         return call.query(query).map(answer -> stat(Format.ofResponse(call), answer, conditions));
     }
 

@@ -65,7 +65,9 @@ final class LeaseProtobuf {
             case WRITE -> LeaseChange.Access.WRITE;
             case READ_WRITE -> LeaseChange.Access.READ_WRITE;
             case SOLE_WRITE -> LeaseChange.Access.SOLE_WRITE;
-            case UNRECOGNIZED -> throw HttpErrors.invalid("\"access\" must be READ, WRITE, READ_WRITE or SOLE_WRITE");
+            case TEMPORARY -> LeaseChange.Access.TEMPORARY;
+            case UNRECOGNIZED ->
+                throw HttpErrors.invalid("\"access\" must be READ, WRITE, READ_WRITE, SOLE_WRITE or TEMPORARY");
         };
         return new Command.Lease(new LeaseChange.Open(
                 handle(message.getHandle(), index),

@@ -175,7 +175,8 @@ final class LeaseRoutes {
             case "write" -> LeaseChange.Access.WRITE;
             case "read-write" -> LeaseChange.Access.READ_WRITE;
             case "sole-write" -> LeaseChange.Access.SOLE_WRITE;
-            default -> throw HttpErrors.invalid("\"access\" must be read, write, read-write or sole-write");
+            case "temporary" -> LeaseChange.Access.TEMPORARY;
+            default -> throw HttpErrors.invalid("\"access\" must be read, write, read-write, sole-write or temporary");
         };
         return new Command.Lease(new LeaseChange.Open(
                 handle(members),

@@ -205,7 +205,8 @@ final class OperationProtobuf {
 
     private static Anchor anchor(AnchorMessage message, int index) {
         if (known(message, index).hasInode() == message.hasHandle()
-                || (message.hasHandle() && (message.getDepth() != 0 || message.getDelegation() != 0))) {
+                || (message.hasHandle()
+                        && (message.getDepth() != 0 || message.getDelegation() != 0 || message.getRights() != 0))) {
             throw HttpErrors.invalid("an anchor must have either an inode and its depth, or a handle");
         }
         return message.hasHandle()
@@ -213,7 +214,8 @@ final class OperationProtobuf {
                 : new Anchor.Inode(
                         message.getDepth(),
                         count("inode", message.getInode()),
-                        count("delegation", message.getDelegation()));
+                        count("delegation", message.getDelegation()),
+                        count("rights", message.getRights()));
     }
 
     private static Command.Write writeAt(WriteAtMessage message, Paths paths, int index) {

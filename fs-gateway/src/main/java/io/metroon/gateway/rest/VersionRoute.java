@@ -5,6 +5,7 @@ import io.metroon.gateway.facade.Exchange;
 import io.metroon.gateway.facade.Resource;
 import io.metroon.gateway.http.Json;
 import io.metroon.gateway.http.Response;
+import io.metroon.namespace.Feature;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import java.util.List;
@@ -47,6 +48,9 @@ final class VersionRoute {
             "read:at-least",
             "read:stale");
 
+    /** Listed when all nodes have them. */
+    private static final List<String> OF_LEVEL_12 = List.of("anchor-rights", "successors", "temporary-files");
+
     private final String version;
 
     VersionRoute(String version) {
@@ -66,6 +70,11 @@ final class VersionRoute {
             json.writeArrayFieldStart("features");
             for (String feature : FEATURES) {
                 json.writeString(feature);
+            }
+            if (Feature.RIGHTS_IN_ANCHORS.isIn(call.service().featureLevel())) {
+                for (String feature : OF_LEVEL_12) {
+                    json.writeString(feature);
+                }
             }
             json.writeEndArray();
             json.writeEndObject();

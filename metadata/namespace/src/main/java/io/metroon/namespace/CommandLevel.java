@@ -1,12 +1,13 @@
 package io.metroon.namespace;
 
+import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.FilePath;
 
 /** The first {@link FeatureLevel} that knows a command. Replicas refuse by it, so the answers for released commands never change. */
 final class CommandLevel implements Command.Handler<Integer> {
     @Override
     public Integer handle(Command.Create command) {
-        return command.type().isSpecial() || command.device() != 0 ? Feature.POSIX.level() : of(command.path());
+        return command.type().isSpecial() || command.device() != 0 ? posix(command.path()) : of(command.path());
     }
 
     @Override
@@ -140,14 +141,14 @@ final class CommandLevel implements Command.Handler<Integer> {
 
     @Override
     public Integer handle(Command.Link command) {
-        return Feature.POSIX.level();
+        return Math.max(posix(command.from()), posix(command.to()));
     }
 
     @Override
     public Integer handle(Command.Write command) {
         Kinds.requireAmong(
                 command.data(), Command.Data.Bytes.class, Command.Data.Chunks.class, Command.Data.Hole.class);
-        return Feature.POSIX.level();
+        return posix(command.path());
     }
 
     @Override
@@ -164,6 +165,13 @@ final class CommandLevel implements Command.Handler<Integer> {
                 LeaseChange.Delegate.class,
                 LeaseChange.Stamp.class,
                 LeaseChange.Recall.class);
+        if (command.change() instanceof LeaseChange.Open open) {
+            return open.access() == LeaseChange.Access.TEMPORARY ? Feature.TEMPORARY_FILES.level() : posix(open.path());
+        } else if (command.change() instanceof LeaseChange.Delegate delegate) {
+            return posix(delegate.path());
+        } else if (command.change() instanceof LeaseChange.Recover recover) {
+            return posix(recover.path());
+        }
         return Feature.POSIX.level();
     }
 
@@ -183,10 +191,17 @@ final class CommandLevel implements Command.Handler<Integer> {
         }
         Kinds.requireAmong(
                 operation, Query.GetRange.class, Query.GetConflict.class, Query.GetWriter.class, Query.GetLease.class);
-        return Feature.POSIX.level();
+        return operation instanceof Operation.OnPath one ? posix(one.path()) : Feature.POSIX.level();
     }
 
     private static int of(FilePath path) {
-        return path.anchor() == null ? FeatureLevel.FIRST : Feature.POSIX.level();
+        return path.anchor() == null ? FeatureLevel.FIRST : posix(path);
+    }
+
+    private static int posix(FilePath path) {
+        return (path.anchor() instanceof Anchor.Inode anchor && anchor.rights() != 0
+                        ? Feature.RIGHTS_IN_ANCHORS
+                        : Feature.POSIX)
+                .level();
     }
 }

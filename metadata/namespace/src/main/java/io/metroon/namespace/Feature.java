@@ -51,6 +51,12 @@ public enum Feature {
     BOUNDED_HOUSEKEEPING(12),
     /** The preimages of names are indexed by snapshot. */
     PREIMAGE_INDEX(12),
+    /** A token that only reads can take a lease, open files for reading, and take shared locks. */
+    READERS_LEASES(12),
+    /** An open can create a file without a name, and give it one later. */
+    TEMPORARY_FILES(12),
+    /** An anchor can require that the rights on its path are those that the client knows. */
+    RIGHTS_IN_ANCHORS(12),
     /** A write into content of many chunks turns only the extents that it touches into pieces. */
     SPANS(12);
 

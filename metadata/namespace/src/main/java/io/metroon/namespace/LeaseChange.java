@@ -14,7 +14,9 @@ public sealed interface LeaseChange {
         WRITE,
         READ_WRITE,
         /** Write, and keep all others from changing the content until the handle is closed: they get ELOCKED. */
-        SOLE_WRITE
+        SOLE_WRITE,
+        /** Read and write a new file without a name. The path is the directory that it inherits from. A link from the handle names it. */
+        TEMPORARY
     }
 
     /** Takes a new lease. The reply is {@link Reply.Leases} with it. */

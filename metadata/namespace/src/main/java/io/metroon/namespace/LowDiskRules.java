@@ -169,7 +169,7 @@ public record LowDiskRules(ToLongFunction<FilePath> sizes) implements Command.Ha
     public Boolean handle(Command.Lease command) {
         LeaseChange change = command.change();
         if (change instanceof LeaseChange.Open open) {
-            return open.create() == null || exists(open.path());
+            return open.access() != LeaseChange.Access.TEMPORARY && (open.create() == null || exists(open.path()));
         }
         if (change instanceof LeaseChange.Delegate) {
             return false;

@@ -89,6 +89,9 @@ public sealed interface Query {
      */
     record CheckAccess(FilePath path, int rights) implements Query, Operation.OnPath {}
 
+    /** For superusers: the directory whose rights of today close one in a snapshot, wherever it is; without one, the entry itself. */
+    record GetSuccessor(FilePath path) implements Query, Operation.OnPath {}
+
     /**
      * A page of the locks that cover an entry, and of those below it.
      *

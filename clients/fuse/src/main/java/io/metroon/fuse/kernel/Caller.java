@@ -30,18 +30,23 @@ public record Caller(int uid, int gid, int pid) {
                 .toList();
     }
 
+    /** Whether it has CAP_DAC_OVERRIDE or CAP_DAC_READ_SEARCH. */
+    public boolean overridesRights() {
+        return (bits(proc("status").orElse(""), "CapEff") & 0b110) != 0;
+    }
+
     /** Whether it has a signal that ends it as soon as its request is answered. False if that can't be seen. */
     boolean isDying() {
         return proc("status").filter(Caller::hasFatalSignal).isPresent();
     }
 
     static boolean hasFatalSignal(String status) {
-        long pending = signals(status, "SigPnd") | signals(status, "ShdPnd");
-        long survived = signals(status, "SigBlk") | signals(status, "SigIgn") | signals(status, "SigCgt");
+        long pending = bits(status, "SigPnd") | bits(status, "ShdPnd");
+        long survived = bits(status, "SigBlk") | bits(status, "SigIgn") | bits(status, "SigCgt");
         return (pending & ~survived & ~HARMLESS_SIGNALS) != 0;
     }
 
-    private static long signals(String status, String name) {
+    private static long bits(String status, String name) {
         return Long.parseUnsignedLong("0" + field(status, name), 16);
     }
 

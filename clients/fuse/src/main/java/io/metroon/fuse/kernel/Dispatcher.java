@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Decodes a request, calls the file system, and writes the reply over the request. The layouts are the structures of
  * {@code linux/fuse.h}, in which each request's fixed part is followed by its names or bytes.
  *
- * <p>ENOSYS makes the kernel stop sending a request and do without: it copies for copy_file_range(2) itself, and answers
- * O_TMPFILE with EOPNOTSUPP.
+ * <p>ENOSYS makes the kernel stop sending a request and do without: it copies for copy_file_range(2) itself.
  */
 record Dispatcher(Operations operations, Handshake agreed) {
     private static final int BODY = Header.BYTES;
@@ -120,9 +119,11 @@ record Dispatcher(Operations operations, Handshake agreed) {
                         operations.files().open(caller, node, in.getInt(), (in.getInt() & OPEN_KILL_SUIDGID) != 0);
                 Replies.opened(Replies.begin(in), opened);
             }
-            case CREATE -> {
+            case CREATE, TMPFILE -> {
                 NewName name = new NewName(node, name(in, 16), in.getInt(BODY + 4), in.getInt(BODY + 8));
-                Created created = operations.files().create(caller, name, in.getInt(BODY));
+                Created created = header.opcode() == Opcode.TMPFILE
+                        ? operations.files().createNameless(caller, name, in.getInt(BODY))
+                        : operations.files().create(caller, name, in.getInt(BODY));
                 entry(in, created.entry());
                 Replies.opened(in, created.opened());
             }

@@ -43,7 +43,8 @@ enum Opcode {
     FALLOCATE(43),
     READDIRPLUS(44),
     RENAME2(45),
-    LSEEK(46);
+    LSEEK(46),
+    TMPFILE(51);
 
     private static final Opcode[] BY_NUMBER = new Opcode[64];
 

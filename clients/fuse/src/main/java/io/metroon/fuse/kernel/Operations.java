@@ -148,6 +148,9 @@ public interface Operations {
 
         Created create(Caller caller, NewName name, int flags);
 
+        /** For O_TMPFILE: of the name, only its directory counts. */
+        Created createNameless(Caller caller, NewName name, int flags);
+
         /** Fills the buffer, or reads to the end of the file. */
         void read(long handle, long offset, ByteBuffer into);
 

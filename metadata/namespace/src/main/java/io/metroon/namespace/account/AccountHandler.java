@@ -6,6 +6,7 @@ import io.metroon.namespace.Feature;
 import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.TrashChange;
+import io.metroon.namespace.lease.ReadersLeases;
 import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.RefusedException;
@@ -66,7 +67,14 @@ public final class AccountHandler implements AccountChange.Handler<Reply> {
                 || command instanceof Command.RaiseLevel
                 || (command instanceof Command.Lease lease && lease.change() instanceof LeaseChange.Recall)
                 || (command instanceof Command.Trash of && of.change() instanceof TrashChange.MakeRoom);
-        return !any || housekeeping ? new Principal(caller, null) : accounts.admit(caller, true, tree.clockMillis());
+        if (!any || housekeeping) {
+            return new Principal(caller, null);
+        }
+        Principal principal = accounts.admit(caller, tree.clockMillis());
+        if (principal.isReadOnly() && !(tree.has(Feature.READERS_LEASES) && new ReadersLeases(rows).allow(command))) {
+            throw new RefusedException(ErrorCode.EACCES, "the token only reads");
+        }
+        return principal;
     }
 
     @Override

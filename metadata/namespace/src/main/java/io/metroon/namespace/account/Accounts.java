@@ -106,10 +106,9 @@ public record Accounts(View view) {
      * Lets a caller in, with the user's current groups. While there are no users, callers aren't checked, and requests
      * without a caller are the system's.
      *
-     * @param changes whether the request changes something
      * @throws RefusedException EAUTH if there is no such user, or the credential is not valid; EACCES if it only reads
      */
-    public Principal admit(@Nullable Caller caller, boolean changes, long clockMillis) {
+    public Principal admit(@Nullable Caller caller, long clockMillis) {
         if (!any()) {
             return new Principal(caller, null);
         }
@@ -126,9 +125,7 @@ public record Accounts(View view) {
         if (token == null || !token.user().equals(user.name()) || token.isExpired(clockMillis)) {
             throw new RefusedException(ErrorCode.EAUTH, "the password or token is no longer valid");
         }
-        if (changes && token.scope().readOnly()) {
-            throw new RefusedException(ErrorCode.EACCES, "the token only reads");
-        }
+
         return new Principal(known, token);
     }
 

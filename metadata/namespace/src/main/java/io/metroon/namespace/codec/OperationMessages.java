@@ -362,7 +362,8 @@ final class OperationMessages {
             message.setInode(InodeAnchorMessage.newBuilder()
                     .setDepth(inode.depth())
                     .setNumber(inode.number())
-                    .setDelegation(inode.delegation()));
+                    .setDelegation(inode.delegation())
+                    .setRights(inode.rights()));
         } else if (path.anchor() instanceof Anchor.Handle handle) {
             message.setHandle(handle(handle));
         }
@@ -378,7 +379,8 @@ final class OperationMessages {
                             new Anchor.Inode(
                                     message.getInode().getDepth(),
                                     message.getInode().getNumber(),
-                                    message.getInode().getDelegation()))
+                                    message.getInode().getDelegation(),
+                                    message.getInode().getRights()))
                     .compact();
         }
         return new FilePath(names, message.hasHandle() ? handle(message.getHandle()) : null).compact();

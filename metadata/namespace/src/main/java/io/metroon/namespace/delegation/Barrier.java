@@ -133,6 +133,7 @@ public record Barrier(
                         Query.GetRange.class,
                         Query.GetWriter.class,
                         Query.CheckAccess.class,
+                        Query.GetSuccessor.class,
                         Query.GetLocks.class,
                         Query.CheckQuota.class,
                         Query.GetSnapshots.class);

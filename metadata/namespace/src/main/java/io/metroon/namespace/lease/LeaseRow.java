@@ -1,6 +1,7 @@
 package io.metroon.namespace.lease;
 
 import io.metroon.namespace.bytes.ByteReader;
+import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.model.Lease;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.RowKey;
@@ -10,23 +11,32 @@ import io.metroon.namespace.store.RowKey;
  *
  * @param scope that of the token with which it was taken. Its handles may lead anywhere below, so a narrower token can't use it
  * @param expiryMillis the end of its life by the log clock, or that of its grace if it is {@code overdue}
+ * @param readOnly whether that token only reads. Such a token can use no other lease
  */
 public record LeaseRow(
-        long id, String user, long scope, String label, long expiryMillis, boolean overdue, long handles) {
+        long id,
+        String user,
+        long scope,
+        String label,
+        long expiryMillis,
+        boolean overdue,
+        long handles,
+        boolean readOnly) {
     public static LeaseRow decode(long id, byte[] value) {
         ByteReader in = RowFormat.payload(value);
-        return new LeaseRow(id, in.string(), in.int64(), in.string(), in.int64(), in.bool(), in.int64());
+        return new LeaseRow(
+                id, in.string(), in.int64(), in.string(), in.int64(), in.bool(), in.int64(), !in.atEnd() && in.bool());
     }
 
     public byte[] encode(long revision) {
-        return RowFormat.begin(revision, 96)
+        ByteWriter bytes = RowFormat.begin(revision, 96)
                 .string(user)
                 .int64(scope)
                 .string(label)
                 .int64(expiryMillis)
                 .bool(overdue)
-                .int64(handles)
-                .toBytes();
+                .int64(handles);
+        return (readOnly ? bytes.bool(true) : bytes).toBytes();
     }
 
     public RowKey expiryKey() {
@@ -34,11 +44,11 @@ public record LeaseRow(
     }
 
     public LeaseRow until(long millis, boolean late) {
-        return new LeaseRow(id, user, scope, label, millis, late, handles);
+        return new LeaseRow(id, user, scope, label, millis, late, handles, readOnly);
     }
 
     public LeaseRow withHandles(long count) {
-        return new LeaseRow(id, user, scope, label, expiryMillis, overdue, count);
+        return new LeaseRow(id, user, scope, label, expiryMillis, overdue, count, readOnly);
     }
 
     /** The lease for a reply. */

@@ -308,7 +308,7 @@ public final class Namespace implements AutoCloseable {
     private Principal admit(Query query, @Nullable Caller caller, NamespaceState at) {
         // Read after the state: if that has users, this says so.
         boolean open = !hasUsers() || (query instanceof Query.Account account && account.isOfSystem());
-        return open ? new Principal(caller, null) : new Accounts(at.view()).admit(caller, false, clockMillis(at));
+        return open ? new Principal(caller, null) : new Accounts(at.view()).admit(caller, clockMillis(at));
     }
 
     /** The log clock now: it moves only with commands, but tokens expire also while there are none. */

@@ -8,8 +8,13 @@ public sealed interface Anchor {
      * @param depth how many names the beginning has
      * @param number as in {@link Stat#inode}
      * @param delegation the lease of a delegation of the caller, which the path enters without recalling it; 0 for none
+     * @param rights the checksum of {@code PathRights} that the path must have, otherwise ECONDITION; 0 for none
      */
-    record Inode(int depth, long number, long delegation) implements Anchor {
+    record Inode(int depth, long number, long delegation, long rights) implements Anchor {
+        public Inode(int depth, long number, long delegation) {
+            this(depth, number, delegation, 0);
+        }
+
         public Inode(int depth, long number) {
             this(depth, number, 0);
         }

@@ -1,8 +1,13 @@
 package io.metroon.namespace.operation;
 
 import io.metroon.namespace.Command;
+import io.metroon.namespace.Feature;
+import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Reply;
+import io.metroon.namespace.lease.LeaseKey;
+import io.metroon.namespace.lease.Leases;
 import io.metroon.namespace.lock.LockRules;
+import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.ErrorCode;
@@ -51,6 +56,12 @@ public record CreateHandler(Tree tree, LockRules locks) {
         if (file.isDirectory()) {
             throw Checks.refused(ErrorCode.EPERM, link.from(), "a directory has one name");
         }
+        if (link.from().anchor() instanceof Anchor.Handle handle
+                && file.nlink() == 0
+                && tree.has(Feature.TEMPORARY_FILES)
+                && tree.permissions().requireHandle(handle).access() == LeaseChange.Access.TEMPORARY) {
+            return publish(handle, file, to);
+        }
         if (!from.hasPath()) {
             throw Checks.refused(ErrorCode.ENOENT, link.from(), "the file was deleted");
         }
@@ -62,6 +73,18 @@ public record CreateHandler(Tree tree, LockRules locks) {
         locks.requireNamesUnlocked(to.path(), to.directory());
         UsageCounter.requireCountable(tree, file.size());
         return new Reply.Stated(tree.stat(link.to(), tree.link(from, file, to)), true);
+    }
+
+    /** The handle becomes an ordinary one: a file that was deleted never comes back. */
+    private Reply publish(Anchor.Handle handle, Inode file, LookupResult to) {
+        locks.requireNamesUnlocked(to.path(), to.directory());
+        UsageCounter.requireCountable(tree, file.size());
+        tree.rows()
+                .put(
+                        new LeaseKey.Handle(handle.lease(), handle.id()),
+                        new Leases.Opened(file.number(), LeaseChange.Access.READ_WRITE)
+                                .encode(tree.rows().revision()));
+        return new Reply.Stated(tree.stat(to.path(), tree.linkNameless(to, file)), true);
     }
 
     private LookupResult makeParent(LookupResult place) {

@@ -32,6 +32,7 @@ import io.metroon.namespace.tree.Tree;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 
 /** Grants, renews and ends leases, and opens, locks and closes their files. Apply thread only. */
 public final class LeaseHandler {
@@ -79,7 +80,10 @@ public final class LeaseHandler {
         } else if (change instanceof LeaseChange.Recover recover) {
             return recover(recover.path());
         } else if (change instanceof LeaseChange.End end) {
-            end(tree.permissions().isOperator() ? leases.require(end.id()) : own(end.id()));
+            end(
+                    tree.permissions().isOperator() && !tree.principal().isReadOnly()
+                            ? leases.require(end.id())
+                            : own(end.id()));
             closeEnded(end.id(), CLOSED_AT_ONCE);
         } else if (change instanceof LeaseChange.Lock lock) {
             lock(lock);
@@ -133,7 +137,14 @@ public final class LeaseHandler {
         shares.take(Pool.LEASES, new LeaseKey.Held(id));
         Permissions caller = tree.permissions();
         LeaseRow lease = new LeaseRow(
-                id, caller.user(), caller.scope(), label, tree.clockMillis() + Lease.LIFE_MILLIS, false, 0);
+                id,
+                caller.user(),
+                caller.scope(),
+                label,
+                tree.clockMillis() + Lease.LIFE_MILLIS,
+                false,
+                0,
+                tree.principal().isReadOnly());
         save(lease);
         rows.mark(lease.expiryKey());
         rows.add(new LeaseKey.Count(), 1);
@@ -168,10 +179,12 @@ public final class LeaseHandler {
             throw new RefusedException(ErrorCode.E2BIG, "a lease has at most " + HANDLES_MAX + " handles");
         }
         LookupResult place = tree.openFile(open.path(), !open.exclusive());
-        boolean creates = place.dentry() == null;
-        Inode file = creates ? create(open, place) : openExisting(open, place);
+        boolean temporary = open.access() == LeaseChange.Access.TEMPORARY;
+        boolean creates = temporary || place.dentry() == null;
+        Inode file =
+                temporary ? createTemporary(open, place) : creates ? create(open, place) : openExisting(open, place);
         rows.put(key, new Leases.Opened(file.number(), open.access()).encode(rows.revision()));
-        if (!leases.isOpen(file.number())) {
+        if (!temporary && !leases.isOpen(file.number())) {
             tree.opened(place, file);
         }
         rows.add(new LeaseKey.Opened(file.number()), 1);
@@ -194,6 +207,17 @@ public final class LeaseHandler {
         }
         Checks.requireLegal(open.create(), EntryType.FILE, tree.limits());
         return new CreateHandler(tree, locks).make(place, EntryType.FILE, open.create(), draft -> {});
+    }
+
+    private Inode createTemporary(LeaseChange.Open open, LookupResult directory) {
+        long number = Checks.requireDentry(directory).inode();
+        Checks.requireDirectory(directory);
+        Attributes wanted = Objects.requireNonNullElse(open.create(), Attributes.NONE);
+        Checks.requireLegal(wanted, EntryType.FILE, tree.limits());
+        Attributes given = new OwnerRules(tree).ofNew(LookupResult.itself(open.path(), number), EntryType.FILE, wanted);
+        Inode.Draft draft = tree.create(EntryType.FILE);
+        new AttributeRules(tree).apply(open.path(), draft, given);
+        return tree.addNameless(draft);
     }
 
     private Inode openExisting(LeaseChange.Open open, LookupResult place) {

@@ -71,6 +71,8 @@ public record QueryHandler(VisibleTree tree, long revision, long clockMillis) {
             return handle(page);
         } else if (query instanceof Query.CheckAccess check) {
             return handle(check);
+        } else if (query instanceof Query.GetSuccessor successor) {
+            return handle(successor);
         } else if (query instanceof Query.GetLocks locks) {
             return handle(locks);
         } else if (query instanceof Query.GetSnapshots snapshots) {
@@ -137,6 +139,13 @@ public record QueryHandler(VisibleTree tree, long revision, long clockMillis) {
             throw Checks.refused(ErrorCode.ENODATA, path, "the bytes are not kept here");
         }
         return found;
+    }
+
+    private Reply handle(Query.GetSuccessor query) {
+        tree.permissions().require(query.path(), tree.permissions().isSuperuser());
+        PathWalk.Found found = tree.find(query.path(), true);
+        Checks.requireDirectory(found.place());
+        return new Reply.Stated(found.tree().successorStat(query.path(), found.inode()), false);
     }
 
     private Reply handle(Query.CheckAccess check) {

@@ -154,6 +154,7 @@ final class RevisionReads {
                 Query.GetWriter.class,
                 Query.GetLocks.class,
                 Query.CheckAccess.class,
+                Query.GetSuccessor.class,
                 Query.Find.class);
         return false;
     }

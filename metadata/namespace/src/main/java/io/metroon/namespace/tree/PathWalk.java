@@ -38,6 +38,7 @@ public final class PathWalk {
     private final int linksMax;
     private final BeforeLookup beforeLookup;
     private final UnaryOperator<LookupResult> missing;
+    private final @Nullable PathRights rights;
     private PathGuard guard = PathGuard.NONE;
     private int linksFollowed;
     private int linkNesting;
@@ -67,6 +68,9 @@ public final class PathWalk {
         this.linksMax = linksMax;
         this.beforeLookup = beforeLookup;
         this.missing = missing;
+        rights = path.anchor() instanceof Anchor.Inode anchor && anchor.rights() != 0
+                ? new PathRights(anchor.rights())
+                : null;
         last = new Found(tree, LookupResult.itself(path, TreeView.ROOT));
     }
 
@@ -194,6 +198,9 @@ public final class PathWalk {
                             ? dentry.isDirectory() || place.isSymlink()
                             : isInode(dentry, anchor.number()))) {
                 throw refused(ErrorCode.ESTALE, "the path doesn't lead to inode " + anchor.number());
+            }
+            if (rights != null && !(rights.endWithin(anchor.depth()) && rights.pass(depth, tree, dentry))) {
+                throw refused(ErrorCode.ECONDITION, "the rights on the path are not those of the anchor");
             }
         }
         return place;

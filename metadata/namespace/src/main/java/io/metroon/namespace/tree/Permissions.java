@@ -232,7 +232,7 @@ public record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
         return switch (access) {
             case READ -> READ;
             case WRITE, SOLE_WRITE -> WRITE;
-            case READ_WRITE -> READ | WRITE;
+            case READ_WRITE, TEMPORARY -> READ | WRITE;
         };
     }
 

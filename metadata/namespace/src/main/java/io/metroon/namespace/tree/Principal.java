@@ -22,6 +22,10 @@ public record Principal(
         this(caller, token, null);
     }
 
+    public boolean isReadOnly() {
+        return token != null && token.scope().readOnly();
+    }
+
     /** The inode below which everything must be that the request reaches; the root's without a limit. */
     long scope() {
         return token == null ? TreeView.ROOT : token.scope().inode();

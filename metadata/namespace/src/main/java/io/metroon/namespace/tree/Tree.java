@@ -227,6 +227,22 @@ public final class Tree extends TreeView {
         return link(to, null, draft);
     }
 
+    /** Adds a new file that only its handle keeps. */
+    public Inode addNameless(Inode.Draft draft) {
+        draft.nlink = 0;
+        observers.forEach(observer -> observer.orphan(null, draft.done()));
+        return write(LookupResult.nameless(FilePath.ROOT, draft.done()), draft, false);
+    }
+
+    /** Gives such a file its first name. */
+    public Inode linkNameless(LookupResult to, Inode file) {
+        observers.forEach(observer -> observer.orphan(file, null));
+        Inode.Draft named = file.change(rows.revision(), nowNanos);
+        named.nlink = 1;
+        rows.mark(nameOf(to, file));
+        return link(to, null, named);
+    }
+
     /** Gives a directory that has lost its name a free one. */
     public Inode link(LookupResult to, Inode directory) {
         Inode linked = link(to, directory, moved(directory, to));

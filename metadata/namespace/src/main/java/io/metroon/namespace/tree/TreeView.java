@@ -171,6 +171,16 @@ public class TreeView {
         return successors;
     }
 
+    /** The attributes of a directory's {@linkplain Successors successor}, without other extended ones than its list; its own if it has none. */
+    public final Stat successorStat(FilePath path, Inode directory) {
+        Inode successor = newest() == this ? null : successors().of(directory);
+        if (successor == null) {
+            return stat(path, directory);
+        }
+        byte[] list = newest().xattrs(successor).get(Acl.ACCESS);
+        return successor.stat(path, list == null ? Map.of() : Map.of(Acl.ACCESS, list), null);
+    }
+
     /** The {@link FeatureLevel} whose rules apply: that in force for a command, the newest for a reader. */
     public final int level() {
         return today().view instanceof Rows rows ? rows.counters().level() : FeatureLevel.NEWEST;

@@ -12,16 +12,19 @@ import io.metroon.namespace.AccountQuery;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Command.RenameMode;
 import io.metroon.namespace.Feature;
+import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.machine.Tester;
+import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.Limits;
+import io.metroon.namespace.model.RangeLock;
 import io.metroon.namespace.model.Token;
 import io.metroon.namespace.model.User;
 import io.metroon.namespace.store.NamespaceStore;
@@ -103,6 +106,58 @@ class AccountsTest {
         assertThat(tester.run(new Command.Reclaim(10))).isInstanceOf(Reply.Done.class);
         assertThat(by(ADA, file("/g"))).isEqualTo("EAUTH");
         assertThat(by(ROOT, file("/g"))).isEqualTo("done");
+    }
+
+    @Test
+    void aTokenThatOnlyReads_takesSharedLocks_andTouchesNoOtherLease() {
+        foundWithAda();
+        by(ROOT, file("/f"));
+        Caller reader = with(ROOT, token("/", true, 60_000));
+        Anchor.Handle own = new Anchor.Handle(lease(reader), 1);
+        Anchor.Handle writers = new Anchor.Handle(lease(ROOT), 1);
+        assertThat(by(ROOT, new Command.Lease(open(writers, LeaseChange.Access.WRITE, false))))
+                .isEqualTo("done");
+
+        assertThat(List.of(
+                        open(own, LeaseChange.Access.WRITE, false),
+                        open(own, LeaseChange.Access.READ, true),
+                        open(own, LeaseChange.Access.TEMPORARY, false),
+                        lock(own, RangeLock.Type.EXCLUSIVE),
+                        lock(writers, RangeLock.Type.NONE),
+                        new LeaseChange.Close(writers),
+                        new LeaseChange.Renew(writers.lease()),
+                        new LeaseChange.End(writers.lease()),
+                        new LeaseChange.Recover(path("/f")),
+                        new LeaseChange.Delegate(path("/"), "")))
+                .extracting(change -> by(reader, new Command.Lease(change)))
+                .containsOnly("EACCES");
+        assertThat(List.of(
+                        open(own, LeaseChange.Access.READ, false),
+                        lock(own, RangeLock.Type.SHARED),
+                        new LeaseChange.Renew(own.lease())))
+                .extracting(change -> by(reader, new Command.Lease(change)))
+                .containsOnly("done");
+        assertThat(by(ROOT, new Command.Lease(lock(writers, RangeLock.Type.EXCLUSIVE))))
+                .isEqualTo("ELOCKED");
+        assertThat(by(reader, new Command.Lease(new LeaseChange.End(own.lease()))))
+                .isEqualTo("done");
+        assertThat(by(reader, new Command.Lease(new LeaseChange.Renew(own.lease()))))
+                .isEqualTo("EFENCED");
+    }
+
+    private long lease(Caller caller) {
+        return ((Reply.Leases) tester.run(new Command.As(caller, new Command.Lease(new LeaseChange.Acquire("")))))
+                .leases()
+                .get(0)
+                .id();
+    }
+
+    private static LeaseChange open(Anchor.Handle handle, LeaseChange.Access access, boolean truncates) {
+        return new LeaseChange.Open(handle, path("/f"), access, null, false, truncates);
+    }
+
+    private static LeaseChange lock(Anchor.Handle handle, RangeLock.Type type) {
+        return new LeaseChange.Lock(handle, new RangeLock(1, false, type, 0, 9, 1));
     }
 
     @Test

@@ -370,8 +370,12 @@ class AllCommandsTest {
                         random.nextInt(3) == 0
                                 ? handle
                                 : new Anchor.Inode(some.path().names().size(), some.inode()));
-        return switch (random.nextInt(10)) {
+        return switch (random.nextInt(12)) {
             case 0, 1, 2 -> new Command.Link(file, path(free()));
+            case 10 ->
+                new Command.Lease(new LeaseChange.Open(
+                        handle, some.path().parent(), LeaseChange.Access.TEMPORARY, null, false, false));
+            case 11 -> new Command.Link(some.path().with(handle), path(free()));
             case 3, 4 -> Tester.write(file, random.nextInt(200_000), new Command.Data.Bytes(new byte[9]));
             case 5 -> Tester.create(free(), pick(List.of(EntryType.FIFO, EntryType.BLOCK_DEVICE)), Attributes.NONE);
             case 6 -> new Command.Lease(new LeaseChange.Close(handle));

@@ -14,12 +14,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
 import io.metroon.namespace.FeatureLevel;
+import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Query;
+import io.metroon.namespace.Reply;
 import io.metroon.namespace.machine.Tester;
 import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.restore.RollbackTest;
 import io.metroon.namespace.store.NamespaceStore;
@@ -39,6 +42,37 @@ class LinkTest {
     private static Command special(String path, EntryType type, long device) {
         return new Command.Create(
                 path(path), type, null, false, Attributes.NONE, Command.IfExists.REFUSE, Condition.NONE, device);
+    }
+
+    @Test
+    void aTemporaryFile_countsForItsDirectoryWhenItIsLinked_andIsInNoEarlierSnapshot() throws IOException {
+        tester.must(directory("/d"), Tester.quota("/d", 9, 4));
+        long lease = ((Reply.Leases) tester.run(new Command.Lease(new LeaseChange.Acquire(""))))
+                .leases()
+                .get(0)
+                .id();
+        FilePath file = path("/").with(new Anchor.Handle(lease, 1));
+        for (int id = 1; id <= 2; id++) {
+            Command open = new Command.Lease(new LeaseChange.Open(
+                    new Anchor.Handle(lease, id), path("/d"), LeaseChange.Access.TEMPORARY, null, false, false));
+            assertThat(open.featureLevel()).isEqualTo(12);
+            assertThat(tester.must(open).nlink()).isZero();
+        }
+        tester.must(Tester.write(file, 0, new Command.Data.Bytes(Tester.bytes("too long"))), take("/d", "before"));
+        new Tester().load(tester.snapshot());
+
+        assertThat(refused(new Command.Link(file, path("/d/f")))).isEqualTo(ErrorCode.EDQUOT);
+        tester.must(
+                Tester.truncate(file, 3),
+                new Command.Link(file, path("/d/f")),
+                take("/d", "after"),
+                Tester.truncate(file, 2));
+        tester.must(new Command.Lease(new LeaseChange.End(lease)));
+
+        assertThat(tester.names("/d/.snapshot/before")).isEmpty();
+        assertThat(tester.read("/d/.snapshot/after/f")).isEqualTo("too");
+        assertThat(tester.read("/d/f")).isEqualTo("to");
+        new Tester().load(tester.snapshot());
     }
 
     @Test

@@ -1,0 +1,185 @@
+package io.metroon.fuse;
+
+import static io.metroon.fuse.Machine.NOBODY;
+import static io.metroon.fuse.Machine.ROOT;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.metroon.client.Attributes;
+import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.EntryType;
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
+import io.metroon.embedded.InMemoryNode;
+import io.metroon.files.OpenFiles;
+import io.metroon.fuse.ModelKernel.Descriptor;
+import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.kernel.Operations.Created;
+import io.metroon.fuse.kernel.Operations.Lock;
+import io.metroon.fuse.kernel.Operations.LockType;
+import io.metroon.fuse.kernel.Operations.NewName;
+import io.metroon.fuse.linux.PosixAcl;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+/** Calls that the model doesn't draw, and what calls cost. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "owners come from the C library of Linux")
+class MountCallsTest {
+    private final InMemoryNode node = InMemoryNode.start();
+    private final BlockingMetroonClient rest = node.client().blocking();
+    private final Machine here = new Machine(node, MetroonPath.ROOT, false, Bug.NONE);
+    private final ModelKernel kernel = here.kernel;
+
+    @AfterEach
+    void close() throws IOException {
+        try (node) {
+            here.close();
+        }
+    }
+
+    @Test
+    void theRightsOfALocalUser_costNoRoundTrip() throws IOException {
+        rest.createDirectories("/d/e");
+        rest.putContent("/d/e/f", new byte[1]);
+        rest.setAttributes(
+                "/d",
+                Attributes.NONE.xattr(
+                        PosixAcl.Use.ACCESS.inNamespace,
+                        Octets.of("user::rwx\nuser:ada:r--\ngroup::r-x\nmask::r-x\nother::r-x")));
+        try (Machine fresh = new Machine(node, MetroonPath.of("/d"), false, Bug.NONE)) {
+            fresh.kernel.readFile(NOBODY, "e/f");
+            long before = fresh.client.requestsSent();
+
+            fresh.kernel.readFile(NOBODY, "e/f");
+
+            assertThat(fresh.client.requestsSent() - before).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aKernelThatHasDiscardedTheNewRights_opensNothing() {
+        rest.putContent("/f", bytes("public"));
+        Descriptor earlier = kernel.open(NOBODY, "f", ModelKernel.O_RDONLY);
+        kernel.close(earlier);
+        rest.setAttributes("/f", Attributes.NONE.mode(0600));
+
+        for (String errno : List.of("ESTALE", "EACCES")) {
+            assertThatThrownBy(
+                            () -> here.operations().files().open(NOBODY, earlier.node(), ModelKernel.O_RDONLY, false))
+                    .hasMessage(errno);
+        }
+    }
+
+    @Test
+    void aNamelessFile_appearsWithItsContent_andOnlyOnce() {
+        Created made = here.operations()
+                .files()
+                .createNameless(ROOT, new NewName(Operations.ROOT, bytes("/"), 0100640, 0), ModelKernel.O_RDWR);
+        Descriptor file =
+                new Descriptor(ROOT, made.entry().node(), made.opened().handle(), ModelKernel.O_RDWR);
+        kernel.write(file, 0, "whole");
+        assertThat(kernel.stat(file).links()).isZero();
+        assertThat(kernel.list(ROOT, "")).isEmpty();
+
+        assertThat(here.operations()
+                        .link(ROOT, file.node(), Operations.ROOT, bytes("f"))
+                        .status()
+                        .links())
+                .isEqualTo(1);
+
+        assertThat(rest.getContent("/f")).isEqualTo(bytes("whole"));
+        assertThat(rest.stat("/f").mode()).isEqualTo(0640);
+        kernel.remove(ROOT, "f", false);
+        assertThatThrownBy(() -> here.operations().link(ROOT, file.node(), Operations.ROOT, bytes("f")))
+                .hasMessage("ENOENT");
+    }
+
+    @Test
+    void aRenameWithAWhiteout_leavesADevice() {
+        kernel.writeFile(ROOT, "f", "moved");
+
+        here.operations().rename(ROOT, Operations.ROOT, bytes("f"), Operations.ROOT, bytes("g"), 4);
+
+        assertThat(rest.stat("/f").type()).isEqualTo(EntryType.CHARACTER_DEVICE);
+        assertThat(rest.getContent("/g")).isEqualTo(bytes("moved"));
+    }
+
+    @Test
+    void rmdir_leavesAFileThatHasTakenTheName() {
+        kernel.mkdir(ROOT, "d");
+        here.feed.hold();
+        rest.delete("/d");
+        rest.createFile("/d");
+
+        assertThatThrownBy(() -> kernel.remove(ROOT, "d", true)).hasMessage("ENOTDIR");
+        assertThat(rest.exists("/d")).isTrue();
+    }
+
+    @Test
+    void theIndexOfSqlite_isOnOneMachineAtATime_whichFindsTheWholeLog() throws IOException {
+        try (Machine there = new Machine(node, MetroonPath.ROOT, false, Bug.NONE)) {
+            there.feed.hold();
+            int flags = ModelKernel.O_RDWR | ModelKernel.O_CREAT;
+            Descriptor log = kernel.open(ROOT, "db-wal", flags);
+            Descriptor first = kernel.open(ROOT, "db-shm", flags);
+            Descriptor second = kernel.open(NOBODY, "db-shm", flags);
+            Descriptor farLog = there.kernel.open(ROOT, "db-wal", flags);
+            Descriptor far = there.kernel.open(ROOT, "db-shm", flags);
+            attach(here, first);
+            attach(here, second);
+            kernel.close(first);
+
+            assertThatThrownBy(() -> attach(there, far)).hasMessage("ENOLCK");
+
+            kernel.write(log, 0, "commit");
+            kernel.close(second);
+            attach(there, far);
+            assertThat(there.kernel.read(farLog)).isEqualTo("commit");
+        }
+    }
+
+    @Test
+    void aSeekBeyondTheKeptPages_isRightOrFails() {
+        List.of("/a", "/b", "/c").forEach(rest::createFile);
+        Cache cache = here.volume.cache;
+        try (OpenFiles files = OpenFiles.over(node.client(), OpenFiles.Settings.of("unused"))) {
+            Remote remote = new Remote(rest, files, cache, Unsent.NONE, (what, failure) -> {});
+            OpenDirectories withoutRoom = new OpenDirectories(
+                    cache,
+                    remote,
+                    new Inodes(cache, remote, new Owners(rest.accounts().caller(), 0, 0)),
+                    0);
+            ModelKernel reader = new ModelKernel(() -> new Forwarding(here.operations()) {
+                @Override
+                public Directories directories() {
+                    return withoutRoom;
+                }
+            });
+            long handle = reader.openDirectory(ROOT, "");
+            assertThat(reader.readDirectory(handle, 5, 9)).isEmpty();
+            assertThat(reader.readDirectory(handle, 3, 9).values()).containsExactly("b", "c");
+            assertThat(reader.readDirectory(handle, 5, 9)).isEmpty();
+
+            rest.delete("/a");
+
+            assertThatThrownBy(() -> reader.readDirectory(handle, 3, 9)).hasMessage("ESTALE");
+        }
+    }
+
+    private static void attach(Machine machine, Descriptor index) {
+        assertThat(machine.operations()
+                        .files()
+                        .conflict(
+                                index.handle(), new Lock(index.caller().pid(), false, LockType.EXCLUSIVE, 128, 128, 1)))
+                .isEmpty();
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(UTF_8);
+    }
+}
