@@ -27,6 +27,11 @@
       <groupId>io.metroon</groupId>
       <artifactId>metroon-replica</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.metroon</groupId>
+      <artifactId>metroon-testing</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
   <build>
     <plugins>
