@@ -58,6 +58,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Counting what tests reach takes a search of states seven times as long: -Pcoverage counts. -->
     <jacoco.skip>true</jacoco.skip>
+    <!-- Error Prone takes most of the time of a compilation. -Plint-tests, which CI uses, checks the tests too. -->
+    <errorprone.excluded>target/generated-sources|src/test/java</errorprone.excluded>
     <!-- Tests that take long, or need packages or root, have the tag "full". -Pfull runs them, and those with "scaled". -->
     <excludedGroups>full</excludedGroups>
     <!-- Arabic digits, the Turkish i, a decimal sign that is no point, a time zone with 45 minutes: whatever depends on the
@@ -534,7 +536,7 @@
               <arg>-XDstringConcat=inline</arg>
 
               <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -Xep:DefaultLocale:ERROR -Xep:ArrayRecordComponent:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
+              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/(${errorprone.excluded})/.* -Xep:NullAway:ERROR -Xep:DefaultLocale:ERROR -Xep:ArrayRecordComponent:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>
@@ -825,6 +827,12 @@
           </plugins>
         </pluginManagement>
       </build>
+    </profile>
+    <profile>
+      <id>lint-tests</id>
+      <properties>
+        <errorprone.excluded>target/generated-sources</errorprone.excluded>
+      </properties>
     </profile>
     <profile>
       <id>coverage</id>

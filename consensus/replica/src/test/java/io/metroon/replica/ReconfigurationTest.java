@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -139,6 +140,7 @@ class ReconfigurationTest {
     }
 
     @Test
+    @Tag("full")
     void afterALostQuorum_oneSurvivorContinues_andNewMembersJoin(Vertx vertx) throws Exception {
         try (LiveCluster cluster = started(vertx, root, 3)) {
             for (int i = 0; i < 300; i++) {

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -162,6 +163,7 @@ class ReplicaTest {
     }
 
     @Test
+    @Tag("full")
     void twoNodesWithADamagedLogEach_repairEachOther_whileMemoryHoldsLittleOfWhatFollowsTheDamage(Vertx vertx)
             throws Exception {
         ReplicaSettings settings = LiveCluster.settings(1_000_000);
@@ -233,6 +235,7 @@ class ReplicaTest {
     }
 
     @Test
+    @Tag("full")
     void aSingleNodeWithOnlyDamagedSnapshots_isRefused(Vertx vertx) throws Exception {
         try (LiveCluster cluster = new LiveCluster(vertx, root, 1, LiveCluster.settings(50))) {
             cluster.start(1);

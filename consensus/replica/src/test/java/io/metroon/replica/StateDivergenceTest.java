@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,6 +77,7 @@ class StateDivergenceTest {
     }
 
     @Test
+    @Tag("full")
     void aWrongStateWithoutASnapshotToRebuildIt_staysQuarantined_untilARestart(Vertx vertx) throws Exception {
         try (LiveCluster cluster = new LiveCluster(vertx, root, 3, LiveCluster.settings(1_000_000))) {
             IntStream.rangeClosed(1, 3).forEach(cluster::start);

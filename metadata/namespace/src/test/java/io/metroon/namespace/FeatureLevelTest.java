@@ -30,6 +30,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -106,6 +107,7 @@ class FeatureLevelTest {
 
     /** The logs of this module's tests at c496e8fc, both random and directed. */
     @Test
+    @Tag("full")
     void logsOfTheEleventhLevel_giveTheDigestsRepliesAndBudgetsOfItsRelease() throws IOException {
         try (DataInputStream in = new DataInputStream(new BufferedInputStream(
                 new GZIPInputStream(FeatureLevelTest.class.getResourceAsStream("level-11-logs.gz"))))) {

@@ -38,6 +38,7 @@ class OverloadTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("full")
     void syncsOfTwoSeconds_allowAFailover(EpochConfig.Engine engine) {
         assertThat(share(new Overload(3, new Hardware(0, 2 * Overload.SECOND, 0, 0), 0, MIB, true, 0), engine))
                 .isGreaterThan(0.5);
@@ -45,11 +46,13 @@ class OverloadTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("full")
     void entriesThatTravelForEightTimeouts_areChosen(EpochConfig.Engine engine) {
         assertThat(share(LARGE_ENTRIES_ON_SLOW_LINKS, engine)).isGreaterThan(0.5);
     }
 
     @Test
+    @Tag("full")
     void nodesThatTakeASlowMessageForSilence_areDetected() {
         InjectedBug deaf = new InjectedBug() {
             @Override

@@ -13,6 +13,7 @@ import io.metroon.consensus.raft.RaftCore;
 import io.metroon.consensus.raft.RaftRules;
 import io.metroon.replica.CoreFactory;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -113,6 +114,7 @@ class SlowLinksTest {
     }
 
     @Test
+    @Tag("full")
     void promisesThatCarryAllValues_delayAFailover() {
         assertThat(failoverNanos(PROMISES_CARRY_VALUES)).isGreaterThan(2 * failoverNanos(PaxosRules.PAPER));
     }
