@@ -289,6 +289,12 @@ paths:
           allowEmptyValue: true
           description: Write at the end; instead of `offset`
           schema: {type: boolean, default: false}
+        - name: minSize
+          in: query
+          description: >-
+            The bytes are stored at once, but added only when the file has this size. So consecutive parts can be sent in parallel
+            without a gap in between. 412 if the file is still shorter after half of the request's time
+          schema: {$ref: "#/components/schemas/Count"}
         - name: hole
           in: query
           description: Turn this many bytes into a hole; without a body. The size stays

@@ -355,8 +355,16 @@ public sealed interface Operation
      *     until the call has ended. If they are all of the buffer's array, they are sent without a copy
      * @param attributes attributes to set at the same time, except the size
      * @param precondition condition for the file, such as {@link Precondition#contentUnchanged}
+     * @param minSize the write waits some seconds for the file to reach this size, and is otherwise refused with {@code ECONDITION}. 0 for
+     *     any size. Only for more than 64 KiB, and from feature level 12 on
      */
-    record Write(MetroonPath path, long offset, ByteBuffer content, Attributes attributes, Precondition precondition)
+    record Write(
+            MetroonPath path,
+            long offset,
+            ByteBuffer content,
+            Attributes attributes,
+            Precondition precondition,
+            long minSize)
             implements Operation {
         /** The offset of the end of the file. The bytes then begin at the returned size less their number. */
         public static final long APPEND = -1;
@@ -364,6 +372,15 @@ public sealed interface Operation
         /** Remembers the buffer's position and limit, which it leaves as they are. */
         public Write {
             content = content.slice();
+            if (minSize != 0 && content.remaining() <= RequestBatcher.CONTENT_MAX) {
+                throw new IllegalArgumentException("only a write of more than 64 KiB can wait for a size");
+            }
+        }
+
+        /** A write to a file of any size. */
+        public Write(
+                MetroonPath path, long offset, ByteBuffer content, Attributes attributes, Precondition precondition) {
+            this(path, offset, content, attributes, precondition, 0);
         }
 
         /** A write without further options. */

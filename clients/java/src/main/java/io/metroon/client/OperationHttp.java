@@ -116,6 +116,9 @@ final class OperationHttp implements Operation.Handler<HttpCall> {
     public HttpCall write(Operation.Write write) {
         demand(write.precondition());
         String query = write.offset() == Operation.Write.APPEND ? "append" : "offset=" + write.offset();
+        if (write.minSize() != 0) {
+            query += "&minSize=" + write.minSize();
+        }
         if (!write.attributes().equals(Attributes.NONE)) {
             query += "&attributes=" + PercentCode.encode(OperationJson.attributes(write.attributes()));
         }

@@ -51,6 +51,11 @@ public sealed interface Outcome {
             return result.map(unused -> result(RangeLock.class));
         }
 
+        /** What an open for writing and a stat through a handle may tell, from feature level 12 on. */
+        public Optional<Room> room() {
+            return result.filter(Room.class::isInstance).map(Room.class::cast);
+        }
+
         private <T extends Result> T result(Class<T> type) {
             return result.filter(type::isInstance)
                     .map(type::cast)

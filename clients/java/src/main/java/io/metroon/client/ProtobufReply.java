@@ -6,6 +6,7 @@ import io.metroon.client.wire.RangeLockMessage;
 import io.metroon.client.wire.RangesMessage;
 import io.metroon.client.wire.ResultMessage;
 import io.metroon.client.wire.ResultsMessage;
+import io.metroon.client.wire.RoomMessage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -71,6 +72,7 @@ record ProtobufReply(ByteBuffer message, int otherField, ByteBuffer other) imple
                         ResultMessage.CONTENT_FIELD_NUMBER,
                         ResultMessage.RANGES_FIELD_NUMBER,
                         ResultMessage.LEASE_FIELD_NUMBER,
+                        ResultMessage.ROOM_FIELD_NUMBER,
                         ResultMessage.CONFLICT_FIELD_NUMBER -> {
                     otherField = field;
                     other = in.slice();
@@ -90,6 +92,8 @@ record ProtobufReply(ByteBuffer message, int otherField, ByteBuffer other) imple
                 case ResultMessage.RANGES_FIELD_NUMBER -> ranges(required(stat), RangesMessage.parseFrom(other));
                 case ResultMessage.LEASE_FIELD_NUMBER -> LeaseProtobuf.lease(LeaseMessage.parseFrom(other));
                 case ResultMessage.CONFLICT_FIELD_NUMBER -> LeaseProtobuf.lock(RangeLockMessage.parseFrom(other));
+                case ResultMessage.ROOM_FIELD_NUMBER ->
+                    new Room(RoomMessage.parseFrom(other).getBytes());
                 default -> null;
             };
         } catch (IOException malformed) {

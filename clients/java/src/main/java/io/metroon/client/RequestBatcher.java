@@ -26,7 +26,7 @@ final class RequestBatcher {
     /** Half of the server's limit for the body of a metadata request, in bytes. */
     private static final long WEIGHT_MAX = 4L << 20;
 
-    private static final int CONTENT_MAX = 64 << 10;
+    static final int CONTENT_MAX = 64 << 10;
     private static final int WAITING_MAX = 100_000;
 
     private final Requests sender;

@@ -5,6 +5,6 @@ package io.metroon.client;
  *
  * @param entries names of all types
  * @param bytes the sizes of all files
- * @param freeBytes on the node's disk; 0 if unknown
+ * @param freeBytes on the node's disk, without the headroom that it keeps; 0 if unknown
  */
 public record Usage(long entries, long bytes, long freeBytes) {}

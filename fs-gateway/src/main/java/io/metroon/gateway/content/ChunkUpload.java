@@ -406,7 +406,10 @@ final class ChunkUpload {
         phase = Phase.DONE;
         ContentWrite.Keyed key = write.key();
         try {
-            here(service.execute(write.step(command), key == null ? null : key.of(keyed), write.timeout()))
+            new SizeWait(service, write, context)
+                    .reached()
+                    .compose(reached -> here(
+                            service.execute(write.step(command), key == null ? null : key.of(keyed), write.timeout())))
                     .map(ChunkUpload::requireInTime)
                     .map(write::ofWriting)
                     .onComplete(answer);

@@ -77,8 +77,14 @@ public record ContentWrite(
      * @param offset of its first byte, or {@link Command.Write#APPEND}
      * @param creates whether a missing file is created in the same step
      * @param bytesBefore count towards {@link ContentService#bytesMax} with those of the part
+     * @param sizeMin the size that the file must reach before the part is added
      */
-    public record Place(long offset, boolean creates, long bytesBefore) {}
+    public record Place(long offset, boolean creates, long bytesBefore, long sizeMin) {
+        /** For a file of any size. */
+        public Place(long offset, boolean creates, long bytesBefore) {
+            this(offset, creates, bytesBefore, 0);
+        }
+    }
 
     /** Makes the idempotency key of a write. */
     @FunctionalInterface

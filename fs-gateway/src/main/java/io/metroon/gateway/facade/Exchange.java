@@ -534,7 +534,12 @@ public final class Exchange {
 
     /** Whether the cluster changes content in place, as far as this node knows. */
     public boolean writesInPlace() {
-        return service.featureLevel() >= Feature.POSIX.level();
+        return has(Feature.POSIX);
+    }
+
+    /** Whether the cluster has a feature, as far as this node knows. */
+    public boolean has(Feature feature) {
+        return feature.isIn(service.featureLevel());
     }
 
     private @Nullable IdempotencyKey idempotencyKey(Buffer body) {

@@ -14,6 +14,6 @@ public interface NodeInfo {
      */
     Set<String> origins();
 
-    /** Free bytes on the disk with the node's data; 0 if unknown. */
+    /** The bytes that writes can still take on the disk with the node's data; 0 if unknown. */
     CompletionStage<Long> diskFree();
 }

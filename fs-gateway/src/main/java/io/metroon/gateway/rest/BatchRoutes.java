@@ -8,6 +8,7 @@ import io.metroon.gateway.auth.Access;
 import io.metroon.gateway.content.ContentRead;
 import io.metroon.gateway.facade.Exchange;
 import io.metroon.gateway.facade.JsonBodies;
+import io.metroon.gateway.facade.NodeInfo;
 import io.metroon.gateway.facade.Resource;
 import io.metroon.gateway.facade.StrictJsonObject;
 import io.metroon.gateway.http.HttpErrors;
@@ -30,6 +31,7 @@ import io.vertx.core.http.HttpMethod;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -49,6 +51,12 @@ final class BatchRoutes {
 
     /** The most bytes of one read. */
     static final int READ_BYTES_MAX = 64 << 10;
+
+    private final Rooms rooms;
+
+    BatchRoutes(NodeInfo node) {
+        rooms = new Rooms(node);
+    }
 
     List<Resource> resources() {
         return List.of(
@@ -72,11 +80,12 @@ final class BatchRoutes {
         return body(call, format)
                 .compose(body -> call.parse(body, () -> changes(call, format, body))
                         .compose(changes -> {
-                            call.hold(
-                                    changes.stream().map(Operation.class::cast).toList());
-                            return call.execute(new Command.Transaction(changes), body);
-                        })
-                        .map(answer -> response(Format.ofResponse(call), answer)));
+                            List<Operation> operations =
+                                    changes.stream().map(Operation.class::cast).toList();
+                            call.hold(operations);
+                            return call.execute(new Command.Transaction(changes), body)
+                                    .compose(answer -> respond(call, operations, answer));
+                        }));
     }
 
     private static List<Command> changes(Exchange call, Format format, Buffer body) {
@@ -99,8 +108,14 @@ final class BatchRoutes {
         Format format = Format.ofRequest(call);
         return body(call, format)
                 .compose(body -> call.parse(body, () -> items(call, format, body))
-                        .compose(items -> decide(call, items, body).compose(answer -> withBytes(call, items, answer)))
-                        .map(answer -> response(Format.ofResponse(call), answer)));
+                        .compose(items -> decide(call, items, body)
+                                .compose(answer -> withBytes(call, items, answer))
+                                .compose(answer -> respond(
+                                        call,
+                                        items.stream()
+                                                .map(Command.Keyed::operation)
+                                                .toList(),
+                                        answer))));
     }
 
     private static Future<Buffer> body(Exchange call, Format format) {
@@ -215,10 +230,14 @@ final class BatchRoutes {
         }
     }
 
-    private static Response response(Format format, RevisionedReply answer) {
+    private Future<Response> respond(Exchange call, List<Operation> operations, RevisionedReply answer) {
+        return rooms.of(call, operations, answer).map(told -> response(Format.ofResponse(call), answer, told));
+    }
+
+    private static Response response(Format format, RevisionedReply answer, Map<Reply.Result, Long> rooms) {
         List<Reply.Result> results = ((Reply.Results) RestResponses.accepted(answer)).items();
         SlicedBody.Encoder<Reply.Result> encoder = format == Format.PROTOBUF
-                ? (slice, first, last) -> ReplyProtobuf.results(first ? answer.revision() : 0, slice)
+                ? (slice, first, last) -> ReplyProtobuf.results(first ? answer.revision() : 0, slice, rooms)
                 : (slice, first, last) -> json(answer.revision(), slice, first, last);
         return SlicedBody.response(format.mediaType(), results, result -> HeapSize.of(result.reply()), encoder)
                 .at(answer);

@@ -41,7 +41,8 @@ final class ContentRoutes {
     private static final Set<String> PUT_PARAMETERS = Set.of("anchor");
     private static final Set<String> READ_PARAMETERS = Set.of("anchor", "offset", "length", "stat");
     private static final Set<String> RANGES_PARAMETERS = Set.of("anchor", "offset", "ranges");
-    private static final Set<String> PATCH_PARAMETERS = Set.of("anchor", "offset", "append", "hole", "attributes");
+    private static final Set<String> PATCH_PARAMETERS =
+            Set.of("anchor", "offset", "append", "hole", "attributes", "minSize");
     private static final int MESSAGE_CONTENT_MAX = 16 << 20;
 
     Resource resource() {
@@ -174,13 +175,14 @@ final class ContentRoutes {
     }
 
     private static Future<RevisionedReply> write(Exchange call, FilePath path, long offset, Attributes attributes) {
+        long sizeMin = Objects.requireNonNullElse(call.parameters().count("minSize"), 0L);
         ReadStream<Buffer> bytes = body(call);
         return requireInPlace(call)
                 .compose(able -> call.condition(path, true, true))
                 .compose(condition -> call.write(
                         call.contentWrite(path, condition)
                                 .with(attributes)
-                                .at(new ContentWrite.Place(offset, false, 0)),
+                                .at(new ContentWrite.Place(offset, false, 0, sizeMin)),
                         bytes));
     }
 
@@ -201,6 +203,9 @@ final class ContentRoutes {
 
     private static Future<RevisionedReply> punch(
             Exchange call, FilePath path, long offset, long length, Attributes attributes) {
+        if (call.parameters().has("minSize")) {
+            throw HttpErrors.invalid("\"minSize\" is not for a \"hole\"");
+        }
         if (offset == Command.Write.APPEND) {
             throw HttpErrors.invalid("\"hole\" needs an \"offset\"; to extend a file, set its size");
         }

@@ -15,6 +15,7 @@ import io.metroon.gateway.wire.RangeMessage;
 import io.metroon.gateway.wire.RangesMessage;
 import io.metroon.gateway.wire.ResultMessage;
 import io.metroon.gateway.wire.ResultsMessage;
+import io.metroon.gateway.wire.RoomMessage;
 import io.metroon.gateway.wire.SpecialMessage;
 import io.metroon.gateway.wire.StatMessage;
 import io.metroon.gateway.wire.XattrMessage;
@@ -31,6 +32,7 @@ import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.model.Stat.ContentState;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Writes replies as messages of {@code metroon.proto}. Field by field, since the generated classes take several times as long. */
@@ -168,12 +170,18 @@ final class ReplyProtobuf {
     }
 
     /** The results of a batch, a {@link ResultsMessage}. Further ones, with revision 0, can be appended to it. */
-    static Buffer results(long revision, List<Reply.Result> results) {
+    static Buffer results(long revision, List<Reply.Result> results, Map<Reply.Result, Long> rooms) {
         ProtobufWriter out = new ProtobufWriter();
         out.number(ResultsMessage.REVISION_FIELD_NUMBER, revision);
         for (Reply.Result result : results) {
             int start = out.begin(ResultsMessage.RESULTS_FIELD_NUMBER);
             result(out, result);
+            Long room = rooms.get(result);
+            if (room != null) {
+                out.bytes(
+                        ResultMessage.ROOM_FIELD_NUMBER,
+                        RoomMessage.newBuilder().setBytes(room).build().toByteArray());
+            }
             out.end(start);
         }
         return Buffer.buffer(out.toBytes());

@@ -38,7 +38,7 @@ public final class RestFacade implements Facade {
         resources.addAll(new LeaseRoutes().resources());
         resources.addAll(new UsageRoutes(node).resources());
         resources.add(new FindRoute().resource());
-        resources.addAll(new BatchRoutes().resources());
+        resources.addAll(new BatchRoutes(node).resources());
         resources.add(new WatchRoute(streams).resource());
         resources.add(new LockRoutes().resource());
         resources.addAll(new SnapshotRoutes().resources());

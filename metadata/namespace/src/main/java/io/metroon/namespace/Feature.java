@@ -58,7 +58,11 @@ public enum Feature {
     /** An anchor can require that the rights on its path are those that the client knows. */
     RIGHTS_IN_ANCHORS(12),
     /** A write into content of many chunks turns only the extents that it touches into pieces. */
-    SPANS(12);
+    SPANS(12),
+    /** Writers are told the room for their file, and a write can wait for the one before it. */
+    WRITE_BEHIND(12),
+    /** A lease that is not renewed keeps what it holds until another client needs that. */
+    LAPSED_LEASES(12);
 
     private final int level;
 

@@ -172,6 +172,9 @@ public sealed interface Query {
      */
     record CheckQuota(FilePath path, long size) implements Query, Operation.OnPath {}
 
+    /** By how much the file of a handle can grow within all its quotas, as the bytes of {@link Reply.Counted}. It recalls nothing. */
+    record GetRoom(Anchor.Handle handle) implements Query {}
+
     /**
      * A page of the entries at and below a path that match, as {@link Reply.Found}. A directory comes before its entries, and these in
      * byte order. Symlinks are not followed, other than among the parents of the path. All pages show the same revision.

@@ -18,6 +18,7 @@ import io.metroon.node.status.ClusterView;
 import io.metroon.node.status.PeerStatusClient;
 import io.metroon.replica.Replica;
 import io.metroon.replica.ReplicaStatus;
+import io.metroon.replica.health.DiskSpace;
 import io.metroon.replica.log.NodeIdentity;
 import io.vertx.core.Future;
 import java.io.IOException;
@@ -26,7 +27,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -251,8 +251,15 @@ public final class LiveClusterView implements ClusterView, NodeInfo {
 
     @Override
     public CompletionStage<Long> diskFree() {
-        return CompletableFuture.completedFuture(0L)
-                .thenApplyAsync(unknown -> Objects.requireNonNullElse(bytesFree(), unknown), readers);
+        return CompletableFuture.completedFuture(0L).thenApplyAsync(unknown -> bytesUsable(), readers);
+    }
+
+    /** Writes are refused once the headroom is all that is left. */
+    private long bytesUsable() {
+        Replica<RevisionedReply> serving = replica;
+        return serving != null && serving.status().room() != DiskSpace.AMPLE
+                ? 0
+                : Math.max(0, config.data().toFile().getUsableSpace() - config.diskHeadroomBytes());
     }
 
     private @Nullable Long bytesFree() {

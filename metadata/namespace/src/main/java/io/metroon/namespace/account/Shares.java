@@ -66,6 +66,11 @@ public record Shares(Tree tree) {
         return tree.rows().number(new ShareKey.Used(pool.tag));
     }
 
+    /** Whether less than a quarter of a pool is in use. */
+    public boolean isAmple(Pool pool) {
+        return used(pool) < pool.size() / 4;
+    }
+
     /** Whether a holder may take so much more. */
     public boolean hasRoom(Pool pool, String holder, long more) {
         long used = used(pool) + more;

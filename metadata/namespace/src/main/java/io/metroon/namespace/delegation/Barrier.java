@@ -150,6 +150,7 @@ public record Barrier(
                     Query.GetLease.class,
                     Query.GetTrash.class,
                     Query.GetUsage.class,
+                    Query.GetRoom.class,
                     Query.GetExtent.class,
                     Query.GetChanges.class,
                     Query.Account.class,

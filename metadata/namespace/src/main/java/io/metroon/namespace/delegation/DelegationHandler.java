@@ -249,9 +249,11 @@ public final class DelegationHandler implements TreeObserver {
         return held == null || !held.recalled();
     }
 
-    public void recall(LeaseChange.Recall recall) {
+    /** Returns the leases that it concerns. */
+    public List<Long> recall(LeaseChange.Recall recall) {
         tree.permissions().requireOperator();
-        for (long lease : delegations.leases(recall, 0).toList()) {
+        List<Long> concerned = delegations.leases(recall, 0).toList();
+        for (long lease : concerned) {
             DelegationRow held = Objects.requireNonNull(delegations.of(lease));
             DelegationRow recalled =
                     tree.has(Feature.SILENT_HOLDERS) ? held.afterRecall(tree.clockMillis()) : held.afterRecall();
@@ -260,6 +262,13 @@ public final class DelegationHandler implements TreeObserver {
             }
         }
         new Pauses(rows, tree.clockMillis()).add(recall);
+        return concerned;
+    }
+
+    /** Whether a lease has a delegation that nobody has asked for. */
+    public boolean isUnwanted(long lease) {
+        DelegationRow held = delegations.of(lease);
+        return held != null && !held.recalled();
     }
 
     /** Ends the delegation of a lease, if it has one. */

@@ -120,8 +120,21 @@ public record FileLocks(List<Held> all) {
         }
     }
 
-    /** These locks without those of a lease. */
-    public FileLocks without(long lease) {
-        return new FileLocks(all.stream().filter(held -> held.lease != lease).toList());
+    /** The other leases that are in the way of a lock, but yield. */
+    public List<Long> yieldingTo(Held wanted, Leases leases) {
+        return all.stream()
+                .filter(held -> wanted.lock.type() != RangeLock.Type.NONE
+                        && held.lease != wanted.lease
+                        && wanted.excludes(held))
+                .map(Held::lease)
+                .distinct()
+                .filter(leases::yields)
+                .toList();
+    }
+
+    /** These locks without those of some leases. */
+    public FileLocks without(List<Long> leases) {
+        return new FileLocks(
+                all.stream().filter(held -> !leases.contains(held.lease)).toList());
     }
 }

@@ -1,5 +1,6 @@
 package io.metroon.namespace.lease;
 
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.bytes.ByteReader;
@@ -10,6 +11,7 @@ import io.metroon.namespace.model.Lease;
 import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.RowFormat;
+import io.metroon.namespace.store.Rows;
 import io.metroon.namespace.store.View;
 import java.util.List;
 import java.util.function.Predicate;
@@ -39,16 +41,29 @@ public record Leases(View view) {
     public LeaseRow require(long id) {
         byte[] value = view.get(new LeaseKey.Held(id));
         if (value == null) {
-            throw new RefusedException(
-                    ErrorCode.EFENCED,
-                    "lease " + id + " has expired or was evicted: its files are closed and its locks released");
+            throw fenced(id);
         }
         return LeaseRow.decode(id, value);
+    }
+
+    private static RefusedException fenced(long id) {
+        return new RefusedException(
+                ErrorCode.EFENCED,
+                "lease " + id + " has expired or was evicted: its files are closed and its locks released");
+    }
+
+    /** Whether a lease exists, and {@linkplain LeaseRow#yields yields}. */
+    public boolean yields(long id) {
+        byte[] value = view.get(new LeaseKey.Held(id));
+        return value != null && LeaseRow.decode(id, value).yields();
     }
 
     /** The same for a user who has a token with this scope: EPERM if it is another's. */
     public LeaseRow require(long id, String user, long scope) {
         LeaseRow lease = require(id);
+        if (lease.phase() == LeaseRow.Phase.REVOKED) {
+            throw fenced(id);
+        }
         if (!lease.user().equals(user) || lease.scope() != scope) {
             throw new RefusedException(
                     ErrorCode.EPERM, "lease " + id + " belongs to another user, or to a token for another path");
@@ -93,17 +108,24 @@ public record Leases(View view) {
     public @Nullable LeaseRow writer(long inode) {
         Anchor.Handle handle = writerHandle(inode);
         byte[] value = handle == null ? null : view.get(new LeaseKey.Held(handle.lease()));
-        return handle == null || value == null ? null : LeaseRow.decode(handle.lease(), value);
+        LeaseRow lease = handle == null || value == null ? null : LeaseRow.decode(handle.lease(), value);
+        return lease == null || lease.phase() == LeaseRow.Phase.REVOKED ? null : lease;
     }
 
     /**
-     * Requires that a file has no sole writer: ELOCKED.
+     * Requires that a file has no sole writer: ELOCKED. One whose lease has lapsed is revoked.
      *
      * @param except the anchor through which the caller has come; the writer's own handle passes
      */
-    public void requireNoWriter(FilePath path, long inode, @Nullable Anchor except) {
-        Anchor.Handle handle = writerHandle(inode);
-        if (handle != null && !handle.equals(except) && view.contains(new LeaseKey.Held(handle.lease()))) {
+    public static void requireNoWriter(Rows rows, FilePath path, long inode, @Nullable Anchor except) {
+        Leases leases = new Leases(rows);
+        Anchor.Handle handle = leases.writerHandle(inode);
+        if (handle == null || handle.equals(except)) {
+            return;
+        }
+        if (rows.has(Feature.LAPSED_LEASES) && leases.yields(handle.lease())) {
+            leases.require(handle.lease()).revoke(rows);
+        } else if (rows.contains(new LeaseKey.Held(handle.lease()))) {
             throw new RefusedException(
                     ErrorCode.ELOCKED,
                     path + " is being written by the client with lease " + handle.lease(),

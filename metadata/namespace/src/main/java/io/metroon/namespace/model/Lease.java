@@ -25,6 +25,9 @@ public record Lease(
     /** How long it can still be renewed after housekeeping has found it overdue. So it outlasts an outage of the cluster. */
     public static final long GRACE_MILLIS = 10_000;
 
+    /** How long it lasts after the grace, unless another client needs what it holds. */
+    public static final long LAPSED_MILLIS = 3_600_000;
+
     public static final int LABEL_BYTES_MAX = 255;
 
     /**

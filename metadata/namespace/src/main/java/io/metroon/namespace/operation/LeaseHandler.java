@@ -10,6 +10,7 @@ import io.metroon.namespace.delegation.Delegations;
 import io.metroon.namespace.lease.FileLocks;
 import io.metroon.namespace.lease.LeaseKey;
 import io.metroon.namespace.lease.LeaseRow;
+import io.metroon.namespace.lease.LeaseRow.Phase;
 import io.metroon.namespace.lease.Leases;
 import io.metroon.namespace.lock.LockRules;
 import io.metroon.namespace.model.Anchor;
@@ -69,12 +70,16 @@ public final class LeaseHandler {
             delegations.grant(lease.id(), delegate.path(), locks);
             return reply(lease);
         } else if (change instanceof LeaseChange.Recall recall) {
-            delegations.recall(recall);
+            for (long id : delegations.recall(recall)) {
+                if (tree.has(Feature.LAPSED_LEASES) && leases.yields(id)) {
+                    leases.require(id).revoke(rows);
+                }
+            }
         } else if (change instanceof LeaseChange.Stamp) {
             throw Checks.invalid("stamps belong in a transaction that begins with one");
         } else if (change instanceof LeaseChange.Renew renew) {
             LeaseRow lease = own(renew.id());
-            return reply(delegations.renew(lease.id()) ? extend(lease, Lease.LIFE_MILLIS, false) : lease);
+            return reply(delegations.renew(lease.id()) ? extend(lease, Lease.LIFE_MILLIS, Phase.ACTIVE) : lease);
         } else if (change instanceof LeaseChange.Open open) {
             return open(open);
         } else if (change instanceof LeaseChange.Recover recover) {
@@ -97,7 +102,10 @@ public final class LeaseHandler {
     private void lock(LeaseChange.Lock lock) {
         long inode = tree.permissions().requireHandle(lock.handle()).inode();
         FileLocks before = FileLocks.of(rows, inode);
-        FileLocks after = before.with(new FileLocks.Held(lock.handle().lease(), lock.lock()));
+        FileLocks.Held wanted = new FileLocks.Held(lock.handle().lease(), lock.lock());
+        List<Long> lapsed = tree.has(Feature.LAPSED_LEASES) ? before.yieldingTo(wanted, leases) : List.of();
+        FileLocks after = before.without(lapsed).with(wanted);
+        lapsed.forEach(id -> leases.require(id).revoke(rows));
         if (tree.has(Feature.SHARES) && after.all().size() > before.all().size() && !isWithinShare(after)) {
             throw new RefusedException(
                     ErrorCode.ENOLCK, "the other advisory locks of this file are kept for other users");
@@ -137,14 +145,7 @@ public final class LeaseHandler {
         shares.take(Pool.LEASES, new LeaseKey.Held(id));
         Permissions caller = tree.permissions();
         LeaseRow lease = new LeaseRow(
-                id,
-                caller.user(),
-                caller.scope(),
-                label,
-                tree.clockMillis() + Lease.LIFE_MILLIS,
-                false,
-                0,
-                tree.principal().isReadOnly());
+                id, caller.user(), caller.scope(), label, tree.clockMillis() + Lease.LIFE_MILLIS, Phase.ACTIVE, 0, tree.principal().isReadOnly());
         save(lease);
         rows.mark(lease.expiryKey());
         rows.add(new LeaseKey.Count(), 1);
@@ -156,12 +157,8 @@ public final class LeaseHandler {
                 List.of(new Delegations(rows).shownToHolder(lease.at(tree.clockMillis()), tree)), false);
     }
 
-    private LeaseRow extend(LeaseRow lease, long millis, boolean overdue) {
-        LeaseRow extended = lease.until(tree.clockMillis() + millis, overdue);
-        rows.remove(lease.expiryKey());
-        rows.mark(extended.expiryKey());
-        save(extended);
-        return extended;
+    private LeaseRow extend(LeaseRow lease, long millis, Phase phase) {
+        return lease.enter(rows, phase, tree.clockMillis() + millis);
     }
 
     private void save(LeaseRow lease) {
@@ -170,6 +167,10 @@ public final class LeaseHandler {
 
     private Reply open(LeaseChange.Open open) {
         LeaseRow lease = own(open.handle().lease());
+        if (lease.yields()) {
+            // Its client is back, and must not revoke itself as the file's sole writer.
+            lease = extend(lease, Lease.GRACE_MILLIS, Phase.OVERDUE);
+        }
         RowKey key = new LeaseKey.Handle(lease.id(), open.handle().id());
         if (rows.contains(key)) {
             throw Checks.invalid(
@@ -190,7 +191,7 @@ public final class LeaseHandler {
         rows.add(new LeaseKey.Opened(file.number()), 1);
         rows.add(new LeaseKey.OpenedBy(file.number(), lease.id()), 1);
         if (open.access() == LeaseChange.Access.SOLE_WRITE) {
-            closeWriter(file.number()); // of a lease that has ended
+            closeWriter(file.number()); // of a lease that has ended or is revoked
             rows.put(new LeaseKey.Writer(file.number()), Leases.encodeWriter(open.handle(), rows.revision()));
         }
         save(lease.withHandles(lease.handles() + 1));
@@ -229,7 +230,7 @@ public final class LeaseHandler {
         Inode file = tree.inode(Checks.requireDentry(place));
         tree.permissions().require(path, file, Permissions.rights(open.access()));
         if (open.access() != LeaseChange.Access.READ) {
-            leases.requireNoWriter(path, file.number(), null);
+            Leases.requireNoWriter(rows, path, file.number(), null);
         }
         if (!open.truncate()) {
             return file;
@@ -277,7 +278,7 @@ public final class LeaseHandler {
         rows.add(new LeaseKey.OpenedBy(inode, lease), -1);
         rows.add(new LeaseKey.Opened(inode), -1);
         if (!rows.contains(new LeaseKey.OpenedBy(inode, lease))) {
-            FileLocks.of(rows, inode).without(lease).save(rows, inode);
+            FileLocks.of(rows, inode).without(List.of(lease)).save(rows, inode);
         }
         if (!leases.isOpen(inode)) {
             tree.closed(inode);
@@ -308,6 +309,17 @@ public final class LeaseHandler {
         return closed;
     }
 
+    /** Dead clients must not use up what the living need. */
+    private boolean mayLapse(LeaseRow late) {
+        return tree.has(Feature.LAPSED_LEASES)
+                && late.phase() == Phase.OVERDUE
+                && (rows.contains(new LeaseKey.Delegation(late.id()))
+                        ? delegations.isUnwanted(late.id()) && shares.isAmple(Pool.DELEGATIONS)
+                        : late.handles() > 0)
+                && shares.isAmple(Pool.LEASES)
+                && shares.isAmple(Pool.HANDLES);
+    }
+
     /** Housekeeping for about so many leases and handles: begins and ends the grace of those that weren't renewed. */
     public void expire(int entriesMax) {
         for (int left = entriesMax; left > 0 && !rows.isSpent(); left--) {
@@ -319,11 +331,13 @@ public final class LeaseHandler {
                 left -= closeEnded(ended, left);
             } else if (late == null) {
                 return;
-            } else if (late.overdue()) {
+            } else if (mayLapse(late)) {
+                extend(late, Lease.LAPSED_MILLIS, Phase.LAPSED);
+            } else if (late.phase() != Phase.ACTIVE) {
                 end(late);
                 left -= lateFirst ? closeEnded(late.id(), Math.min(left, CLOSED_AT_ONCE)) : 0;
             } else {
-                extend(late, Lease.GRACE_MILLIS, true);
+                extend(late, Lease.GRACE_MILLIS, Phase.OVERDUE);
             }
         }
     }

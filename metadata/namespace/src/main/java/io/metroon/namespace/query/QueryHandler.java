@@ -1,5 +1,6 @@
 package io.metroon.namespace.query;
 
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
@@ -55,8 +56,11 @@ public record QueryHandler(VisibleTree tree, long revision, long clockMillis) {
             return handle(range);
         } else if (query instanceof Query.GetConflict wanted) {
             long inode = tree.permissions().requireHandle(wanted.handle()).inode();
-            return new Reply.Conflict(FileLocks.of(tree.view(), inode)
-                    .conflict(new FileLocks.Held(wanted.handle().lease(), wanted.lock())));
+            FileLocks locks = FileLocks.of(tree.view(), inode);
+            FileLocks.Held lock = new FileLocks.Held(wanted.handle().lease(), wanted.lock());
+            List<Long> lapsed =
+                    tree.has(Feature.LAPSED_LEASES) ? locks.yieldingTo(lock, new Leases(tree.view())) : List.of();
+            return new Reply.Conflict(locks.without(lapsed).conflict(lock));
         } else if (query instanceof Query.GetLease asked) {
             LeaseRow lease = new Leases(tree.view())
                     .require(

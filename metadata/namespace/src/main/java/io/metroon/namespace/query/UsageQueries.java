@@ -11,6 +11,7 @@ import io.metroon.namespace.snapshot.VisibleTree;
 import io.metroon.namespace.store.Counters;
 import io.metroon.namespace.trash.TrashView;
 import io.metroon.namespace.tree.Checks;
+import io.metroon.namespace.tree.Inode;
 import io.metroon.namespace.tree.LookupResult;
 import io.metroon.namespace.tree.PathWalk;
 import io.metroon.namespace.tree.TreeView;
@@ -25,6 +26,7 @@ record UsageQueries(VisibleTree tree, Counters counters) {
                 || query instanceof Query.GetSubdirectoryUsage
                 || query instanceof Query.GetOwnerUsage
                 || query instanceof Query.GetQuotas
+                || query instanceof Query.GetRoom
                 || query instanceof Query.CheckQuota;
     }
 
@@ -44,6 +46,9 @@ record UsageQueries(VisibleTree tree, Counters counters) {
         } else if (!summed) {
             throw new RefusedException(
                     ErrorCode.ENODATA, "usage is counted when every member of the cluster has this release");
+        } else if (query instanceof Query.GetRoom room) {
+            Inode file = tree.findFile(FilePath.ROOT.with(room.handle()), false).inode();
+            return new Reply.Counted(Usage.NONE.plusBytes(standings.room(file)));
         } else if (query instanceof Query.GetDirectoryUsage usage) {
             return standings.ofDirectory(usage.path(), directory(usage.path()));
         } else if (query instanceof Query.GetSubdirectoryUsage usage) {

@@ -164,7 +164,7 @@ public record OwnerRules(Tree tree) {
             requireSettable(permissions, permissions.caller(), path, inode, wanted);
         }
         if (written && tree.has(Feature.POSIX)) {
-            new Leases(tree.view()).requireNoWriter(path, inode.number(), path.anchor());
+            Leases.requireNoWriter(tree.rows(), path, inode.number(), path.anchor());
         }
         Attributes set = inStep(path, inode.type(), inode.mode(), Acl.of(tree, inode, Acl.ACCESS), wanted);
         return permissions.caller() == null

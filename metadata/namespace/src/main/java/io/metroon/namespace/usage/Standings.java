@@ -17,6 +17,7 @@ import io.metroon.namespace.store.Table;
 import io.metroon.namespace.store.View;
 import io.metroon.namespace.tree.Checks;
 import io.metroon.namespace.tree.Dentry;
+import io.metroon.namespace.tree.FileNames;
 import io.metroon.namespace.tree.Inode;
 import io.metroon.namespace.tree.LookupResult;
 import io.metroon.namespace.tree.Overlay;
@@ -224,6 +225,29 @@ public record Standings(TreeView tree) {
             keys.add(new UsageKey.OfOwner(false, caller.user()));
         }
         keys.forEach(key -> requireWithin(key, sum(key).plus(growth), growth));
+    }
+
+    /** By how many bytes an open file can grow at least. 0 if there are too many directories above its names to tell. */
+    public long room(Inode file) {
+        if (!tree.view().contains(new UsageKey.Quotas())) {
+            return Long.MAX_VALUE;
+        }
+        long room = Math.min(
+                sum(new UsageKey.OfOwner(false, file.owner())).room(tree.overlay()),
+                sum(new UsageKey.OfOwner(true, file.group())).room(tree.overlay()));
+        int rows = 0;
+        for (LookupResult name : new FileNames(tree.view()).of(FilePath.ROOT, file.number())) {
+            for (long at = name.directory(); at != 0; ) {
+                if (++rows > FilePath.DEPTH_MAX) {
+                    return 0;
+                }
+                Sum above = sum(new UsageKey.OfDirectory(at));
+                // All names may be below this directory, and each counts.
+                room = Math.min(room, above.room(tree.overlay()) / file.nlink());
+                at = above.parent();
+            }
+        }
+        return room;
     }
 
     /** Requires that a sum which has grown by so much is within its quota: EDQUOT. */

@@ -84,6 +84,16 @@ record Sum(long parent, Usage usage, Quota quota, Usage reserved, long reservedA
         return reservedAt != 0 && overlay.isWriting(reservedAt) ? reserved : Usage.NONE;
     }
 
+    /** The bytes that still fit. */
+    long room(Overlay overlay) {
+        return quota.bytesMax() == Quota.UNLIMITED
+                ? Long.MAX_VALUE
+                : Math.max(
+                        0,
+                        quota.bytesMax()
+                                - usage.plus(reserved(overlay)).capped().bytes());
+    }
+
     /** What a request has exceeded that has added so much, in words; null if nothing. What doesn't grow may stay above its limit. */
     @Nullable String excess(Usage growth, Overlay overlay) {
         Usage used = usage.plus(reserved(overlay)).capped();

@@ -238,6 +238,7 @@ class SharesTest {
         must(takeFrom(Pool.RESTORES, "bob"));
         tester.pass(Lease.LIFE_MILLIS);
         tester.pass(Lease.GRACE_MILLIS);
+        tester.pass(Lease.LAPSED_MILLIS);
         must(takeFrom(Pool.SCHEDULES, "ada"));
 
         Stream.of(

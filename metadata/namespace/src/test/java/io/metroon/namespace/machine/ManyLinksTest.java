@@ -136,7 +136,7 @@ class ManyLinksTest {
 
         tester.must(write(new FilePath(List.of(), handle), 0, new Command.Data.Bytes(new byte[1])));
         assertThat(tester.spent().rows()).isLessThan(10_000);
-        for (long millis : List.of(Lease.LIFE_MILLIS, Lease.GRACE_MILLIS)) {
+        for (long millis : List.of(Lease.LIFE_MILLIS, Lease.GRACE_MILLIS, Lease.LAPSED_MILLIS)) {
             tester.stampMillis += millis + 1;
             tester.must(new Command.Reclaim(200));
             assertThat(tester.spent().rows()).isLessThan(1_000);

@@ -12,6 +12,7 @@ import io.metroon.namespace.Reply;
 import io.metroon.namespace.Search;
 import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.TrashChange;
+import io.metroon.namespace.lease.LeaseRow;
 import io.metroon.namespace.lease.Leases;
 import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.Attributes;
@@ -372,7 +373,13 @@ public final class ModelFiles {
     /** Housekeeping may end a lease, but never before its life and its grace are over. */
     private void expire() {
         List<Long> left = ((Reply.Leases) tester.ask(new Query.GetLeases(0)))
-                .leases().stream().map(Lease::id).toList();
+                .leases().stream()
+                        .map(Lease::id)
+                        .filter(id -> new Leases(tester.namespace.state().view())
+                                        .require(id)
+                                        .phase()
+                                != LeaseRow.Phase.REVOKED)
+                        .toList();
         Map.copyOf(leases).forEach((lease, renewed) -> {
             if (!left.contains(lease)) {
                 assertThat(tester.namespace.logClockMillis() - renewed)
@@ -395,6 +402,9 @@ public final class ModelFiles {
         Holder holder = new Holder(request.handle().lease(), lock.owner(), lock.flock());
         int from = (int) lock.start();
         int to = (int) Math.min(lock.end(), LOCKED_BYTES - 1) + 1;
+        if (!(reply instanceof Refusal)) {
+            expire(); // the grant may have revoked lapsed leases
+        }
         for (Map.Entry<Holder, RangeLock.Type[]> other : file.locks.entrySet()) {
             List<RangeLock.Type> held = Arrays.asList(other.getValue()).subList(from, to);
             boolean conflicts = held.contains(RangeLock.Type.EXCLUSIVE)

@@ -94,7 +94,46 @@ class LeaseTest {
         assertThat(refused(root(append(dead)))).isEqualTo(ErrorCode.EFENCED);
         assertThat(refused(root(new Command.Lease(new LeaseChange.Renew(dead.lease())))))
                 .isEqualTo(ErrorCode.EFENCED);
+        tester.pass(1);
         assertThat(tester.bytesIn(Table.CONTENT)).isLessThan(30);
+    }
+
+    private void lapse() {
+        tester.pass(Lease.LIFE_MILLIS);
+        tester.pass(Lease.GRACE_MILLIS);
+    }
+
+    @Test
+    void aClientThatWasAway_keepsWhatNobodyNeeded_forAnHour() {
+        tester.must(file("/f"));
+        Anchor.Handle away = opened("/f");
+        tester.must(lock(away, 0, 9));
+        lapse();
+        tester.pass(Lease.LAPSED_MILLIS - 1);
+        Anchor.Handle other = opened("/f");
+        tester.must(lock(other, 10, 19));
+        RangeLock first = new RangeLock(1, false, RangeLock.Type.SHARED, 0, 0, 1);
+        assertThat(ask("root", new Query.GetConflict(other, first))).isEqualTo(new Reply.Conflict(null));
+
+        tester.must(root(append(away)), root(new Command.Lease(new LeaseChange.Renew(away.lease()))));
+        assertThat(refused(lock(other, 0, 0))).isEqualTo(ErrorCode.ELOCKED);
+
+        lapse();
+        tester.pass(Lease.LAPSED_MILLIS);
+        assertThat(refused(root(append(away)))).isEqualTo(ErrorCode.EFENCED);
+    }
+
+    @Test
+    void aSoleWriterThatWasAway_isFencedOnlyByAnotherWriter() {
+        tester.must(file("/f"));
+        Anchor.Handle away = new Anchor.Handle(acquire("root"), 1);
+        tester.must(root(open(away, "/f", LeaseChange.Access.SOLE_WRITE)));
+        lapse();
+        assertThat(refused(by("bob", content("/f", "no right")))).isEqualTo(ErrorCode.EACCES);
+        tester.must(root(append(away)));
+
+        tester.must(content("/f", "taken"));
+        assertThat(refused(root(append(away)))).isEqualTo(ErrorCode.EFENCED);
     }
 
     @Test
