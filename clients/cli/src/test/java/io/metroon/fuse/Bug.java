@@ -10,6 +10,7 @@ import io.metroon.fuse.kernel.Operations.Entry;
 import io.metroon.fuse.kernel.Operations.Lock;
 import io.metroon.fuse.kernel.Operations.NewName;
 import io.metroon.fuse.kernel.Operations.Opened;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.util.HashSet;
 import java.util.Set;
@@ -40,6 +41,75 @@ enum Bug {
         }
     },
 
+    /** A stat leaves writes in the buffer. */
+    SHOWS_PROVISIONAL_TIMES(FileScenes.TIMES) {
+        @Override
+        Operations plant(Volume volume) {
+            return new Forwarding(volume.operations) {
+                @Override
+                public Status status(Caller caller, long node) {
+                    return statusForSize(caller, node);
+                }
+            };
+        }
+    },
+    /** An fsync answers only for its own descriptor, as a close does. */
+    SYNCS_ONE_DESCRIPTOR(FileScenes.STORED) {
+        @Override
+        Operations plant(Volume volume) {
+            return withFiles(volume, new Forwarding.OfFiles(volume.operations.files()) {
+                @Override
+                public void sync(long handle) {
+                    flush(handle, 0);
+                }
+            });
+        }
+    },
+    /** Pages outlive a refused write. */
+    KEEPS_PAGES(FileScenes.BYTES) {
+        @Override
+        Operations plant(Volume volume) {
+            return withFiles(volume, new Forwarding.OfFiles(volume.operations.files()) {
+                @Override
+                public Opened open(Caller caller, long node, int flags, boolean clearsSetId) {
+                    return FileHandles.opened(
+                            super.open(caller, node, flags, clearsSetId).handle(), flags, true);
+                }
+            });
+        }
+    },
+    /** A write succeeds without room. */
+    HIDES_FULL_QUOTAS(FileScenes.ROOM) {
+        @Override
+        Operations plant(Volume volume) {
+            return withFiles(volume, new Forwarding.OfFiles(volume.operations.files()) {
+                @Override
+                public void write(
+                        Caller caller, long handle, long offset, ByteBuffer from, int flags, boolean clearsSetId) {
+                    try {
+                        super.write(caller, handle, offset, from, flags, clearsSetId);
+                    } catch (ErrnoException full) {
+                        if (full.errno() != Errno.EDQUOT) {
+                            throw full;
+                        }
+                    }
+                }
+            });
+        }
+    },
+    /** An ftruncate goes by the path. */
+    TRUNCATES_BY_PATH(FileScenes.DESCRIPTORS) {
+        @Override
+        Operations plant(Volume volume) {
+            return new Forwarding(volume.operations) {
+                @Override
+                public Status change(Caller caller, long node, Changes changes) {
+                    return super.change(
+                            caller, node, new Changes(changes.mode(), null, null, changes.size(), null, null, false));
+                }
+            };
+        }
+    },
     /** An open relies on the kernel's check of the caller. */
     OPENS_AS_ROOT(ModelRun.RIGHTS) {
         @Override

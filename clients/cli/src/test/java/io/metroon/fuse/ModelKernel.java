@@ -47,6 +47,10 @@ final class ModelKernel implements KernelCache, Host {
 
     /** Whether the last call failed because of a cached name, about which the mount could do nothing. */
     boolean failedByCache;
+    /** Whether the last open was told to keep the pages of its file. */
+    boolean keptPages;
+
+    final Queue<String> pageNotices = new ConcurrentLinkedQueue<>();
 
     private final Supplier<Operations> mount;
     private final Map<Name, Entry> names = new HashMap<>();
@@ -82,6 +86,17 @@ final class ModelKernel implements KernelCache, Host {
     @Override
     public void dropPages(long node) {
         dropAttributes(node);
+    }
+
+    @Override
+    public void dropPagesFrom(long node, long offset) {
+        pageNotices.add("drop from " + offset);
+        dropAttributes(node);
+    }
+
+    @Override
+    public void grow(long node, long size, byte last) {
+        pageNotices.add("size " + size + ", ending in " + (char) last);
     }
 
     @Override
@@ -156,6 +171,7 @@ final class ModelKernel implements KernelCache, Host {
             requireType(entry, false);
             require(caller, entry.node(), FileHandles.rights(flags));
             Opened opened = mount.get().files().open(caller, entry.node(), flags & ~O_CREAT, false);
+            keptPages = opened.keepsPages();
             if ((flags & O_TRUNC) != 0) {
                 dropAttributes(entry.node());
             }

@@ -90,6 +90,10 @@ final class ModelRun implements AutoCloseable {
         add(1, SIGNALS, () -> signalInAPause(bug));
         add(1, WAITS, this::hungHolder);
         add(1, WAITS, this::twoUpgrades);
+        FileScenes.BY_RULE.forEach(scene -> add(1, scene.getKey(), () -> {
+            machines.forEach(machine -> machine.feed.release());
+            scene.getValue().accept(new FileScenes(here, other(), rest, stage()));
+        }));
         if (bug != Bug.NONE) {
             steps.removeIf(step -> !step.rule.isEmpty() && !step.rule.equals(bug.rule));
         }

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 final class Calls {
     final MetroonClient client;
     final Object monitor = new Object();
+    /** Whether the cluster has told the room of a file. It then has feature level 12, and can also put writes in order. */
+    boolean tellsRoom;
 
     Calls(MetroonClient client) {
         this.client = client;

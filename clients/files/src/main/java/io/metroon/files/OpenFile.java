@@ -7,6 +7,7 @@ import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
+import io.metroon.client.OutcomeUnknownException;
 import io.metroon.client.Precondition;
 import io.metroon.client.RangeLock;
 import io.metroon.client.ReadMode;
@@ -26,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * One open of a regular file. Thread-safe. Calls block and fail as {@link OpenFiles} describes.
  *
  * <p>An open for writing has a handle: it follows the file through moves and deletion, and keeps the rights of the open. An open for
- * reading has none until it takes a lock or {@link OpenFiles#keep} is called. Until then it reads by its path, and is refused with
+ * reading, unless it is {@linkplain OpenFiles#openLasting lasting}, has none until it takes a lock or
+ * {@link OpenFiles#keep} is called. Until then it reads by its path, and is refused with
  * {@code ESTALE} when that leads to another file or to none.
  */
 public final class OpenFile implements AutoCloseable {
@@ -43,7 +45,16 @@ public final class OpenFile implements AutoCloseable {
     private volatile Supplier<MetroonPath> location;
     private volatile @Nullable OpenHandle handle;
     private @Nullable CompletableFuture<OpenHandle> opening;
+    /** Why writes were lost that may have been its own. It then writes no more, since that would leave a gap. */
     private @Nullable MetroonException lostWrite;
+    /** A loss in the file that its next flush reports. */
+    private @Nullable MetroonException untold;
+
+    private volatile Runnable onLoss = () -> {};
+    Credits.Credit credit = new Credits.Credit(0, 0, 0);
+    /** Whether its handle only keeps the file, so that it can take another when the lease has ended. */
+    private boolean lasting;
+
     private boolean closed;
 
     OpenFile(
@@ -60,6 +71,7 @@ public final class OpenFile implements AutoCloseable {
         this.created = opened != null && opened.answer().created();
         this.inode = file.known().inode();
         this.location = () -> path;
+        this.untold = options.sole() ? null : files.losses.of(inode);
         this.handle = opened == null ? null : opened.handle();
     }
 
@@ -84,6 +96,27 @@ public final class OpenFile implements AutoCloseable {
         location = current;
     }
 
+    /** Sets what runs when writes to the file are lost, to drop copies of them. It must neither block nor take locks. */
+    public void onLoss(Runnable action) {
+        onLoss = action;
+    }
+
+    /** Makes an open for reading {@linkplain OpenFiles#openLasting lasting}. It gets its handle in a second. */
+    public void makeLasting() {
+        synchronized (calls.monitor) {
+            require(options.onlyReads(), "open for writing");
+            lasting = true;
+            files.holdSoon(this);
+        }
+    }
+
+    /** Whether the whole file is here. */
+    boolean isFetched() {
+        synchronized (calls.monitor) {
+            return file.lastWhole() != null;
+        }
+    }
+
     /** The last known attributes, with the effect of unstored writes. They are fresh after the open and after a lock was granted. */
     public Stat stat() {
         synchronized (calls.monitor) {
@@ -97,7 +130,7 @@ public final class OpenFile implements AutoCloseable {
         synchronized (calls.monitor) {
             invalidations = file.invalidations();
         }
-        Stat stat = ask(new Operation.GetStat(path(), false)).entry();
+        Stat stat = unfenced(() -> ask(new Operation.GetStat(path(), false))).entry();
         synchronized (calls.monitor) {
             file.learn(stat, invalidations);
             return stat();
@@ -116,15 +149,92 @@ public final class OpenFile implements AutoCloseable {
         if (barrier != null) {
             Waits.repeatable(barrier);
         }
-        return offset >= SIZE_MAX ? 0 : reader.read(path(), offset, into);
+        try {
+            return offset >= SIZE_MAX ? 0 : unfenced(() -> reader.read(path(), offset, into));
+        } catch (RefusedException refused) {
+            synchronized (calls.monitor) {
+                ByteBuffer last = lasting && handle == null ? file.lastWhole() : null;
+                if (last == null || !Waits.isRefusal(refused, "ESTALE")) {
+                    throw refused;
+                }
+                int start = (int) Math.min(offset, last.remaining());
+                int length = Math.min(into.remaining(), last.remaining() - start);
+                into.put(last.slice(last.position() + start, length));
+                return length;
+            }
+        }
+    }
+
+    /** Makes a call, for a lasting open once more if it finds that the lease has ended. */
+    private <T> T unfenced(Supplier<T> call) {
+        OpenHandle used = handle;
+        try {
+            return call.get();
+        } catch (RefusedException refused) {
+            if (used == null || !Waits.isRefusal(refused, "EFENCED")) {
+                throw refused;
+            }
+            synchronized (calls.monitor) {
+                used.lease().saw(refused);
+                requireUsable();
+            }
+            return call.get();
+        }
     }
 
     /**
-     * Writes all remaining bytes at an offset. Returns when they are buffered, and waits only if the buffers are full. If an earlier
+     * Writes all remaining bytes at an offset. Returns when they are buffered, or near a quota or a full disk when they are stored: a
+     * write that has no room fails itself, and later ones may succeed. If a buffered
      * write could not be stored, this and all further writes fail with the reason.
      */
     public void write(long offset, ByteBuffer from) {
         requireRange(offset, from.remaining());
+        if (!from.hasRemaining() || takeCredit(offset, from.remaining())) {
+            buffer(offset, from);
+        } else {
+            files.flushAll();
+            Stat unused = writeThrough(offset, from);
+        }
+    }
+
+    /** Counts a write, and returns whether it may be buffered. */
+    private boolean takeCredit(long offset, int length) {
+        long bytes;
+        CompletableFuture<Credits.Credit> current = new CompletableFuture<>();
+        synchronized (calls.monitor) {
+            OpenHandle writer = writer();
+            requireNoLoss();
+            if (!calls.tellsRoom) {
+                return true;
+            }
+            bytes = Math.max(length, offset + length - file.size());
+            if (files.credits.needsRenewal(credit, bytes)) {
+                Credits.Credit asked = files.credits.ask();
+                calls.start(
+                        () -> calls.client
+                                .reading(ReadMode.OWN_WRITES)
+                                .execute(new Operation.GetStat(writer.path(), false)),
+                        (answer, failure) -> {
+                            if (answer == null && !(failure instanceof RefusedException)) {
+                                current.completeExceptionally(failure);
+                            } else {
+                                current.complete(answer == null ? asked : asked.granted(answer));
+                            }
+                        });
+            } else {
+                current.complete(credit);
+            }
+        }
+        Credits.Credit granted = Waits.repeatable(current);
+        synchronized (calls.monitor) {
+            credit = granted;
+            boolean covered = files.credits.covers(granted, bytes);
+            files.credits.spend(bytes);
+            return covered;
+        }
+    }
+
+    private void buffer(long offset, ByteBuffer from) {
         long at = offset;
         synchronized (calls.monitor) {
             OpenHandle writer = writer();
@@ -147,33 +257,65 @@ public final class OpenFile implements AutoCloseable {
      * @return the offset of the first byte
      */
     public long append(ByteBuffer from) {
+        int length = from.remaining();
+        spend(length);
+        return writeThrough(Operation.Write.APPEND, from).size() - length;
+    }
+
+    /** Counts the growth by a change that is never buffered. */
+    private void spend(long bytes) {
+        boolean tight;
+        synchronized (calls.monitor) {
+            tight = calls.tellsRoom && bytes > 0 && !files.credits.covers(credit, bytes);
+            files.credits.spend(bytes);
+        }
+        if (tight) {
+            files.flushAll();
+        }
+    }
+
+    private Stat writeThrough(long offset, ByteBuffer from) {
         byte[] bytes = new byte[from.remaining()];
-        from.get(bytes);
-        CompletableFuture<List<Outcome>> appended;
+        from.get(from.position(), bytes);
+        CompletableFuture<List<Outcome>> written;
         synchronized (calls.monitor) {
             OpenHandle writer = writer();
             requireNoLoss();
             if (bytes.length > WriteQueue.SMALL_BYTES_MAX) {
                 file.queue.seal(); // it can't share a request
             }
-            appended = file.queue.barrier(
-                    List.of(new Operation.Write(writer.path(), Operation.Write.APPEND, ByteBuffer.wrap(bytes))));
+            written = file.queue
+                    .barrier(List.of(new Operation.Write(writer.path(), offset, ByteBuffer.wrap(bytes))))
+                    .thenApply(outcomes -> {
+                        if (offset != Operation.Write.APPEND
+                                && Calls.failure(outcomes.get(0)) instanceof OutcomeUnknownException unknown) {
+                            file.failed(writer.lease(), unknown); // it could still land on top of a later write
+                        }
+                        return outcomes;
+                    });
         }
-        return result(appended).entry().size() - bytes.length;
+        Stat stat = result(written).entry();
+        from.position(from.limit());
+        return stat;
     }
 
     /** Cuts the file, or extends it with a hole. */
     public Stat truncate(long size) {
-        return resize(size, Precondition.NONE);
+        return truncate(size, Attributes.NONE);
+    }
+
+    /** The same, and sets other attributes in that step. */
+    public Stat truncate(long size, Attributes others) {
+        return resize(size, others, Precondition.NONE);
     }
 
     /** Extends the file with a hole if it is smaller. Never cuts it, whatever other clients do meanwhile. */
     public Stat extend(long size) {
         while (true) {
-            flush();
+            drain();
             Stat seen = refresh();
             try {
-                return seen.size() >= size ? seen : resize(size, Precondition.unchanged(seen));
+                return seen.size() >= size ? seen : resize(size, Attributes.NONE, Precondition.unchanged(seen));
             } catch (RefusedException refused) {
                 if (!refused.isConditionFailed()) {
                     throw refused;
@@ -182,9 +324,17 @@ public final class OpenFile implements AutoCloseable {
         }
     }
 
-    private Stat resize(long size, Precondition condition) {
+    private Stat resize(long size, Attributes others, Precondition condition) {
         requireRange(size, 0);
-        return change(new Operation.SetAttributes(path(), false, Attributes.NONE.size(size), condition));
+        spend(Math.max(0, size - stat().size()));
+        Stat stat = change(new Operation.SetAttributes(path(), false, others.size(size), condition));
+        if (size == 0) {
+            synchronized (calls.monitor) {
+                untold = null;
+                files.losses.forget(inode);
+            }
+        }
+        return stat;
     }
 
     /** Replaces a range by a hole, which reads as zeros. The size stays. */
@@ -233,7 +383,7 @@ public final class OpenFile implements AutoCloseable {
         requireRange(offset, 0);
         files.flush(file);
         for (long at = offset; ; ) {
-            DataRanges found = ask(new Operation.GetRanges(path(), at)).ranges();
+            DataRanges found = ranges(at);
             long size = found.stat().size();
             if (at >= size) {
                 return data || at == offset ? OptionalLong.empty() : OptionalLong.of(size);
@@ -254,6 +404,10 @@ public final class OpenFile implements AutoCloseable {
         }
     }
 
+    private DataRanges ranges(long offset) {
+        return unfenced(() -> ask(new Operation.GetRanges(path(), offset))).ranges();
+    }
+
     private Outcome.Done ask(Operation query) {
         synchronized (calls.monitor) {
             requireUsable();
@@ -261,21 +415,40 @@ public final class OpenFile implements AutoCloseable {
         return Waits.repeatable(calls.client.reading(ReadMode.LINEARIZABLE).execute(query));
     }
 
-    /** Returns when a majority has all writes of this client to the file so far. Fails if one could not be stored. */
+    /**
+     * Returns when a majority has all writes of this client to the file so far, through whichever open. Fails if one could not be stored:
+     * once for each open that the file had then or got before the first such report, and always for those that may have made the write.
+     */
     public void flush() {
+        awaitWrites();
+        synchronized (calls.monitor) {
+            MetroonException loss = lostWrite != null ? lostWrite : untold;
+            untold = null;
+            if (loss != null) {
+                files.losses.forget(inode);
+                throw Waits.copy(loss);
+            }
+        }
+    }
+
+    /** Waits as {@link #flush} does, but fails only as {@link #close} would. The next flush still reports the loss. */
+    public void drain() {
+        awaitWrites();
+        synchronized (calls.monitor) {
+            requireNoLoss();
+        }
+    }
+
+    private void awaitWrites() {
         CompletableFuture<Void> stored;
         synchronized (calls.monitor) {
             require(!closed, "closed");
-            requireNoLoss();
-            if (!file.queue.holdsWrites()) {
+            if (lostWrite != null || !file.queue.holdsWrites()) {
                 return;
             }
             stored = file.queue.flush();
         }
         Waits.change(stored);
-        synchronized (calls.monitor) {
-            requireNoLoss();
-        }
     }
 
     /**
@@ -288,10 +461,18 @@ public final class OpenFile implements AutoCloseable {
             unlock(owner, lock);
             return true;
         }
+        return unfenced(() -> take(owner, lock));
+    }
+
+    private boolean take(FileLocks.Owner owner, RangeLock lock) {
         OpenHandle held = Waits.repeatable(hold());
         CompletableFuture<List<Outcome>> asked;
         synchronized (calls.monitor) {
             requireUsable();
+            MetroonException fenced = held.lease().fenced();
+            if (fenced != null) {
+                throw Waits.copy(fenced);
+            }
             // Noted first: a lock whose outcome is unknown must be released too.
             OpenFile unused = file.locks.asks(owner, this);
             asked = sendLock(List.of(held.lock(lock), new Operation.GetStat(held.path(), false)));
@@ -327,6 +508,7 @@ public final class OpenFile implements AutoCloseable {
     private CompletableFuture<List<Outcome>> sendLock(List<Operation> operations) {
         return file.queue.barrier(operations).thenApply(outcomes -> {
             if (Calls.failure(outcomes.get(0)) == null) {
+                lasting = false; // the loss of a lock must be told
                 file.locks.wakeWaiters();
             }
             return outcomes;
@@ -397,7 +579,7 @@ public final class OpenFile implements AutoCloseable {
 
     /** The handle, which is opened if there is none. Call it without the monitor. */
     CompletableFuture<OpenHandle> hold() {
-        MetroonPath path = path();
+        MetroonPath path = location.get().ofInode(inode);
         synchronized (calls.monitor) {
             requireUsable();
             if (handle != null) {
@@ -409,6 +591,9 @@ public final class OpenFile implements AutoCloseable {
                         files.leases.closeSoon(opened.handle());
                     } else {
                         handle = opened.handle();
+                        if (file.opens.stream().allMatch(open -> open.handle != null)) {
+                            files.dropWhole(file);
+                        }
                     }
                     return opened.handle();
                 });
@@ -434,6 +619,9 @@ public final class OpenFile implements AutoCloseable {
                 && held.lease().equals(lease)) {
             lostWrite = failure;
         }
+        untold = failure;
+        files.losses.add(inode, failure);
+        onLoss.run();
     }
 
     /**
@@ -492,8 +680,14 @@ public final class OpenFile implements AutoCloseable {
         require(!closed, "closed");
         OpenHandle held = handle;
         MetroonException fenced = held == null ? null : held.lease().fenced();
-        if (fenced != null) {
+        if (fenced != null && !lasting) {
             throw Waits.copy(fenced);
+        }
+        if (fenced != null) {
+            file.locks.ownersThrough(this).forEach(file.locks::forget);
+            handle = null;
+            opening = null;
+            files.holdSoon(this);
         }
     }
 

@@ -53,6 +53,16 @@ public final class OpenFiles implements AutoCloseable {
     /** How long bytes stay in a buffer without a flush. */
     static final long BUFFERED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** A {@linkplain #openLasting lasting open} fetches a file up to this size at once. */
+    public static final int WHOLE_BYTES_MAX = 512 << 10;
+
+    /** How long it then does without a handle. */
+    static final long UNHELD_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** How long it waits for the handle of a larger file. Reads may work without a majority, and handles don't. */
+    private static final long HOLD_MILLIS = 500;
+
+    private static final int REPLACEMENTS_MAX = 8;
+
     private static final long TICK_MILLIS = 100;
     /** How long closing waits for the end of the lease, which otherwise expires. */
     private static final long END_MILLIS = 2_000;
@@ -63,6 +73,8 @@ public final class OpenFiles implements AutoCloseable {
     final LeaseKeeper leases;
     final WriteBuffer.Budget budget;
     final ReadCache cache;
+    final Credits credits;
+    final Losses losses = new Losses();
 
     private final LongSupplier nanoClock;
     private final @Nullable ScheduledExecutorService timer;
@@ -78,7 +90,11 @@ public final class OpenFiles implements AutoCloseable {
      */
     private final long[] lastInvalidation = new long[256];
 
+    /** The lasting opens without a handle, and since when. */
+    private final Map<OpenFile, Long> unheld = new LinkedHashMap<>();
+
     private long invalidations;
+    private long wholeBytes;
     private boolean ticking;
     private boolean closed;
 
@@ -114,6 +130,7 @@ public final class OpenFiles implements AutoCloseable {
         this.cache = new ReadCache(settings.readBytes());
         this.nanoClock = nanoClock;
         this.timer = timer;
+        this.credits = new Credits(nanoClock, this::unstoredBytes);
     }
 
     /** Sends nothing yet. {@link #close} leaves the client open. */
@@ -128,13 +145,85 @@ public final class OpenFiles implements AutoCloseable {
     /** Opens a regular file, in one round trip. An open for reading causes no log entry, and brings the first 64 KiB along. */
     public OpenFile open(MetroonPath path, OpenOptions options) {
         if (options.onlyReads()) {
-            return openByPath(path, options);
+            return openByPath(path, WriteQueue.SMALL_BYTES_MAX, false);
         }
         boolean overtakes;
         synchronized (calls.monitor) {
             overtakes = options.truncates() && options.writes() && budget.used() > 0;
         }
         return overtakes ? openThenTruncate(path, options) : openWithHandle(path, options);
+    }
+
+    /**
+     * Opens a file for reading, so that it stays readable when another client deletes or replaces it, or takes the right away. A small file
+     * comes whole with the open, and causes no log entry unless it stays open for a second. A larger one gets a handle at once. If the
+     * cluster gives none, the file is read by its path.
+     *
+     * @param expectedSize decides only how much is fetched at first; {@link #WHOLE_BYTES_MAX} if it is not known
+     */
+    public OpenFile openLasting(MetroonPath path, long expectedSize) {
+        // A small read can share its request with others.
+        boolean medium = expectedSize > WriteQueue.SMALL_BYTES_MAX && expectedSize <= WHOLE_BYTES_MAX;
+        for (int replaced = 0; ; replaced++) {
+            OpenFile open = openByPath(path, medium ? WHOLE_BYTES_MAX : WriteQueue.SMALL_BYTES_MAX, true);
+            if (path.names().contains(SNAPSHOTS)) {
+                return open;
+            }
+            open.makeLasting();
+            if (open.isFetched()) {
+                return open;
+            }
+            CompletableFuture<Boolean> gone = open.hold()
+                    .handle((held, failure) -> failure != null && Waits.isRefusal(Waits.cause(failure), "ESTALE"));
+            try {
+                Waits.atMost(gone, HOLD_MILLIS);
+            } catch (UnavailableException interrupted) {
+                return open; // the handle follows
+            }
+            if (!gone.getNow(false) || replaced == REPLACEMENTS_MAX) {
+                return open;
+            }
+            open.close();
+        }
+    }
+
+    void dropWhole(SharedFile file) {
+        wholeBytes -= file.whole == null ? 0 : file.whole.stat().size();
+        file.whole = null;
+    }
+
+    void holdSoon(OpenFile open) {
+        unheld.putIfAbsent(open, nanoClock.getAsLong());
+        tickSoon();
+    }
+
+    /** Call it without the monitor. */
+    private void holdDue() {
+        List<OpenFile> due;
+        synchronized (calls.monitor) {
+            long now = nanoClock.getAsLong();
+            due = unheld.entrySet().stream()
+                    .takeWhile(since -> now - since.getValue() >= UNHELD_NANOS)
+                    .map(Map.Entry::getKey)
+                    .toList();
+            due.forEach(unheld::remove);
+        }
+        for (OpenFile open : due) {
+            try {
+                CompletableFuture<?> unused = open.hold();
+            } catch (RefusedException closedMeanwhile) {
+                // It needs none.
+            }
+        }
+    }
+
+    /** With the holes that buffered writes leave, which quotas count. */
+    private long unstoredBytes() {
+        return budget.used()
+                + buffering.keySet().stream()
+                        .mapToLong(
+                                file -> Math.max(0, file.size() - file.known().size() - file.queue.bytes()))
+                        .sum();
     }
 
     /** Unstored writes must not land behind the truncation, and only the open tells whether this file has any. */
@@ -160,13 +249,13 @@ public final class OpenFiles implements AutoCloseable {
         }
     }
 
-    private OpenFile openByPath(MetroonPath path, OpenOptions options) {
+    private OpenFile openByPath(MetroonPath path, int firstBytes, boolean keepsWhole) {
         long before;
         synchronized (calls.monitor) {
             requireOpen();
             before = invalidations;
         }
-        Bytes first = Waits.repeatable(FileReader.fetch(calls.client, path, 0, WriteQueue.SMALL_BYTES_MAX));
+        Bytes first = Waits.repeatable(FileReader.fetch(calls.client, path, 0, firstBytes));
         synchronized (calls.monitor) {
             SharedFile file = shared(path, first.stat());
             int length = first.buffer().remaining();
@@ -176,7 +265,12 @@ public final class OpenFiles implements AutoCloseable {
                 block.fetched.complete(first);
                 boolean unused = file.cache.add(block);
             }
-            return add(file, path, options, null, before);
+            if (keepsWhole && current && length == first.stat().size() && wholeBytes + length <= cache.limit() / 4) {
+                dropWhole(file);
+                file.whole = first;
+                wholeBytes += length;
+            }
+            return add(file, path, OpenOptions.READ, null, before);
         }
     }
 
@@ -185,9 +279,17 @@ public final class OpenFiles implements AutoCloseable {
         synchronized (calls.monitor) {
             requireOpen();
             long before = invalidations;
+            Credits.Credit asked = credits.ask();
             opened = leases.open(path, options).thenApply(answer -> {
                 Stat stat = answer.answer().entry();
-                return add(options.sole() ? unshared(stat) : shared(path, stat), path, options, answer, before);
+                calls.tellsRoom |= answer.answer().room().isPresent();
+                if (options.truncates()) {
+                    losses.forget(stat.inode());
+                }
+                OpenFile open =
+                        add(options.sole() ? unshared(stat) : shared(path, stat), path, options, answer, before);
+                open.credit = asked.granted(answer.answer());
+                return open;
             });
         }
         try {
@@ -235,11 +337,13 @@ public final class OpenFiles implements AutoCloseable {
 
     void closed(SharedFile file, OpenFile open) {
         file.opens.remove(open);
+        unheld.remove(open);
         if (file.opens.isEmpty()) {
             byInode.remove(file.known().inode(), file);
             sole.remove(file);
             buffering.remove(file);
             file.cache.clear();
+            dropWhole(file);
         }
     }
 
@@ -349,6 +453,20 @@ public final class OpenFiles implements AutoCloseable {
         Waits.repeatable(stored);
     }
 
+    /** Precedes a change that may use up room which was promised to buffered writes. */
+    void flushAll() {
+        List<CompletableFuture<Void>> stored;
+        synchronized (calls.monitor) {
+            stored = budget.used() == 0
+                    ? List.of()
+                    : all().stream()
+                            .filter(file -> file.queue.holdsWrites())
+                            .map(file -> file.queue.flush())
+                            .toList();
+        }
+        stored.forEach(Waits::repeatable);
+    }
+
     /** Forgets what was read of a file, and its size. Doesn't wait. */
     public void invalidate(long inode) {
         synchronized (calls.monitor) {
@@ -389,13 +507,13 @@ public final class OpenFiles implements AutoCloseable {
     }
 
     private void tickSoon() {
-        if (timer != null && !ticking && !closed && leases.isActive()) {
+        if (timer != null && !ticking && !closed && (leases.isActive() || !unheld.isEmpty())) {
             ticking = true;
             var unused = timer.schedule(this::tick, TICK_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
-    /** Sends old buffers, and looks after the lease. */
+    /** Sends old buffers, and looks after the lease and the lasting opens. */
     void tick() {
         synchronized (calls.monitor) {
             ticking = false;
@@ -412,6 +530,7 @@ public final class OpenFiles implements AutoCloseable {
                 budget.dropSpares();
             }
         }
+        holdDue();
     }
 
     private void requireOpen() {

@@ -1,6 +1,7 @@
 package io.metroon.files;
 
 import io.metroon.client.Attributes;
+import io.metroon.client.Bytes;
 import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Stat;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What all opens of one inode share: the newest attributes that the cluster has told, the changes on their way there, and what was
@@ -34,6 +36,8 @@ final class SharedFile implements WriteQueue.Listener {
 
     private long emptied;
     private boolean written;
+    /** The content of a small file without a handle, in case it is deleted. It outlives invalidations. */
+    @Nullable Bytes whole;
 
     SharedFile(Stat stat, Calls calls, WriteBuffer.Budget budget, ReadCache cache) {
         this.known = stat;
@@ -41,7 +45,8 @@ final class SharedFile implements WriteQueue.Listener {
         this.cache = cache.new OfFile();
     }
 
-    Stat known() {
+    @Override
+    public Stat known() {
         return known;
     }
 
@@ -59,6 +64,11 @@ final class SharedFile implements WriteQueue.Listener {
     void learn(Stat stat, long invalidationsBefore) {
         learn(stat);
         validated = Math.max(validated, invalidationsBefore);
+    }
+
+    /** All bytes of the last known version; null if they are not here. */
+    @Nullable ByteBuffer lastWhole() {
+        return whole != null && whole.stat().contentVersion() == known.contentVersion() ? whole.buffer() : null;
     }
 
     void invalidate() {
@@ -88,6 +98,11 @@ final class SharedFile implements WriteQueue.Listener {
     /** The stored size; the largest number while it is in doubt. */
     long storedEnd() {
         return isInDoubt() ? Long.MAX_VALUE : known.size();
+    }
+
+    /** The size when all writes are stored. */
+    long size() {
+        return Math.max(known.size(), queue.end());
     }
 
     /** Whether this client has changed the file, so that a node that lags must not answer its reads. */
@@ -134,7 +149,7 @@ final class SharedFile implements WriteQueue.Listener {
     /** The known attributes, as they will be when all writes are stored. */
     Stat stat(MetroonPath path) {
         Attributes own = queue.holdsWrites() ? shown : Attributes.NONE;
-        long size = Math.max(known.size(), queue.end());
+        long size = size();
         return new Stat(
                 path,
                 known.inode(),

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * that overlap. Any other change is a <em>barrier</em>: it waits for all earlier requests, and later ones wait for it. It takes
  * the small ranges along, so that they cost no round trip of their own.
  *
+ * <p>Requests that extend the file take effect in order, or a reader would find zeros where the slower one belongs. A large range is sent
+ * at once and waits in the cluster for the size before it. If that takes too long it is sent again, and the file goes on one request at a time.
+ *
  * <p>When a write fails, the unsent ones of its lease are dropped: they would leave a gap in the file, and a write whose outcome
  * is unknown could still overtake them.
  */
@@ -51,6 +54,8 @@ final class WriteQueue {
     interface Listener {
         void changed(Stat stat);
 
+        Stat known();
+
         /** Data that was written under this lease is lost, or may be. */
         void failed(LeaseKeeper.Held lease, MetroonException failure);
     }
@@ -62,12 +67,20 @@ final class WriteQueue {
         private final CompletableFuture<List<Outcome>> answered = new CompletableFuture<>();
         private Attributes attributes;
         private boolean sent;
+        /** The size that it waits for in the cluster. */
+        private long minSize;
+        /** Whether a write has failed while it was in flight. */
+        private boolean abandoned;
 
         Request(@Nullable OpenHandle writer, List<Range> ranges, Attributes attributes, List<Operation> behind) {
             this.writer = writer;
             this.ranges = new ArrayList<>(ranges);
             this.attributes = attributes;
             this.behind = behind;
+        }
+
+        long end() {
+            return ranges.isEmpty() ? 0 : ranges.get(ranges.size() - 1).end();
         }
 
         boolean isBarrier() {
@@ -95,7 +108,12 @@ final class WriteQueue {
             if (writer != null) {
                 for (Range range : ranges) {
                     operations.add(new Operation.Write(
-                            writer.path(), range.start, ByteBuffer.wrap(range.bytes, 0, range.length)));
+                            writer.path(),
+                            range.start,
+                            ByteBuffer.wrap(range.bytes, 0, range.length),
+                            Attributes.NONE,
+                            Precondition.NONE,
+                            minSize));
                 }
                 if (!attributes.equals(Attributes.NONE)) {
                     operations.add(new Operation.SetAttributes(writer.path(), false, attributes, Precondition.NONE));
@@ -194,7 +212,14 @@ final class WriteQueue {
                 finish(request, List.of());
             } else {
                 calls.send(operations, outcomes -> {
-                    finish(request, outcomes);
+                    if (request.minSize > 0
+                            && !request.abandoned
+                            && Waits.isRefusal(Calls.failure(outcomes.get(0)), "ECONDITION")) {
+                        request.sent = false;
+                        keepOrder();
+                    } else {
+                        finish(request, outcomes);
+                    }
                     pump();
                 });
             }
@@ -208,10 +233,24 @@ final class WriteQueue {
             if (!request.sent) {
                 boolean waits = requests.subList(0, i).stream()
                         .anyMatch(earlier -> request.isBarrier() || earlier.isBarrier() || earlier.overlaps(request));
-                return waits ? null : request;
+                request.minSize = sizeBefore(i);
+                return waits || (request.minSize > 0 && !canWaitInCluster(request)) ? null : request;
             }
         }
         return null;
+    }
+
+    /** The size to which earlier requests extend the file; 0 unless both they and this one do. */
+    private long sizeBefore(int index) {
+        long before = requests.subList(0, index).stream()
+                .mapToLong(Request::end)
+                .max()
+                .orElse(0);
+        return Math.min(before, requests.get(index).end()) > listener.known().size() ? before : 0;
+    }
+
+    private boolean canWaitInCluster(Request request) {
+        return calls.tellsRoom && request.ranges.get(0).length > SMALL_BYTES_MAX;
     }
 
     private void finish(Request request, List<Outcome> outcomes) {
@@ -225,7 +264,7 @@ final class WriteQueue {
                 if (i < request.ranges.size()) {
                     budget.reuse(request.ranges.get(i));
                 }
-            } else if (i < own) {
+            } else if (i < own && !request.abandoned) {
                 drop(Objects.requireNonNull(request.writer).lease(), failure);
             }
         }
@@ -237,9 +276,12 @@ final class WriteQueue {
         lease.saw(failure);
         listener.failed(lease, failure);
         for (Request request : requests) {
-            if (!request.sent
-                    && request.writer != null
-                    && request.writer.lease().equals(lease)) {
+            if (request.writer == null || !request.writer.lease().equals(lease)) {
+                continue;
+            }
+            if (request.sent) {
+                request.abandoned = true;
+            } else {
                 request.ranges.forEach(budget::release);
                 request.ranges.clear();
                 request.attributes = Attributes.NONE;
@@ -273,10 +315,7 @@ final class WriteQueue {
     long end() {
         long end = buffer.end();
         for (Request request : requests) {
-            if (!request.ranges.isEmpty()) {
-                end = Math.max(
-                        end, request.ranges.get(request.ranges.size() - 1).end());
-            }
+            end = Math.max(end, request.end());
         }
         return end;
     }

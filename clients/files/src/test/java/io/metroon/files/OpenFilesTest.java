@@ -14,6 +14,8 @@ import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.client.Operation;
 import io.metroon.client.OutcomeUnknownException;
+import io.metroon.client.Precondition;
+import io.metroon.client.Quota;
 import io.metroon.client.RangeLock;
 import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
@@ -247,6 +249,143 @@ class OpenFilesTest {
         refused("ELOCKED", file::flush);
         refused("ELOCKED", file::close);
         assertThat(direct.stat(A).size()).isZero();
+    }
+
+    @Test
+    void lostWrite_failsOneFlushOfEachOtherOpen_alsoOfOneThatComesAfterItsClose() {
+        OpenFile writer = files.open(A, CREATE);
+        AtomicLong told = new AtomicLong();
+        writer.onLoss(told::incrementAndGet);
+        writer.write(0, text("refused"));
+        HeldLock foreign = direct.lock("/a");
+        refused("ELOCKED", writer::drain);
+        refused("ELOCKED", writer::close);
+        foreign.close();
+        assertThat(told).hasValue(1);
+
+        try (OpenFile first = files.open(A, OpenOptions.READ);
+                OpenFile second = files.open(A, OpenOptions.WRITE)) {
+            refused("ELOCKED", first::flush);
+            refused("ELOCKED", second::flush);
+            second.flush();
+            files.open(A, OpenOptions.READ).flush();
+        }
+    }
+
+    private void limit(long bytes) {
+        direct.quotas().set(new Quota.Directory(MetroonPath.ROOT), Quota.NONE.withBytes(bytes));
+    }
+
+    @Test
+    void writesToSeveralFiles_fillAQuotaExactly_failThemselves_andGoOnWhenThereIsRoom() {
+        limit(100_000);
+        try (OpenFile a = files.open(A, CREATE);
+                OpenFile b = files.open(B, CREATE)) {
+            long before = revision();
+            for (int at = 0; at < 50_000; at += 500) {
+                a.write(at, ByteBuffer.allocate(500));
+                b.write(at, ByteBuffer.allocate(500));
+            }
+            refused("EDQUOT", () -> a.write(50_000, text("x")));
+            b.write(0, text("takes no room"));
+            assertThat(List.of(direct.stat(A).size(), direct.stat(B).size())).containsOnly(50_000L);
+            assertThat(revision() - before).isLessThan(100);
+
+            b.truncate(0);
+            a.write(50_000, text("x"));
+        }
+    }
+
+    @Test
+    void writeThatHasNoRoom_doesNotTakeThatOfBufferedOnes() {
+        limit(100_000);
+        try (OpenFile a = files.open(A, CREATE);
+                OpenFile b = files.open(B, CREATE)) {
+            a.write(0, ByteBuffer.allocate(1_000));
+            refused("EDQUOT", () -> b.write(99_999, text("x")));
+            a.write(1_000, ByteBuffer.allocate(1_000));
+            refused("EDQUOT", () -> b.truncate(99_000));
+            a.write(2_000, ByteBuffer.allocate(1_000));
+            refused("EDQUOT", () -> b.append(ByteBuffer.allocate(98_000)));
+        }
+    }
+
+    @Test
+    void quotaThatIsSetWhileAFileIsOpen_countsAfterASecond() {
+        try (OpenFile file = files.open(A, CREATE)) {
+            limit(1);
+            after(Credits.VALID_NANOS);
+            refused("EDQUOT", () -> file.write(0, text("two")));
+        }
+    }
+
+    @Test
+    void fileThatIsWrittenInSequence_neverHasAGap() {
+        try (OpenFile file = files.open(A, CREATE)) {
+            CompletableFuture<Void> written = CompletableFuture.runAsync(
+                    () -> {
+                        for (int round = 0; round < 20; round++) {
+                            file.write(round * 800_000L, ByteBuffer.allocate(800_000));
+                            file.flush();
+                        }
+                    },
+                    task -> new Thread(task).start());
+            while (!written.isDone()) {
+                assertThat(direct.stat(A).holeBytes()).isZero();
+            }
+            written.join();
+        }
+    }
+
+    @Test
+    void partWhosePredecessorNeverComes_isRefused() {
+        direct.createFile(A);
+        try (MetroonClient hasty = MetroonClient.builder()
+                .endpoints(node.url())
+                .discovery(false)
+                .attemptTimeout(Duration.ofSeconds(2))
+                .build()) {
+            refused(
+                    "ECONDITION",
+                    () -> hasty.blocking()
+                            .execute(new Operation.Write(
+                                    A, 5, ByteBuffer.allocate(70_000), Attributes.NONE, Precondition.NONE, 5)));
+        }
+        assertThat(direct.stat(A).size()).isZero();
+    }
+
+    @Test
+    void lastingOpen_outlivesTheName_andCostsNoEntryForASmallFile() {
+        for (int size : new int[] {10, OpenFiles.WHOLE_BYTES_MAX, MIB}) {
+            long inode = direct.putContent(A, new byte[size]).inode();
+            long before = revision();
+            try (OpenFile file = files.openLasting(A, size)) {
+                eventually(() -> size < MIB
+                        ? revision() == before
+                        : files.handlePath(inode).isPresent());
+                direct.delete(A);
+                assertThat(file.read(0, ByteBuffer.allocate(size))).isEqualTo(size);
+                files.invalidateAll();
+                assertThat(file.read(0, ByteBuffer.allocate(size))).isEqualTo(size);
+            }
+        }
+    }
+
+    @Test
+    void lastingOpen_getsAHandleAfterASecond_andIsFencedOnlyIfItHadALock() {
+        long inode = direct.putContent("/a", "small").inode();
+        try (OpenFile file = files.openLasting(A, 5)) {
+            after(OpenFiles.UNHELD_NANOS);
+            eventually(() -> files.handlePath(inode).isPresent());
+            direct.leases().evict(direct.leases().list().get(0).id());
+            files.invalidateAll();
+            assertThat(read(file)).isEqualTo("small");
+
+            file.lock(lock(1, RangeLock.Type.SHARED));
+            direct.leases().evict(direct.leases().list().get(0).id());
+            files.invalidateAll();
+            refused("EFENCED", () -> read(file));
+        }
     }
 
     @Test

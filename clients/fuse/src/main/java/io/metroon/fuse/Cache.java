@@ -235,6 +235,9 @@ final class Cache {
         } else if (node.fresh && !fresh) {
             return;
         }
+        if (stat.size() > node.stat.size()) {
+            node.outgrewKernel = true;
+        }
         table.setStat(node, stat);
         node.fresh = fresh && isWatched(node);
     }

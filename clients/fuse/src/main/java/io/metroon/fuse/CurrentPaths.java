@@ -28,11 +28,12 @@ final class CurrentPaths extends Forwarding {
     /** A thread that has made an entry within this time is taken to be filling its directories. */
     private static final long FILLING_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private static final int READ = 4;
+private static final int READ = 4;
     private static final int WRITE_AND_SEARCH = 3;
     private static final int EXECUTE = 1;
 
-    private final Files files;
+    
+    private final EarlyOpens files;
     private final Cache cache;
     private final Remote remote;
     private final Inodes inodes;
@@ -44,7 +45,8 @@ final class CurrentPaths extends Forwarding {
 
     private record Made(Caller caller, long nanos) {}
 
-    CurrentPaths(Operations next, Files files, Inodes inodes, KernelChecks checks, Invalidator invalidator, Host host) {
+    CurrentPaths(
+            Operations next, EarlyOpens files, Inodes inodes, KernelChecks checks, Invalidator invalidator, Host host) {
         super(next);
         this.files = files;
         this.inodes = inodes;
@@ -65,7 +67,17 @@ final class CurrentPaths extends Forwarding {
             try {
                 checks.requireSearchableToday(caller, parent);
                 Found known = cached(caller, parent, name, retry);
-                return known != null ? inodes.entry(known) : super.lookup(caller, directory, name);
+                if (known != null) {
+                    return inodes.entry(known);
+                }
+                Supplier<Entry> request = () -> super.lookup(caller, directory, name);
+                return retry
+                        ? files.lookup(
+                                caller,
+                                stat -> !checks.concern(caller)
+                                        || inodes.owners().allows(caller, stat, READ),
+                                request)
+                        : request.get();
             } catch (ErrnoException failed) {
                 boolean maybeElsewhere = failed.errno() == Errno.ENOENT
                         && !retry
@@ -173,15 +185,24 @@ final class CurrentPaths extends Forwarding {
         return new OfFiles(files) {
             @Override
             public Opened open(Caller caller, long node, int flags, boolean clearsSetId) {
-                return opening(caller, node, checkedRights(flags), () -> super.open(caller, node, flags, clearsSetId));
+
+                if (!retries.isRetry(caller)) {
+                    files.cancel(caller);
+                }
+                try {
+                    return opening(caller, node, checkedRights(flags), () -> super.open(caller, node, flags, clearsSetId));
+                } catch (ErrnoException failed) {
+                    if (failed.errno() == Errno.ESTALE) {
+                        files.expect(caller, flags);
+                    }
+                    throw failed;
+                }
             }
 
             @Override
-            public Created createNameless(Caller caller, NewName name, int flags) {
-                return creating(caller, name.directory(), () -> super.createNameless(caller, name, flags));
-            }
+public Created createNameless(Caller caller, NewName name, int flags) { return creating(caller, name.directory(), () -> super.createNameless(caller, name, flags)); }
 
-            @Override
+@Override
             public Created create(Caller caller, NewName name, int flags) {
                 return creating(caller, name.directory(), () -> super.create(caller, name, flags));
             }

@@ -37,6 +37,8 @@ final class DelegatedFileSystem extends Forwarding {
     @Override
     public Status change(Caller caller, long id, Changes changes) {
         Node node = inodes.writable(id);
+        // Fails for a descriptor whose file is lost.
+        var unused = delegations.files.open(changes.handle());
         return local.set(node, inodes.wanted(caller, node, changes))
                 .map(stat -> inodes.status(node, stat))
                 .orElseGet(() -> setting(node, () -> plain.change(caller, id, changes)));

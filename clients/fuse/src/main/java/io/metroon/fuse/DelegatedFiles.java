@@ -15,23 +15,16 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The kernel's open files in a mount with delegations: {@link LocalFiles} as long as possible, and otherwise ordinary ones. */
-record DelegatedFiles(
-        Cache cache,
-        Inodes inodes,
-        Delegations delegations,
-        LocalChanges local,
-        FileHandles ordinary,
-        Invalidator invalidator)
+record DelegatedFiles(Cache cache, Inodes inodes, Delegations delegations, LocalChanges local, FileHandles ordinary)
         implements Operations.Files {
-    /** O_SYNC includes it. */
-    private static final int O_DSYNC = 010000;
 
     @Override
     public Opened open(Caller caller, long id, int flags, boolean clearsSetId) {
         Node node = cache.node(id);
         long handle = ordinary.nextHandle();
         boolean truncates = (flags & FileHandles.O_TRUNC) != 0;
-        if ((flags & O_DSYNC) == 0 && local.open(node, FileHandles.rights(flags), truncates, opener(handle, flags))) {
+        if ((flags & FileHandles.O_DSYNC) == 0
+                && local.open(node, FileHandles.rights(flags), truncates, opener(handle, flags))) {
             return FileHandles.opened(handle, flags, false);
         }
         Supplier<Opened> open = () -> ordinary.open(caller, id, flags, clearsSetId);
@@ -48,7 +41,7 @@ record DelegatedFiles(
     public Created create(Caller caller, NewName name, int flags) {
         Node parent = inodes.writable(name.directory());
         long handle = ordinary.nextHandle();
-        Optional<Found> made = (flags & O_DSYNC) != 0
+        Optional<Found> made = (flags & FileHandles.O_DSYNC) != 0
                 ? Optional.empty()
                 : local.create(
                         parent,
@@ -95,8 +88,6 @@ record DelegatedFiles(
         boolean appends = (flags & FileHandles.O_APPEND) != 0;
         if (open == null || !local.write(open.file, appends ? -1 : offset, from)) {
             ordinary.write(caller, inOrder(handle), offset, from, flags, clearsSetId);
-        } else if (appends) {
-            invalidator.pages(open.file.node);
         }
     }
 

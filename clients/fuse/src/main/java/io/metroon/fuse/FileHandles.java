@@ -36,14 +36,16 @@ import java.util.function.Function;
  * close and an unlock send what is buffered. So a program sees what another machine has closed or unlocked before.
  */
 final class FileHandles implements Operations.Files {
-    private static final int O_ACCMODE = 3;
+    static final int O_ACCMODE = 3;
     private static final int O_EXCL = 0200;
     static final int O_TRUNC = 01000;
     static final int O_APPEND = 02000;
+    /** O_SYNC includes it. */
+    static final int O_DSYNC = 010000;
     /** The kernel's flag for the open of execve(2). */
     private static final int O_EXEC = 040;
 
-    private static final int KEEP_SIZE = 1;
+    static final int KEEP_SIZE = 1;
     private static final int PUNCH_HOLE = 2;
     private static final int ZERO_RANGE = 16;
 
@@ -92,7 +94,9 @@ final class FileHandles implements Operations.Files {
                     Stat before = node.stat;
                     Ticket ticket = cache.ticket();
                     // A file without a name is opened through /proc. One that has lost it elsewhere is looked up again.
-                    Function<MetroonPath, OpenFile> opening = path -> remote.files.open(path, options);
+                    Function<MetroonPath, OpenFile> opening = path -> options.writes()
+                            ? remote.files.open(path, options)
+                            : remote.files.openLasting(path, before.size());
                     OpenFile file = cache.isRemoved(node) ? remote.atFile(node, opening) : remote.at(node, opening);
                     Stat stat = file.stat();
                     cache.learn(node, stat, ticket);
@@ -181,6 +185,9 @@ final class FileHandles implements Operations.Files {
                 remote.files.setAttributes(node.inode, path, Attributes.NONE.mode(mode));
             }
         });
+        if (access == 0) {
+            file.makeLasting();
+        }
         cache.learnOwn(node, file.stat());
         Opened unused = add(number, node, file, flags, true);
     }
@@ -188,6 +195,7 @@ final class FileHandles implements Operations.Files {
     private Opened add(long number, Node node, OpenFile file, int flags, boolean keepsPages) {
         Handle handle = new Handle(node, file, (flags & O_ACCMODE) != 0, ConcurrentHashMap.newKeySet());
         file.follow(() -> cache.path(node));
+        file.onLoss(() -> invalidator.lostWrites(node));
         count(handle, 1);
 
         open.put(number, handle);
@@ -247,14 +255,28 @@ final class FileHandles implements Operations.Files {
         Inodes.requireSize(offset, from.remaining());
         dropPrivileges(caller, handle.node, clearsSetId);
         if ((flags & O_APPEND) == 0) {
-            change(handle, file -> file.write(offset, from));
+            change(handle, file -> {
+                file.write(offset, from);
+                if (flags == 0) {
+                    // Mapped pages: munmap(2) waits for this reply, and sends nothing else.
+                    file.drain();
+                }
+            });
             return;
         }
         change(handle, file -> {
-            if (file.append(from) != offset || handle.node.opens > 1) {
+            if (file.append(from) != offset) {
+                handle.node.outgrewKernel = true;
                 invalidator.pages(handle.node);
             }
         });
+    }
+
+    /** For ftruncate(2), which has the rights and the fence of its open. */
+    Stat truncate(long number, long size, Attributes others) {
+        Handle handle = handle(number);
+        change(handle, file -> file.truncate(size, others));
+        return handle.file.stat();
     }
 
     private void dropPrivileges(Caller caller, Node node, boolean clearsSetId) {
@@ -271,7 +293,7 @@ final class FileHandles implements Operations.Files {
         handle.owners.remove(new Owner(lockOwner, false));
         try {
             if (handle.writes) {
-                sync(number);
+                change(handle, OpenFile::drain);
             }
         } finally {
             change(handle, file -> file.unlockAll(lockOwner, false));

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The kernel's requests about names. Each change is one request to the cluster, and is durable when it is answered.
  */
-record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Directories directories, Xattrs xattrs)
+record FileSystem(Cache cache, Remote remote, Inodes inodes, FileHandles files, Directories directories, Xattrs xattrs)
         implements Operations {
     private static final int NAME_BYTES_MAX = 255;
     static final int RENAME_NOREPLACE = 1;
@@ -94,7 +94,13 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, Files files, Direct
     @Override
     public Status change(Caller caller, long id, Changes changes) {
         Node node = inodes.writable(id);
-        return inodes.status(node, inodes.set(node, inodes.wanted(caller, node, changes)));
+        Attributes wanted = inodes.wanted(caller, node, changes);
+        Long size = changes.size();
+        return inodes.status(
+                node,
+                size != null && changes.handle() != 0
+                        ? files.truncate(changes.handle(), size, wanted)
+                        : inodes.set(node, wanted));
     }
 
     @Override

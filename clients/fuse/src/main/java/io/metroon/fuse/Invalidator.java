@@ -82,7 +82,16 @@ final class Invalidator implements Cache.Outdated {
         }
     }
 
-    /** For a file that was written past the kernel's pages. */
+    /** For a file whose pages may have bytes that the cluster has refused. Takes no lock of the mount. */
+    void lostWrites(Node node) {
+        node.pagesVersion = -1;
+        later(Duration.ZERO, () -> {
+            cache.get().doubt(node);
+            pages(node);
+        });
+    }
+
+    /** For a file that was written at another offset than the kernel thinks. */
     void pages(Node node) {
         pages.add(node);
     }

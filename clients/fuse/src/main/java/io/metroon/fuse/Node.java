@@ -30,6 +30,9 @@ final class Node {
     /** The version of the content that the kernel's pages are not older than. */
     volatile long pagesVersion = -1;
 
+    /** Whether it may have grown without the kernel since its last open. */
+    volatile boolean outgrewKernel;
+
     /** How often the kernel has got it, less what it has forgotten. */
     long lookups;
 

@@ -8,6 +8,7 @@ import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.KernelCache;
 import io.metroon.fuse.kernel.MountPoint;
 import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.kernel.WriteCalls;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
@@ -84,14 +85,12 @@ final class Volume {
         if (delegations != null) {
             LocalChanges local = new LocalChanges(cache, delegations, owners);
             all = new DelegatedFileSystem(
-                    plain,
-                    delegations,
-                    local,
-                    new DelegatedFiles(cache, inodes, delegations, local, handles, invalidator));
+                    plain, delegations, local, new DelegatedFiles(cache, inodes, delegations, local, handles));
             delegations.start(threads);
         }
+        all = new KernelPages(all, new WholeAppends(all.files(), WriteCalls::length), cache, kernel);
         boolean checksRights = owners.servesManyUsers() || settings.flags().contains(MountPoint.Flag.ALLOW_OTHER);
-        Operations.Files guarded = new SqliteWal(all.files(), cache, remote, kernel, handles);
+        EarlyOpens guarded = new EarlyOpens(new SqliteWal(all.files(), cache, remote, kernel, handles), cache, threads);
         operations = new CurrentPaths(
                 all, guarded, inodes, new KernelChecks(cache, remote, owners, kernel, checksRights), invalidator, host);
         if (cache.node(Operations.ROOT).isLive()) {

@@ -5,6 +5,7 @@ import io.metroon.client.MetroonException;
 import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
 import io.metroon.files.OpenFile;
+import io.metroon.files.OpenFiles;
 import io.metroon.files.OpenOptions;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -66,7 +67,9 @@ final class NioChannel extends FileChannel {
                 throw Failures.refusal("ELOOP", at, "it is a symbolic link");
             }
             try {
-                OpenFile file = fileSystem.files().open(at, how);
+                OpenFile file = how.equals(OpenOptions.READ)
+                        ? fileSystem.files().openLasting(at, OpenFiles.WHOLE_BYTES_MAX)
+                        : fileSystem.files().open(at, how);
                 return fileSystem.track(
                         new NioChannel(path, options, file.stat().inode(), file));
             } catch (RefusedException refused) {

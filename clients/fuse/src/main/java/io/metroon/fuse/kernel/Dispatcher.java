@@ -28,6 +28,7 @@ record Dispatcher(Operations operations, Handshake agreed) {
     private static final int FATTR_SIZE = 1 << 3;
     private static final int FATTR_ATIME = 1 << 4;
     private static final int FATTR_MTIME = 1 << 5;
+    private static final int FATTR_FH = 1 << 6;
     private static final int FATTR_ATIME_NOW = 1 << 7;
     private static final int FATTR_MTIME_NOW = 1 << 8;
     private static final int FATTR_KILL_SUIDGID = 1 << 11;
@@ -211,7 +212,8 @@ record Dispatcher(Operations operations, Handshake agreed) {
                 (valid & FATTR_SIZE) == 0 ? null : in.getLong(BODY + 16),
                 time(valid & FATTR_ATIME, valid & FATTR_ATIME_NOW, in.getLong(BODY + 32), in.getInt(BODY + 56)),
                 time(valid & FATTR_MTIME, valid & FATTR_MTIME_NOW, in.getLong(BODY + 40), in.getInt(BODY + 60)),
-                (valid & FATTR_KILL_SUIDGID) != 0);
+                (valid & FATTR_KILL_SUIDGID) != 0,
+                (valid & FATTR_FH) == 0 ? 0 : in.getLong(BODY + 8));
     }
 
     private static @Nullable Instant time(int given, int now, long seconds, int nanos) {

@@ -14,6 +14,16 @@ public interface KernelCache {
     /** Drops its pages too. */
     void dropPages(long node);
 
+    /** Drops at least the pages from an offset on. A write that bypasses the pages may call it. */
+    default void dropPagesFrom(long node, long offset) {
+        dropPages(node);
+    }
+
+    /** Raises the size that the kernel knows, which a drop doesn't. It takes that only with a byte. */
+    default void grow(long node, long size, byte last) {
+        dropAttributes(node);
+    }
+
     /**
      * Makes the kernel look a name up again.
      *

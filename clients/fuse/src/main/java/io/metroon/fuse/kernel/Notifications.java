@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 record Notifications(Channel channel, Handshake agreed) implements KernelCache {
     private static final int INVAL_INODE = 2;
     private static final int INVAL_ENTRY = 3;
+    private static final int STORE = 4;
     private static final int PRUNE = 9;
     private static final int EXPIRE_ONLY = 1;
 
@@ -20,7 +21,22 @@ record Notifications(Channel channel, Handshake agreed) implements KernelCache {
 
     @Override
     public void dropPages(long node) {
-        send(INVAL_INODE, 24, out -> out.putLong(node).putLong(0).putLong(0));
+        dropPagesFrom(node, 0);
+    }
+
+    @Override
+    public void dropPagesFrom(long node, long offset) {
+        send(INVAL_INODE, 24, out -> out.putLong(node).putLong(offset).putLong(0));
+    }
+
+    @Override
+    public void grow(long node, long size, byte last) {
+        send(
+                STORE,
+                25,
+                out -> out.putLong(node).putLong(size - 1).putInt(1).putInt(0).put(last));
+        // The byte may have been overwritten since it was read.
+        dropPagesFrom(node, size - 1);
     }
 
     @Override

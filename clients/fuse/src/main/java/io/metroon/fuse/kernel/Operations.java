@@ -63,6 +63,7 @@ public interface Operations {
      * The attributes to change; null for the others.
      *
      * @param clearsSetId whether the caller's change must clear the set-ID bits
+     * @param handle the open file of ftruncate(2); 0 for none
      */
     record Changes(
             @Nullable Integer mode,
@@ -71,7 +72,20 @@ public interface Operations {
             @Nullable Long size,
             @Nullable Instant atime,
             @Nullable Instant mtime,
-            boolean clearsSetId) {}
+            boolean clearsSetId,
+            long handle) {
+        /** Changes by a path. */
+        public Changes(
+                @Nullable Integer mode,
+                @Nullable Integer uid,
+                @Nullable Integer gid,
+                @Nullable Long size,
+                @Nullable Instant atime,
+                @Nullable Instant mtime,
+                boolean clearsSetId) {
+            this(mode, uid, gid, size, atime, mtime, clearsSetId, 0);
+        }
+    }
 
     /** F_RDLCK, F_WRLCK and F_UNLCK. */
     enum LockType {

@@ -1,0 +1,110 @@
+package io.metroon.fuse;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.MetroonPath;
+import io.metroon.embedded.InMemoryNode;
+import io.metroon.fuse.ModelKernel.Descriptor;
+import io.metroon.fuse.kernel.ErrnoException;
+import io.metroon.fuse.kernel.Operations;
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+/** What the mount does for the kernel's pages, its split writes and its second walk. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "owners come from the C library of Linux")
+class KernelDataTest {
+    private static final int APPENDS = ModelKernel.O_WRONLY | FileHandles.O_APPEND;
+
+    private final InMemoryNode node = InMemoryNode.start();
+    private final BlockingMetroonClient rest = node.client().blocking();
+    private final Machine machine = new Machine(node, MetroonPath.ROOT, false, Bug.NONE);
+    private final ModelKernel kernel = machine.kernel;
+    private final Operations.Files files = machine.operations().files();
+
+    @AfterEach
+    void stop() throws IOException {
+        try (node) {
+            machine.close();
+        }
+    }
+
+    private Descriptor open(int flags) {
+        return kernel.open(Machine.ROOT, "f", flags | ModelKernel.O_CREAT);
+    }
+
+    @Test
+    void aFileThatGrewElsewhere_isAnnouncedBeforeAnOpenOrAStatReturns() {
+        kernel.writeFile(Machine.ROOT, "f", "a");
+        machine.feed.hold();
+        rest.putContent("/f", "ab");
+        Descriptor reader = open(ModelKernel.O_RDONLY);
+        assertThat(kernel.pageNotices).containsExactly("drop from 0", "size 2, ending in b");
+
+        rest.putContent("/f", "abc");
+        machine.catchUp();
+        machine.operations().statusForSize(Machine.ROOT, reader.node());
+        assertThat(kernel.pageNotices).endsWith("drop from 2", "size 3, ending in c");
+    }
+
+    @Test
+    void anAppend_dropsTheLastPageOfItsReaders_beforeItReturns() {
+        Descriptor writer = open(APPENDS);
+        kernel.write(writer, 0, "one");
+        open(ModelKernel.O_RDONLY);
+        kernel.pageNotices.clear();
+        kernel.write(writer, 3, "two");
+        assertThat(kernel.pageNotices).containsExactly("drop from 3");
+    }
+
+    @Test
+    void writesThatNoFsyncFollows_areStoredWhenTheyReturn() {
+        long handle = open(APPENDS).handle();
+        files.write(Machine.ROOT, handle, 0, UTF_8.encode("sync"), ModelKernel.O_WRONLY | FileHandles.O_DSYNC, false);
+        assertThat(rest.readString("/f")).isEqualTo("sync");
+        files.write(Machine.ROOT, handle, 0, UTF_8.encode("mapped"), 0, false);
+        assertThat(rest.readString("/f")).isEqualTo("mapped");
+    }
+
+    @Test
+    void thePiecesOfAnAppend_landTogether_andThoseOfABrokenOneAtTheClose() {
+        AtomicLong length = new AtomicLong(301);
+        WholeAppends joining = new WholeAppends(files, caller -> length.get());
+        long handle = open(APPENDS).handle();
+        String piece = "a".repeat(300);
+        joining.write(Machine.ROOT, handle, 0, UTF_8.encode(piece), APPENDS, false);
+        rest.append("/f", "other".getBytes(UTF_8));
+        joining.write(Machine.ROOT, handle, 300, UTF_8.encode("!"), APPENDS, false);
+        assertThat(rest.readString("/f")).isEqualTo("other" + piece + "!");
+
+        joining.write(Machine.ROOT, handle, 306, UTF_8.encode(piece), APPENDS, false);
+        length.set(0);
+        joining.flush(handle, 1);
+        assertThat(rest.readString("/f")).endsWith("!" + piece);
+    }
+
+    private long lookUpAndReplace(String next) {
+        long found = machine.operations()
+                .lookup(Machine.ROOT, Operations.ROOT, new byte[] {'f'})
+                .node();
+        rest.delete("/f");
+        rest.putContent("/f", next);
+        return found;
+    }
+
+    @Test
+    void aNameThatIsReplacedDuringBothWalks_isOpened() {
+        kernel.writeFile(Machine.ROOT, "f", "first");
+        long first = lookUpAndReplace("second");
+        assertThatThrownBy(() -> files.open(Machine.ROOT, first, 0, false)).isInstanceOf(ErrnoException.class);
+        long second = lookUpAndReplace("third");
+        long handle = files.open(Machine.ROOT, second, 0, false).handle();
+        assertThat(kernel.read(new Descriptor(Machine.ROOT, second, handle, 0))).isEqualTo("second");
+    }
+}

@@ -1,0 +1,99 @@
+package io.metroon.fuse;
+
+import io.metroon.client.EntryType;
+import io.metroon.client.Stat;
+import io.metroon.fuse.kernel.Caller;
+import io.metroon.fuse.kernel.Errno;
+import io.metroon.fuse.kernel.ErrnoException;
+import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.kernel.Operations.Entry;
+import io.metroon.fuse.kernel.Operations.Opened;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a program read a name that other machines keep replacing. After ESTALE the kernel walks only once more, and the file could be gone
+ * again between that lookup and the open. So the lookup of the second walk opens the file already, and the open gets that handle.
+ */
+final class EarlyOpens extends Forwarding.OfFiles {
+    private static final int REPLACEMENTS_MAX = 16;
+    /** The kernel may never send the open. */
+    private static final long KEPT_SECONDS = 5;
+
+    private final Cache cache;
+    private final ScheduledExecutorService threads;
+    private final Map<Caller, Early> expected = new ConcurrentHashMap<>();
+
+    /** The open that a caller will repeat. Node and handle are 0 until its lookup. */
+    private record Early(int flags, long node, long handle, long sinceNanos) {}
+
+    EarlyOpens(Operations.Files next, Cache cache, ScheduledExecutorService threads) {
+        super(next);
+        this.cache = cache;
+        this.threads = threads;
+    }
+
+    /** Notes an open that has got ESTALE. */
+    void expect(Caller caller, int flags) {
+        if (caller.pid() != 0 && (flags & (FileHandles.O_ACCMODE | FileHandles.O_TRUNC)) == 0) {
+            keep(caller, new Early(flags, 0, 0, System.nanoTime()));
+        }
+    }
+
+    /** For a caller who has begun another system call. */
+    void cancel(Caller caller) {
+        discard(expected.remove(caller));
+    }
+
+    private void keep(Caller caller, Early early) {
+        discard(expected.put(caller, early));
+        var unused = threads.schedule(
+                () -> discard(expected.remove(caller, early) ? early : null), KEPT_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private void discard(@Nullable Early early) {
+        if (early != null && early.handle != 0) {
+            release(early.handle);
+        }
+    }
+
+    /** Serves a lookup of a second walk. A file that the kernel will refuse to the caller is not opened. */
+    Entry lookup(Caller caller, Predicate<Stat> readable, Supplier<Entry> request) {
+        Early early = expected.get(caller);
+        for (int replaced = 0; ; replaced++) {
+            Entry entry = request.get();
+            if (early == null
+                    || early.node == entry.node()
+                    || Stats.type(entry.status().mode()) != EntryType.FILE
+                    || !readable.test(cache.node(entry.node()).stat)) {
+                return entry;
+            }
+            try {
+                Opened opened = super.open(caller, entry.node(), early.flags, false);
+                cache.node(entry.node()).pagesVersion = -1; // the kernel has dropped nothing yet
+                keep(caller, new Early(early.flags, entry.node(), opened.handle(), early.sinceNanos));
+                return entry;
+            } catch (ErrnoException failed) {
+                if (failed.errno() != Errno.ESTALE || replaced == REPLACEMENTS_MAX) {
+                    return entry;
+                }
+                cache.forget(entry.node(), 1);
+            }
+        }
+    }
+
+    @Override
+    public Opened open(Caller caller, long node, int flags, boolean clearsSetId) {
+        Early early = expected.remove(caller);
+        if (early != null && early.node == node && early.flags == flags) {
+            return FileHandles.opened(early.handle, flags, false);
+        }
+        discard(early);
+        return super.open(caller, node, flags, clearsSetId);
+    }
+}
