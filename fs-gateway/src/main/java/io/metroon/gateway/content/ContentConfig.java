@@ -12,9 +12,21 @@ import java.util.function.LongSupplier;
  * @param chunkLifeMillis how long a chunk is kept at least, by the log's clock, before a file or staged upload must
  *     name it; it may be kept twice as long
  * @param heapBytes memory for content, in bytes, once for uploads and once for downloads
+ * @param deadlineFloor the earliest deadline that the namespace accepts
  */
 public record ContentConfig(
-        ContentStore store, LongSupplier clockMillis, long fileBytesMax, long chunkLifeMillis, long heapBytes) {
+        ContentStore store,
+        LongSupplier clockMillis,
+        long fileBytesMax,
+        long chunkLifeMillis,
+        long heapBytes,
+        LongSupplier deadlineFloor) {
+    /** For a namespace that never frees chunks early. */
+    public ContentConfig(
+            ContentStore store, LongSupplier clockMillis, long fileBytesMax, long chunkLifeMillis, long heapBytes) {
+        this(store, clockMillis, fileBytesMax, chunkLifeMillis, heapBytes, () -> 0);
+    }
+
     /** Default size of the largest file: 1 TiB. */
     public static final long FILE_BYTES_MAX = 1L << 40;
 
@@ -32,6 +44,6 @@ public record ContentConfig(
      * The deadline of a chunk stored now. It is the same for a whole span of time, so that equal bytes make one chunk.
      */
     long deadlineMillis() {
-        return (clockMillis.getAsLong() / chunkLifeMillis + 2) * chunkLifeMillis;
+        return Math.max(deadlineFloor.getAsLong(), (clockMillis.getAsLong() / chunkLifeMillis + 2) * chunkLifeMillis);
     }
 }

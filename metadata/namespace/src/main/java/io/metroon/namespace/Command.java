@@ -332,6 +332,8 @@ public sealed interface Command {
     record Reclaim(int entriesMax, long retentionMillis, boolean restores) implements Command {
         /** Default retention: as long as a cursor is valid. */
         public static final long RETENTION_MILLIS = 600_000;
+        /** As a retention: none, and the chunks don't wait for their deadline. Running uploads may have to start again. */
+        public static final long AT_ONCE = -1_000;
 
         /** Housekeeping with the default retention. */
         public Reclaim(int entriesMax) {

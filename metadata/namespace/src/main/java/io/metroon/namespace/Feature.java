@@ -62,7 +62,9 @@ public enum Feature {
     /** Writers are told the room for their file, and a write can wait for the one before it. */
     WRITE_BEHIND(12),
     /** A lease that is not renewed keeps what it holds until another client needs that. */
-    LAPSED_LEASES(12);
+    LAPSED_LEASES(12),
+    /** On a low disk, housekeeping makes the chunks of deleted content garbage before their deadline. */
+    EARLY_GARBAGE(12);
 
     private final int level;
 

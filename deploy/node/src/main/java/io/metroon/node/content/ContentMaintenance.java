@@ -24,6 +24,7 @@ public final class ContentMaintenance implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ContentMaintenance.class);
     private static final int FIRST_BYTES = 256;
     private static final long SOON_MILLIS = 1_000;
+    private static final long LOW_DISK_MILLIS = 5_000;
     private static final long CLOSE_MILLIS = 5_000;
 
     private final ContentStore store;
@@ -47,6 +48,9 @@ public final class ContentMaintenance implements AutoCloseable {
 
         /** Whether this node is a member that has caught up, with a trusted state. */
         boolean isSettled();
+
+        /** Whether the disk is so low that deleted content must go now. */
+        boolean freesAtOnce();
     }
 
     /**
@@ -102,7 +106,20 @@ public final class ContentMaintenance implements AutoCloseable {
                     LOG.warn("a sweep of the content store failed and will be repeated", e);
                 }
             }
-        } while (!closing.await(pauseMillis(), TimeUnit.MILLISECONDS));
+        } while (awaitNextSweep());
+    }
+
+    /** False if the node is closing. */
+    private boolean awaitNextSweep() throws InterruptedException {
+        for (long left = pauseMillis(); left > 0; left -= LOW_DISK_MILLIS) {
+            if (closing.await(Math.min(left, LOW_DISK_MILLIS), TimeUnit.MILLISECONDS)) {
+                return false;
+            }
+            if (holdings.freesAtOnce()) {
+                break;
+            }
+        }
+        return true;
     }
 
     // Sweep again soon if this node just joined or still lacks chunks.

@@ -7,6 +7,7 @@ import io.metroon.content.ContentStore;
 import io.metroon.content.ContentStoreProvider;
 import io.metroon.gateway.content.ContentConfig;
 import io.metroon.gateway.facade.Facade;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.model.Chunk;
@@ -18,6 +19,7 @@ import io.metroon.node.peer.Peer;
 import io.metroon.node.peer.PeerGuard;
 import io.metroon.node.peer.PeerKeys;
 import io.metroon.replica.Replica;
+import io.metroon.replica.health.DiskSpace;
 import io.metroon.replica.log.NodeIdentity;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -108,7 +110,8 @@ public final class NodeContent implements ContentMaintenance.NodeState {
                 clockMillis,
                 config.content().fileBytesMax(),
                 config.content().chunkLifeMillis(),
-                ContentConfig.heapBytesByDefault());
+                ContentConfig.heapBytesByDefault(),
+                namespace::deadlineFloor);
     }
 
     /** The routes for other nodes. */
@@ -209,6 +212,17 @@ public final class NodeContent implements ContentMaintenance.NodeState {
     public boolean leads() {
         Replica<RevisionedReply> serving = replica;
         return serving != null && serving.status().view().role() == CoreView.Role.LEADING;
+    }
+
+    /** An archive may still have to copy deleted chunks, and those in another store take no room here. */
+    @Override
+    public boolean freesAtOnce() {
+        Replica<RevisionedReply> serving = replica;
+        return serving != null
+                && serving.status().room() != DiskSpace.AMPLE
+                && store instanceof EmbeddedContentStore
+                && config.archive() == null
+                && Feature.EARLY_GARBAGE.isIn(namespace.featureLevel());
     }
 
     /** Whether unused chunks could be deleted if the log clock advanced: without writes it stands still. */

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Housekeeping implements Runnable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration HANDOVER = Duration.ofSeconds(3);
     private static final long RETRY_MILLIS = 15;
     private static final Duration AFTER_REFUSAL = Duration.ofSeconds(5);
 
@@ -44,6 +45,8 @@ public final class Housekeeping implements Runnable {
     private final Duty freeing = new Duty("deleted data can't be freed and scheduled snapshots can't be taken");
     private boolean restoredLast;
     private long steps;
+    /** When this node was last seen to follow, or to have room. */
+    private volatile long lastWellNanos = System.nanoTime();
 
     /** Also during the pause: a periodic call would otherwise begin a second series of commands. */
     private boolean underWay;
@@ -85,6 +88,9 @@ public final class Housekeeping implements Runnable {
 
     /** Has the executor run this if anything may be due. Mostly not on a follower, whose threads can then sleep. Never blocks. */
     public void runIfDue() {
+        if (!leads() || !needsRoom()) {
+            lastWellNanos = System.nanoTime();
+        }
         if (leads() || needsRoom() || service.isInDoubt() || content.waitsForClock(service.clockMillis())) {
             try {
                 executor.execute(this);
@@ -124,11 +130,18 @@ public final class Housekeeping implements Runnable {
             propose(new Command.Trash(new TrashChange.MakeRoom()), false, reply -> {});
         } else if ((restoredLast || !restores) && hasReclaimable(leads)) {
             restoredLast = false;
-            propose(new Command.Reclaim(entries, retentionMillis, false), restores, freeing::answered);
+            propose(new Command.Reclaim(entries, retention(), false), restores, freeing::answered);
         } else if (restores) {
             restoredLast = true;
             propose(new Command.Reclaim(entries, retentionMillis, true), true, restoring::answered);
         }
+    }
+
+    /** A leader stays on a low disk only if no other member can take over, so then the cluster takes no writes. */
+    private long retention() {
+        return content.freesAtOnce() && System.nanoTime() - lastWellNanos >= HANDOVER.toNanos()
+                ? Command.Reclaim.AT_ONCE
+                : retentionMillis;
     }
 
     private boolean hasReclaimable(boolean leads) {
@@ -136,7 +149,7 @@ public final class Housekeeping implements Runnable {
         return !freeing.isRefusedWithin(AFTER_REFUSAL)
                 && (content.waitsForClock(now)
                         || (leads
-                                && (namespace.hasReclaimable(now, retentionMillis)
+                                && (namespace.hasReclaimable(now, retention())
                                         || namespace.hasDueSnapshot(now, System.currentTimeMillis()))));
     }
 

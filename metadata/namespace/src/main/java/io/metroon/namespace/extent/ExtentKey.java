@@ -39,6 +39,14 @@ public interface ExtentKey {
         }
     }
 
+    /** Deadlines below this one count as passed, whatever the log clock says. It never falls. */
+    record DeadlineFloor() implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.COUNTER.tagged('F');
+        }
+    }
+
     /** The size of an unfinished upload. */
     record Upload(UploadId id) implements RowKey {
         @Override

@@ -1,5 +1,6 @@
 package io.metroon.namespace.extent;
 
+import io.metroon.namespace.Command;
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.bytes.ByteReader;
 import io.metroon.namespace.bytes.ByteWriter;
@@ -196,7 +197,8 @@ public final class Extents {
 
     // After the deadline the content store may have deleted the chunk.
     private void requireInTime(Chunk chunk) {
-        if (chunk.deadlineMillis() < clockMillis) {
+        if (chunk.deadlineMillis() < clockMillis
+                || (rows.has(Feature.EARLY_GARBAGE) && chunk.deadlineMillis() < deadlineFloor(rows))) {
             throw new RefusedException(ErrorCode.ESTALE, "the upload has expired at chunk " + chunk + "; start again");
         }
         if (chunk.deadlineMillis() > stampMillis + Chunk.LIFE_MILLIS_MAX) {
@@ -252,7 +254,7 @@ public final class Extents {
         }
         Row deleted = firstDeleted(rows, clockMillis - retentionMillis);
         while (left > 0 && deleted != null && !rows.isSpent()) {
-            left -= free(deleted);
+            left -= free(deleted, retentionMillis == Command.Reclaim.AT_ONCE);
             deleted = firstDeleted(rows, clockMillis - retentionMillis);
         }
         // The chunks that writes have dropped are freed only after the last span of their content.
@@ -285,11 +287,11 @@ public final class Extents {
         return true;
     }
 
-    private int free(Row deleted) {
+    private int free(Row deleted, boolean atOnce) {
         long number = deleted.lastKeyNumber();
         PieceNode node = PieceNode.find(rows, number);
         if (node != null) {
-            drop(number, node.chunks());
+            drop(number, node.chunks(), atOnce);
             // Their retention has passed with that of their parent.
             node.children().forEach(child -> release(child.number(), 0));
             rows.remove(new ExtentKey.Node(number));
@@ -307,19 +309,27 @@ public final class Extents {
             return 1;
         }
         List<Chunk> chunks = chunks(extent.value());
-        drop(number, chunks);
+        drop(number, chunks, atOnce);
         rows.remove(Table.EXTENT, extent.key());
         return chunks.size();
     }
 
-    private void drop(long number, List<Chunk> chunks) {
+    private void drop(long number, List<Chunk> chunks, boolean atOnce) {
         for (Chunk chunk : chunks) {
             byte[] value = rows.get(new ExtentKey.References(chunk));
             if (value == null) {
                 throw new IllegalStateException("chunk " + chunk + " of content " + number + " is missing");
             }
             count(chunk, RowFormat.payload(value).int64() - 1);
+            if (atOnce && chunk.deadlineMillis() >= Math.max(clockMillis, deadlineFloor(rows))) {
+                rows.putNumber(new ExtentKey.DeadlineFloor(), chunk.deadlineMillis() + 1);
+            }
         }
+    }
+
+    /** The earliest deadline that a new chunk may have, apart from the log clock. */
+    public static long deadlineFloor(View view) {
+        return view.number(new ExtentKey.DeadlineFloor());
     }
 
     /** Whether {@link #reclaim} has something to free at a time of the log clock. */

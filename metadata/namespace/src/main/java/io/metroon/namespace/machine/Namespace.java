@@ -441,8 +441,13 @@ public final class Namespace implements AutoCloseable {
      */
     public boolean isGarbage(Chunk chunk) {
         NamespaceState now = state;
-        return now.head().logClockMillis() > chunk.deadlineMillis()
+        return Math.max(now.head().logClockMillis(), Extents.deadlineFloor(now.view())) > chunk.deadlineMillis()
                 && !now.view().contains(new ExtentKey.References(chunk));
+    }
+
+    /** The earliest deadline that a new chunk may have, apart from the log clock. */
+    public long deadlineFloor() {
+        return Extents.deadlineFloor(state.view());
     }
 
     /**

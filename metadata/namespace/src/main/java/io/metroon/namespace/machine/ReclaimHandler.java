@@ -127,8 +127,8 @@ record ReclaimHandler(
         }
     }
 
-    private static void requireRetention(long retentionMillis) {
-        if (retentionMillis < 0) {
+    private void requireRetention(long retentionMillis) {
+        if (retentionMillis < 0 && !(retentionMillis == Command.Reclaim.AT_ONCE && tree.has(Feature.EARLY_GARBAGE))) {
             throw Checks.invalid("the retention of replaced content must not be negative");
         }
     }

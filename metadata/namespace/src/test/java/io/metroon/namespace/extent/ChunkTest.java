@@ -275,6 +275,19 @@ class ChunkTest {
     }
 
     @Test
+    void onALowDisk_deletedChunksAreGarbageAtOnce_andNeverComeBack() {
+        tester.must(put("/f", null, chunk(1)), put("/kept", null, chunk(2)), delete("/f"));
+        tester.must(new Command.Reclaim(100, Command.Reclaim.AT_ONCE, false));
+
+        assertThat(tester.namespace.isGarbage(chunk(1))).isTrue();
+        assertThat(tester.namespace.isGarbage(chunk(2))).isFalse();
+        assertThat(tester.refused(put("/f", null, chunk(1))).code()).isEqualTo(ErrorCode.ESTALE);
+        Chunk anew = chunk(1, 1_001, tester.namespace.deadlineFloor());
+        assertThat(tester.namespace.isGarbage(anew)).isFalse();
+        tester.must(put("/f", null, anew, chunk(2)));
+    }
+
+    @Test
     void aChunkIsGarbage_onlyWhenUnusedAfterItsDeadline() {
         tester.must(put("/f", null, chunk(1)));
         assertThat(tester.namespace.isGarbage(chunk(2))).isFalse();
