@@ -2223,7 +2223,7 @@ components:
       properties:
         entries: {type: integer, description: Names of all types}
         bytes: {type: integer, description: The sizes of all files}
-        freeBytes: {type: integer, description: "On the disk of this node; 0 if unknown"}
+        freeBytes: {type: integer, description: "On the disk of this node, without its headroom; 0 if unknown"}
     Quota:
       type: object
       description: A member that is absent is no limit

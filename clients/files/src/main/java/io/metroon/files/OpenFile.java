@@ -287,9 +287,13 @@ public final class OpenFile implements AutoCloseable {
             written = file.queue
                     .barrier(List.of(new Operation.Write(writer.path(), offset, ByteBuffer.wrap(bytes))))
                     .thenApply(outcomes -> {
-                        if (offset != Operation.Write.APPEND
-                                && Calls.failure(outcomes.get(0)) instanceof OutcomeUnknownException unknown) {
-                            file.failed(writer.lease(), unknown); // it could still land on top of a later write
+                        MetroonException failure = Calls.failure(outcomes.get(0));
+                        // An unknown write could still land on top of a later one, and a stream must not go on behind a
+                        // gap.
+                        if (failure != null
+                                && offset != Operation.Write.APPEND
+                                && (options.sole() || failure instanceof OutcomeUnknownException)) {
+                            file.failed(writer.lease(), failure);
                         }
                         return outcomes;
                     });

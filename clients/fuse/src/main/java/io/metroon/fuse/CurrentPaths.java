@@ -28,11 +28,10 @@ final class CurrentPaths extends Forwarding {
     /** A thread that has made an entry within this time is taken to be filling its directories. */
     private static final long FILLING_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-private static final int READ = 4;
+    private static final int READ = 4;
     private static final int WRITE_AND_SEARCH = 3;
     private static final int EXECUTE = 1;
 
-    
     private final EarlyOpens files;
     private final Cache cache;
     private final Remote remote;
@@ -190,7 +189,8 @@ private static final int READ = 4;
                     files.cancel(caller);
                 }
                 try {
-                    return opening(caller, node, checkedRights(flags), () -> super.open(caller, node, flags, clearsSetId));
+                    return opening(
+                            caller, node, checkedRights(flags), () -> super.open(caller, node, flags, clearsSetId));
                 } catch (ErrnoException failed) {
                     if (failed.errno() == Errno.ESTALE) {
                         files.expect(caller, flags);
@@ -200,9 +200,11 @@ private static final int READ = 4;
             }
 
             @Override
-public Created createNameless(Caller caller, NewName name, int flags) { return creating(caller, name.directory(), () -> super.createNameless(caller, name, flags)); }
+            public Created createNameless(Caller caller, NewName name, int flags) {
+                return creating(caller, name.directory(), () -> super.createNameless(caller, name, flags));
+            }
 
-@Override
+            @Override
             public Created create(Caller caller, NewName name, int flags) {
                 return creating(caller, name.directory(), () -> super.create(caller, name, flags));
             }

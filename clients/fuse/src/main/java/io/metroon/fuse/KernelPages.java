@@ -177,12 +177,15 @@ final class KernelPages extends Forwarding {
 
         @Override
         public Created create(Caller caller, NewName name, int flags) {
-            return added(super.create(caller, name, flags), flags); }
+            return added(super.create(caller, name, flags), flags);
+        }
 
-@Override
-public Created createNameless(Caller caller, NewName name, int flags) { return added(super.createNameless(caller, name, flags), flags); }
+        @Override
+        public Created createNameless(Caller caller, NewName name, int flags) {
+            return added(super.createNameless(caller, name, flags), flags);
+        }
 
-private Created added(Created created, int flags) {
+        private Created added(Created created, int flags) {
             add(
                     created.entry().node(),
                     created.opened(),

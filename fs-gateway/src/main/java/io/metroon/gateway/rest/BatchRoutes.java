@@ -110,6 +110,7 @@ final class BatchRoutes {
                 .compose(body -> call.parse(body, () -> items(call, format, body))
                         .compose(items -> decide(call, items, body)
                                 .compose(answer -> withBytes(call, items, answer))
+                                .compose(answer -> rooms.recallIfLow(call, answer))
                                 .compose(answer -> respond(
                                         call,
                                         items.stream()

@@ -11,17 +11,21 @@ import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.model.Anchor;
+import io.metroon.namespace.model.Lease;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Tells clients that buffer writes how much room their files have, with the answers that they wait for anyway. */
 record Rooms(NodeInfo node) {
     /** Each takes a query. */
     private static final int TOLD_MAX = 64;
+    /** Twice what a mount answers ahead of the log. */
+    private static final long DELEGATED_BYTES = 16 << 20;
 
     /** The room in bytes for the results that tell it, by identity. Never fails, since the request has taken effect: unknown room is 0. */
     Future<Map<Reply.Result, Long>> of(Exchange call, List<Operation> operations, RevisionedReply answer) {
@@ -42,6 +46,38 @@ record Rooms(NodeInfo node) {
         return asked.isEmpty()
                 ? Future.succeededFuture(Map.of())
                 : Future.all(asked).map(done -> rooms);
+    }
+
+    /** Shows delegations as recalled while the disk is nearly full, so that their holders answer no change that won't fit. */
+    Future<RevisionedReply> recallIfLow(Exchange call, RevisionedReply answer) {
+        if (!(answer.reply() instanceof Reply.Results results)
+                || results.items().stream().noneMatch(Rooms::isDelegation)) {
+            return Future.succeededFuture(answer);
+        }
+        return call.here(node.diskFree())
+                .otherwise(0L)
+                .map(free -> free >= DELEGATED_BYTES
+                        ? answer
+                        : new RevisionedReply(
+                                answer.revision(),
+                                new Reply.Results(results.items().stream()
+                                        .map(result -> isDelegation(result) ? recalled(result) : result)
+                                        .toList()),
+                                answer.replayed()));
+    }
+
+    private static boolean isDelegation(Reply.Result result) {
+        return result.reply() instanceof Reply.Leases one
+                && LeaseRoutes.only(one).delegation() != null;
+    }
+
+    private static Reply.Result recalled(Reply.Result result) {
+        Lease lease = LeaseRoutes.only((Reply.Leases) result.reply());
+        Lease.Delegation held = Objects.requireNonNull(lease.delegation());
+        return new Reply.Result(
+                new Reply.Leases(
+                        List.of(lease.with(new Lease.Delegation(true, held.nextInode(), held.endInode()))), false),
+                result.replayed());
     }
 
     private static Anchor.@Nullable Handle handleOf(Operation operation) {

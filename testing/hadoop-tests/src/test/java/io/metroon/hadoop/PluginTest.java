@@ -177,9 +177,12 @@ class PluginTest {
         fs.setQuota(file.getParent(), Long.MAX_VALUE, bytes);
         out.writeBytes("kept");
         out.hsync();
-        out.write(new byte[bytes]);
-
-        assertThatThrownBy(out::hsync).isInstanceOf(DSQuotaExceededException.class);
+        // The write fails itself if it has learned of the quota.
+        assertThatThrownBy(() -> {
+                    out.write(new byte[bytes]);
+                    out.hsync();
+                })
+                .isInstanceOf(DSQuotaExceededException.class);
 
         fs.setQuota(file.getParent(), Long.MAX_VALUE, 2L * bytes);
         out.writeBytes("behind the gap");

@@ -15,7 +15,15 @@ import io.metroon.namespace.store.Rows;
  * @param readOnly whether that token only reads. Such a token can use no other lease
  */
 @SuppressWarnings("EnumOrdinal")
-public record LeaseRow(long id, String user, long scope, String label, long expiryMillis, Phase phase, long handles, boolean readOnly) {
+public record LeaseRow(
+        long id,
+        String user,
+        long scope,
+        String label,
+        long expiryMillis,
+        Phase phase,
+        long handles,
+        boolean readOnly) {
     /** The ordinals are stored. A renewal leads back to the first from all but the last. */
     public enum Phase {
         ACTIVE,
@@ -35,7 +43,14 @@ public record LeaseRow(long id, String user, long scope, String label, long expi
     public static LeaseRow decode(long id, byte[] value) {
         ByteReader in = RowFormat.payload(value);
         return new LeaseRow(
-                id, in.string(), in.int64(), in.string(), in.int64(), Phase.values()[in.int8()], in.int64(), !in.atEnd() && in.bool());
+                id,
+                in.string(),
+                in.int64(),
+                in.string(),
+                in.int64(),
+                Phase.values()[in.int8()],
+                in.int64(),
+                !in.atEnd() && in.bool());
     }
 
     public byte[] encode(long revision) {
@@ -46,7 +61,7 @@ public record LeaseRow(long id, String user, long scope, String label, long expi
                 .int64(expiryMillis)
                 .int8(phase.ordinal())
                 .int64(handles);
-return (readOnly ? bytes.bool(true) : bytes).toBytes();
+        return (readOnly ? bytes.bool(true) : bytes).toBytes();
     }
 
     public RowKey expiryKey() {

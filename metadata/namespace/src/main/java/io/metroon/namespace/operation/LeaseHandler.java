@@ -145,7 +145,14 @@ public final class LeaseHandler {
         shares.take(Pool.LEASES, new LeaseKey.Held(id));
         Permissions caller = tree.permissions();
         LeaseRow lease = new LeaseRow(
-                id, caller.user(), caller.scope(), label, tree.clockMillis() + Lease.LIFE_MILLIS, Phase.ACTIVE, 0, tree.principal().isReadOnly());
+                id,
+                caller.user(),
+                caller.scope(),
+                label,
+                tree.clockMillis() + Lease.LIFE_MILLIS,
+                Phase.ACTIVE,
+                0,
+                tree.principal().isReadOnly());
         save(lease);
         rows.mark(lease.expiryKey());
         rows.add(new LeaseKey.Count(), 1);
