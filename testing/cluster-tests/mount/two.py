@@ -180,6 +180,31 @@ def moves(first: Path, second: Path) -> None:
         assert small.read() == "here"
 
 
+def paths(first: Path, second: Path) -> None:
+    """A call takes its path as it is now, while the other mount keeps moving the directories on it."""
+    (second / "active").mkdir()
+    os.chdir(second / "active")
+    (second / "active/file").write_text("first")
+    for number in range(20):
+        (first / "active").rename(first / f"backup-{number}")
+        (first / "active").mkdir()
+        if number % 2:
+            assert fails(lambda: os.truncate(second / "active/file", 0), errno.ENOENT)
+        (second / "active/file").write_text(str(number))
+        assert (first / "active/file").read_text() == str(number)
+        assert Path("file").read_text() == "first"
+        os.listdir(second)
+        (first / f"new-{number}").mkdir()
+        (second / f"new-{number}/new-{number}").touch()
+    until(lambda: not fails(os.getcwd, errno.ENOENT) and Path.cwd().name == "backup-0")
+
+    directory = os.open(second, os.O_RDONLY)
+    nameless = os.open(second, os.O_TMPFILE | os.O_WRONLY)
+    os.write(nameless, b"whole")
+    os.link(f"/proc/self/fd/{nameless}", "published", dst_dir_fd=directory)
+    assert (first / "published").read_text() == "whole"
+
+
 def race(directory: Path, role: int) -> None:
     """Some roles replace a file and move a directory to and fro, and the others use what is in them."""
     inside = os.open(directory / "here", os.O_RDONLY) if role == 3 else -1
@@ -239,5 +264,5 @@ def delays(first: Path, second: Path) -> None:
 
 
 if __name__ == "__main__":
-    checks = {check.__name__: check for check in (appends, sqlite, locks, opens, moves, races, delays)}
+    checks = {check.__name__: check for check in (appends, sqlite, locks, opens, moves, paths, races, delays)}
     checks[sys.argv[1]](Path(sys.argv[2]).absolute(), Path(sys.argv[3]).absolute())

@@ -116,7 +116,9 @@ final class ModelKernel implements KernelCache, Host {
 
     @Override
     public Intent intent(Caller caller, byte[] name) {
-        return intent == Intent.EXAMINES || SystemCall.isOnlyLast(new String(name, UTF_8), paths)
+        return intent == Intent.EXAMINES
+                        || intent == Intent.SETS
+                        || SystemCall.isOnlyLast(new String(name, UTF_8), paths)
                 ? intent
                 : Intent.USES;
     }
@@ -266,7 +268,7 @@ final class ModelKernel implements KernelCache, Host {
     }
 
     void chmod(Caller caller, String path, int mode) {
-        call(() -> {
+        call(Intent.SETS, path, () -> {
             long node = walk(caller, path);
             return keep(node, mount.get().change(caller, node, new Changes(mode, null, null, null, null, null, false)));
         });
@@ -276,7 +278,7 @@ final class ModelKernel implements KernelCache, Host {
         return call(() -> {
             long node = directory(caller, path);
             require(caller, node, 4);
-            return mount.get().directories().open(caller, node);
+            return mount.get().directories().open(caller, node, calls % 2 == 0 ? OpenDirectories.O_NONBLOCK : 0);
         });
     }
 

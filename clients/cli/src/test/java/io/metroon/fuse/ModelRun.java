@@ -160,7 +160,7 @@ final class ModelRun implements AutoCloseable {
                 change(
                         (flag ? "restrict " : "permit ") + path,
                         () -> tree.setClosed(path, flag),
-                        () -> chmod(path, flag ? 0700 : 0777));
+                        () -> kernel.chmod(Machine.ROOT, path, flag ? 0700 : 0777));
             default -> {
                 if (!path.startsWith(to) && !to.startsWith(path)) {
                     change(
@@ -170,12 +170,6 @@ final class ModelRun implements AutoCloseable {
                 }
             }
         }
-    }
-
-    /** A change of attributes may come from a descriptor, so it doesn't resolve the path again. */
-    private void chmod(String path, int mode) {
-        here.kernel.forget();
-        here.kernel.chmod(Machine.ROOT, path, mode);
     }
 
     private void change(String what, Runnable model, Runnable mount) {

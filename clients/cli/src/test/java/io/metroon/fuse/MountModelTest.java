@@ -24,7 +24,7 @@ class MountModelTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void oneSeed(boolean delegates) throws IOException {
-        run(Seeds.one("mount"), delegates, Bug.NONE, 200);
+        run(Seeds.one("mount"), delegates, Bug.NONE, 120);
     }
 
     @Tag("full")

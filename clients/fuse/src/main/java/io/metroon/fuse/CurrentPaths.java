@@ -29,6 +29,7 @@ final class CurrentPaths extends Forwarding {
     private static final long FILLING_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final int READ = 4;
+    private static final int WRITE = 2;
     private static final int WRITE_AND_SEARCH = 3;
     private static final int EXECUTE = 1;
 
@@ -99,7 +100,7 @@ final class CurrentPaths extends Forwarding {
                 case EXAMINES -> !lacks || isFilling(caller, parent);
                 case CREATES -> lacks;
                 case REPLACES -> true;
-                case USES -> false;
+                case SETS, USES -> false;
             };
             if (!suffices) {
                 return null;
@@ -138,8 +139,17 @@ final class CurrentPaths extends Forwarding {
     @Override
     public Status change(Caller caller, long id, Changes changes) {
         Node node = cache.node(id);
+        // The kernel can't repeat a call through a descriptor.
+        if (remote.unsent.cover(node) || host.intent(caller, new byte[0]) != Intent.SETS) {
+            return set(caller, node, changes);
+        }
+        return resolving(
+                caller, List.of(new End(node, changes.size() == null ? 0 : WRITE)), () -> set(caller, node, changes));
+    }
+
+    private Status set(Caller caller, Node node, Changes changes) {
         Moment before = node.rightsChanged;
-        Status after = super.change(caller, id, changes);
+        Status after = super.change(caller, node.id, changes);
         // The kernel is never behind with a change of its own.
         node.rightsChanged = before;
         return after;
@@ -215,8 +225,8 @@ final class CurrentPaths extends Forwarding {
     public Directories directories() {
         return new OfDirectories(super.directories()) {
             @Override
-            public long open(Caller caller, long node) {
-                return opening(caller, node, READ, () -> super.open(caller, node));
+            public long open(Caller caller, long node, int flags) {
+                return opening(caller, node, READ, () -> super.open(caller, node, flags));
             }
         };
     }

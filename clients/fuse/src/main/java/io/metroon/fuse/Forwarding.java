@@ -183,8 +183,8 @@ abstract class Forwarding implements Operations {
         }
 
         @Override
-        public long open(Caller caller, long node) {
-            return next.open(caller, node);
+        public long open(Caller caller, long node, int flags) {
+            return next.open(caller, node, flags);
         }
 
         @Override

@@ -48,11 +48,12 @@ record Inodes(Cache cache, Remote remote, Owners owners) {
     Entry entry(Found found) {
         Node node = found.node();
         // The request at the end of a path confirms nothing about the symlinks that led there.
-        boolean symlink = found.stat().type() == EntryType.SYMLINK;
+        boolean unconfirmed = found.stat().type() == EntryType.SYMLINK
+                || (!found.stat().isDirectory() && found.stat().nlink() > KernelChecks.NAMES_MAX);
         return new Entry(
                 node.id,
                 status(node, remote.merged(node, found.stat()), found.fresh()),
-                symlink ? 0 : seconds(node, found.trusted()));
+                unconfirmed ? 0 : seconds(node, found.trusted()));
     }
 
     Status status(Node node, Stat stat) {

@@ -30,6 +30,9 @@ record KernelChecks(Cache cache, Remote remote, Owners owners, KernelCache kerne
     private static final int READ = 4;
     private static final int SEARCH = 1;
 
+    /** The kernel caches no name of a file that has more, so that an open doesn't have to confirm them all. */
+    static final int NAMES_MAX = 16;
+
     private static final int STICKY = 01000;
     private static final int BATCH_MAX = 500;
 
@@ -59,7 +62,8 @@ record KernelChecks(Cache cache, Remote remote, Owners owners, KernelCache kerne
         if (!concern(caller)) {
             return;
         }
-        for (Node node : cache.way(end.node())) {
+        // Of several ways to a file, the caller needs only one.
+        for (Node node : cache.kernelLinks(end.node()).size() > 1 ? List.of(end.node()) : cache.way(end.node())) {
             boolean changed = caller.pid() == 0 ? node.rightsChanged.isAfter(since) : node.rightsChanged.happened();
             if (changed
                     && !owners.allows(caller, node.stat, node == end.node() ? end.rights() : SEARCH)
@@ -103,7 +107,7 @@ record KernelChecks(Cache cache, Remote remote, Owners owners, KernelCache kerne
      */
     boolean confirm(Caller caller, End end) {
         Node node = end.node();
-        List<Link> names = cache.kernelLinks(node);
+        List<Link> names = node.stat.nlink() > NAMES_MAX ? List.of() : cache.kernelLinks(node);
         if ((!concern(caller) && names.size() < 2) || cache.isGone(node) || remote.unsent.cover(node)) {
             return true;
         }

@@ -33,7 +33,11 @@ import org.jspecify.annotations.Nullable;
  * ESTALE if the names before them are no longer the same.
  */
 final class OpenDirectories implements Operations.Directories {
+    /** Set by opendir(3), and not by programs that open a directory to sync it. */
+    static final int O_NONBLOCK = 04000;
+
     private static final int READ = 4;
+    private static final int READ_AND_SEARCH = 5;
     private static final int ITEM_BYTES = 88;
     /** A listing that begins within this time after its open needs no second confirmation. */
     private static final long CONFIRMED_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -54,15 +58,22 @@ final class OpenDirectories implements Operations.Directories {
     }
 
     @Override
-    public long open(Caller caller, long id) {
+    public long open(Caller caller, long id, int flags) {
         Node node = cache.node(id);
         boolean asks = !remote.unsent.cover(node) && !cache.isRemoved(node);
-        Stat stat = asks ? remote.refresh(node) : remote.stat(node);
+        Reading reading = new Reading(node);
+        // An open must confirm its path, which the first page does too.
+        boolean lists = asks
+                && (flags & O_NONBLOCK) != 0
+                && !cache.isListed(node)
+                && inodes.owners().allows(node.stat, READ_AND_SEARCH);
+        Stat stat = lists ? reading.readAhead() : asks ? remote.refresh(node) : remote.stat(node);
+        reading.confirmed = asks ? Moment.now() : Moment.NEVER;
         if (!inodes.owners().servesManyUsers() && !inodes.owners().allows(stat, READ)) {
             throw Errno.EACCES.exception();
         }
         long handle = handles.incrementAndGet();
-        open.put(handle, new Reading(node, asks ? Moment.now() : Moment.NEVER));
+        open.put(handle, reading);
         return handle;
     }
 
@@ -107,15 +118,27 @@ final class OpenDirectories implements Operations.Directories {
         private long dropped;
 
         private long droppedHash;
-        private Moment confirmed;
+        private Moment confirmed = Moment.NEVER;
+        /** The directory's attributes when its open read the first page. */
+        private @Nullable Stat readAheadAt;
 
         private @Nullable Listed listed;
         private @Nullable String cursor;
         private @Nullable Octets lastName;
 
-        Reading(Node directory, Moment confirmed) {
-            this.confirmed = confirmed;
+        Reading(Node directory) {
             this.directory = directory;
+        }
+
+        synchronized Stat readAhead() {
+            Stat before = directory.stat;
+            begin();
+            readAheadAt = before;
+            return before;
+        }
+
+        private boolean isConfirmed() {
+            return confirmed.isAfter(System.nanoTime() - CONFIRMED_NANOS);
         }
 
         synchronized void read(long offset, Operations.Listing into) {
@@ -125,9 +148,12 @@ final class OpenDirectories implements Operations.Directories {
             if (offset > 0 && offset < dropped) {
                 requireSameBeginning();
             }
-            if (offset == 0 || end == 0 || offset < dropped) {
+            boolean ready = isConfirmed() && directory.stat.equals(readAheadAt);
+            readAheadAt = null;
+            if ((offset == 0 && !ready) || end == 0 || offset < dropped) {
                 begin();
             }
+            confirmed = Moment.NEVER;
             // Not after names were added: a failure would lose the kernel's count of them.
             while (offset >= end && cursor != null) {
                 add(next());
@@ -182,7 +208,7 @@ final class OpenDirectories implements Operations.Directories {
         }
 
         private void requireSameBeginning() {
-            Reading again = new Reading(directory, Moment.NEVER);
+            Reading again = new Reading(directory);
             long hash = 0;
             long left = dropped;
             for (List<Item> page = again.first(); ; page = again.next()) {
@@ -208,7 +234,7 @@ final class OpenDirectories implements Operations.Directories {
             directory.listedNanos = System.nanoTime();
             List<Item> items = remote.unsent.cover(directory) ? cache.knownItems(directory) : null;
             if (items == null && cache.isListed(directory)) {
-                if (!confirmed.isAfter(System.nanoTime() - CONFIRMED_NANOS)) {
+                if (!isConfirmed()) {
                     remote.refresh(directory);
                 }
                 items = cache.items(directory);
@@ -217,7 +243,6 @@ final class OpenDirectories implements Operations.Directories {
             all.add(new Item(Octets.of("."), directory.shown(directory.inode), EntryType.DIRECTORY));
             all.add(new Item(Octets.of(".."), cache.shownParent(directory), EntryType.DIRECTORY));
             all.addAll(items == null ? next() : items);
-            confirmed = Moment.NEVER;
             return all;
         }
 

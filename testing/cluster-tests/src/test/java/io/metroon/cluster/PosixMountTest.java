@@ -1,6 +1,7 @@
 package io.metroon.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.metroon.testing.Effort;
 import io.metroon.testing.Seeds;
@@ -105,7 +106,7 @@ class PosixMountTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"appends", "sqlite", "locks", "opens", "moves", "races", "delays"})
+    @ValueSource(strings = {"appends", "sqlite", "locks", "opens", "moves", "paths", "races", "delays"})
     void twoMounts_agree(String check) throws Exception {
         String name = shared(check);
         String said = mounts.user.run(

@@ -141,7 +141,8 @@ record Dispatcher(Operations operations, Handshake agreed) {
             }
             case OPENDIR ->
                 Replies.opened(
-                        Replies.begin(in), new Opened(operations.directories().open(caller, node), false, false));
+                        Replies.begin(in),
+                        new Opened(operations.directories().open(caller, node, in.getInt()), false, false));
             case READDIR, READDIRPLUS ->
                 operations
                         .directories()

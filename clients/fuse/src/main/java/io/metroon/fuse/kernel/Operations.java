@@ -201,7 +201,7 @@ public interface Operations {
 
     /** Open directories. */
     interface Directories {
-        long open(Caller caller, long node);
+        long open(Caller caller, long node, int flags);
 
         void read(long handle, long offset, Listing into);
 

@@ -31,6 +31,8 @@ public record SystemCall(int pid, List<String> words) {
         CREATES,
         /** It moves an entry to the name, whether that exists or not. */
         REPLACES,
+        /** It sets attributes by a path, not through a descriptor. */
+        SETS,
         /** Anything else, or unknown. */
         USES
     }
@@ -38,6 +40,8 @@ public record SystemCall(int pid, List<String> words) {
     /** Calls with the same arguments. Those are counted from 1, and 0 is none. */
     private enum Kind {
         STAT(0, 0, "4 5 6 21 89 191 192 194 195 262 267 269 332 439", "8 9 11 12 48 78 79 80 291 439"),
+        SET(0, 0, "76 90 92 94 132 235 260 268 452", "45 53 54 452"),
+        UTIMENSAT(0, 0, "280", "88"),
         OPEN(1, 0, "2", ""),
         OPENAT(2, 0, "257", "56"),
         MKDIR(1, 0, "83 85 133", ""),
@@ -100,6 +104,8 @@ public record SystemCall(int pid, List<String> words) {
         }
         Intent atItsEnd = switch (kind) {
             case STAT -> Intent.EXAMINES;
+            case SET -> Intent.SETS;
+            case UTIMENSAT -> argument(2) == 0 ? Intent.USES : Intent.SETS;
             case OPEN, OPENAT -> (argument(kind.newPath + 1) & O_CREAT) == 0 ? Intent.USES : Intent.CREATES;
             case MKDIR, MKDIRAT, SYMLINKAT, LINK, LINKAT -> Intent.CREATES;
             case RENAME, RENAMEAT -> Intent.REPLACES;
@@ -110,7 +116,7 @@ public record SystemCall(int pid, List<String> words) {
                     default -> Intent.USES;
                 };
         };
-        return kind == Kind.STAT || (atItsEnd != Intent.USES && endsWith(kind, name)) ? atItsEnd : Intent.USES;
+        return kind.newPath == 0 || (atItsEnd != Intent.USES && endsWith(kind, name)) ? atItsEnd : Intent.USES;
     }
 
     private boolean endsWith(Kind kind, byte[] name) {

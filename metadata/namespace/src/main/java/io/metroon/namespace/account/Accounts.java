@@ -106,7 +106,7 @@ public record Accounts(View view) {
      * Lets a caller in, with the user's current groups. While there are no users, callers aren't checked, and requests
      * without a caller are the system's.
      *
-     * @throws RefusedException EAUTH if there is no such user, or the credential is not valid; EACCES if it only reads
+     * @throws RefusedException EAUTH if there is no such user, or the credential is not valid
      */
     public Principal admit(@Nullable Caller caller, long clockMillis) {
         if (!any()) {
