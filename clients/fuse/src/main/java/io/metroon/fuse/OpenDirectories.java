@@ -33,12 +33,13 @@ import org.jspecify.annotations.Nullable;
  * ESTALE if the names before them are no longer the same.
  */
 final class OpenDirectories implements Operations.Directories {
-    /** Set by opendir(3), and not by programs that open a directory to sync it. */
+    /** Set by opendir(3). */
     static final int O_NONBLOCK = 04000;
 
     private static final int READ = 4;
     private static final int READ_AND_SEARCH = 5;
     private static final int ITEM_BYTES = 88;
+    private static final long WALK_NANOS = TimeUnit.SECONDS.toNanos(5);
     /** A listing that begins within this time after its open needs no second confirmation. */
     private static final long CONFIRMED_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -65,6 +66,7 @@ final class OpenDirectories implements Operations.Directories {
         // An open must confirm its path, which the first page does too.
         boolean lists = asks
                 && (flags & O_NONBLOCK) != 0
+                && isInTreeWalk(node)
                 && !cache.isListed(node)
                 && inodes.owners().allows(node.stat, READ_AND_SEARCH);
         Stat stat = lists ? reading.readAhead() : asks ? remote.refresh(node) : remote.stat(node);
@@ -94,6 +96,13 @@ final class OpenDirectories implements Operations.Directories {
     @Override
     public void release(long handle) {
         Optional.ofNullable(open.remove(handle)).ifPresent(Reading::clear);
+    }
+
+    /** Other programs may open a directory only to sync it or to work in it, and a listing would recall the delegations there. */
+    private boolean isInTreeWalk(Node directory) {
+        return cache.kernelLinks(directory).stream()
+                .anyMatch(link ->
+                        link.directory.listedNanos != 0 && System.nanoTime() - link.directory.listedNanos < WALK_NANOS);
     }
 
     private static long bytes(List<Item> page) {

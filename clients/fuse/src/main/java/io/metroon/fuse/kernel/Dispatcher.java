@@ -139,10 +139,10 @@ record Dispatcher(Operations operations, Handshake agreed) {
                 Lock held = operations.files().conflict(in.getLong(), lock(in)).orElse(none);
                 Replies.lock(Replies.begin(in), held);
             }
-            case OPENDIR ->
-                Replies.opened(
-                        Replies.begin(in),
-                        new Opened(operations.directories().open(caller, node, in.getInt()), false, false));
+            case OPENDIR -> {
+                long handle = operations.directories().open(caller, node, in.getInt());
+                Replies.opened(Replies.begin(in), new Opened(handle, false, false));
+            }
             case READDIR, READDIRPLUS ->
                 operations
                         .directories()

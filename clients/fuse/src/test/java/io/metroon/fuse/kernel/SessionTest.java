@@ -40,6 +40,7 @@ class SessionTest {
     private static final int LOOKUP = 1;
     private static final int GETATTR = 3;
     private static final int INIT = 26;
+    private static final int OPENDIR = 27;
     private static final int SETLKW = 33;
     private static final int INTERRUPT = 36;
     private static final int READDIRPLUS = 44;
@@ -166,6 +167,7 @@ class SessionTest {
             case "lookup", "make", "symlink" -> ENTRY;
             case "create" -> new Created(ENTRY, new Opened(1, false, false));
             case "change" -> STATUS;
+            case "open" -> 9L;
             case "get" -> new byte[3];
             case "status" -> throw new IllegalStateException("a bug");
             case "read" -> {
@@ -344,6 +346,15 @@ class SessionTest {
                 .containsExactly(
                         "slow: OPEN 7/ uid=1 pid=3: still waiting, 6000.000 ms",
                         "slow: OPEN 7/ uid=1 pid=3: EIO, 6000.000 ms");
+    }
+
+    @Test
+    void anOpenOfADirectory_passesItsFlags_andGetsItsHandle() throws Exception {
+        started();
+        send(OPENDIR, 4, little(8).putInt(2048).array());
+
+        assertThat(hex(replies.take())).isEqualTo("20000000000000000400000000000000" + "09" + "00".repeat(15));
+        assertThat(calls).containsExactly("open(pid=0 1 2048)");
     }
 
     @Test
