@@ -123,7 +123,8 @@ public record Leases(View view) {
         if (handle == null || handle.equals(except)) {
             return;
         }
-        if (rows.has(Feature.LAPSED_LEASES) && leases.yields(handle.lease())) {
+        boolean sameClient = except instanceof Anchor.Handle other && other.lease() == handle.lease();
+        if (rows.has(Feature.LAPSED_LEASES) && !sameClient && leases.yields(handle.lease())) {
             leases.require(handle.lease()).revoke(rows);
         } else if (rows.contains(new LeaseKey.Held(handle.lease()))) {
             throw new RefusedException(

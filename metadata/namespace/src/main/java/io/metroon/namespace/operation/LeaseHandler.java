@@ -174,10 +174,7 @@ public final class LeaseHandler {
 
     private Reply open(LeaseChange.Open open) {
         LeaseRow lease = own(open.handle().lease());
-        if (lease.yields()) {
-            // Its client is back, and must not revoke itself as the file's sole writer.
-            lease = extend(lease, Lease.GRACE_MILLIS, Phase.OVERDUE);
-        }
+
         RowKey key = new LeaseKey.Handle(lease.id(), open.handle().id());
         if (rows.contains(key)) {
             throw Checks.invalid(
@@ -237,7 +234,10 @@ public final class LeaseHandler {
         Inode file = tree.inode(Checks.requireDentry(place));
         tree.permissions().require(path, file, Permissions.rights(open.access()));
         if (open.access() != LeaseChange.Access.READ) {
-            Leases.requireNoWriter(rows, path, file.number(), null);
+            Leases.requireNoWriter(rows, path, file.number(), open.handle());
+            if (tree.has(Feature.LAPSED_LEASES) && path.anchor() instanceof Anchor.Handle through) {
+                tree.permissions().requireHandle(through); // an open must not revoke the lease that it has come through
+            }
         }
         if (!open.truncate()) {
             return file;

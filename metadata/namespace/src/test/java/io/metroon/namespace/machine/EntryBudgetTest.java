@@ -317,7 +317,7 @@ class EntryBudgetTest {
     void leasesThatExpireTogether_endInBoundedSteps() {
         create(2_000, i -> new Command.Lease(new LeaseChange.Acquire("")));
         int steps = 0;
-        for (long millis : List.of(Lease.LIFE_MILLIS, Lease.GRACE_MILLIS, Lease.LAPSED_MILLIS)) {
+        for (long millis : List.of(Lease.LIFE_MILLIS, Lease.GRACE_MILLIS)) {
             for (tester.stampMillis += millis + 1; tester.hasReclaimable(); steps++) {
                 assertThat(costOf(new Command.Reclaim(200)).rows()).isLessThan(5_000);
             }

@@ -9,6 +9,7 @@ import io.metroon.namespace.Reply;
 import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Lease;
 import io.metroon.namespace.model.Usage;
 import io.metroon.namespace.store.MemoryRunFiles;
 import io.metroon.namespace.store.NamespaceStore;
@@ -77,8 +78,8 @@ class FilesModelTest {
                     new Command.Snapshot(new SnapshotChange.Delete(path.parent().parent(), path.name())));
         }
         tester.must(Tester.deleteAll("/a"), Tester.deleteAll("/b"), Tester.emptyTrash());
-        for (int times = 0; times < 4; times++) {
-            tester.pass(Command.Reclaim.RETENTION_MILLIS);
+        for (int times = 0; times < 5; times++) {
+            tester.pass(Lease.LAPSED_MILLIS);
         }
         assertThat(tester.namespace.usage()).isEqualTo(Usage.ROOT_ONLY);
         assertThat(Stream.of(Table.values()).filter(table -> table.replicated() && tester.bytesIn(table) > 0))

@@ -63,6 +63,8 @@ public final class ModelFiles {
 
     /** When each was renewed. */
     final Map<Long, Long> leases = new TreeMap<>();
+    /** An operator can still end those of them that are only revoked. */
+    private final Set<Long> expired = new HashSet<>();
 
     private final Tester tester;
     private final Map<String, Integer> successes = new TreeMap<>();
@@ -126,6 +128,9 @@ public final class ModelFiles {
 
     /** To be called with each command that the namespace has applied. */
     public void follow(Command command, Reply reply) {
+        if (!(command instanceof Command.Lease change && change.change() instanceof LeaseChange.End)) {
+            expire(); // it may have revoked leases that were in its way
+        }
         Runnable effect = effect(command, reply);
         assertThat(reply instanceof Refusal).as("%s: %s", command, reply).isEqualTo(effect == null);
         if (effect != null) {
@@ -321,7 +326,9 @@ public final class ModelFiles {
         } else if (change instanceof LeaseChange.Renew renew) {
             return leases.containsKey(renew.id()) ? () -> leases.put(renew.id(), now) : null;
         } else if (change instanceof LeaseChange.End end) {
-            return leases.containsKey(end.id()) ? () -> end(end.id()) : null;
+            return leases.containsKey(end.id()) || (expired.remove(end.id()) && !(reply instanceof Refusal))
+                    ? () -> end(end.id())
+                    : null;
         } else if (change instanceof LeaseChange.Close close) {
             return handles.containsKey(close.handle()) ? () -> close(close.handle()) : null;
         } else if (change instanceof LeaseChange.Lock lock) {
@@ -370,7 +377,7 @@ public final class ModelFiles {
                 .forEach(this::close);
     }
 
-    /** Housekeeping may end a lease, but never before its life and its grace are over. */
+    /** A lease may end or be revoked, but never before its life and its grace are over. */
     private void expire() {
         List<Long> left = ((Reply.Leases) tester.ask(new Query.GetLeases(0)))
                 .leases().stream()
@@ -385,6 +392,7 @@ public final class ModelFiles {
                 assertThat(tester.namespace.logClockMillis() - renewed)
                         .isGreaterThanOrEqualTo(Lease.LIFE_MILLIS + Lease.GRACE_MILLIS);
                 successes.merge("expired", 1, Integer::sum);
+                expired.add(lease);
                 end(lease);
             }
         });
@@ -402,9 +410,7 @@ public final class ModelFiles {
         Holder holder = new Holder(request.handle().lease(), lock.owner(), lock.flock());
         int from = (int) lock.start();
         int to = (int) Math.min(lock.end(), LOCKED_BYTES - 1) + 1;
-        if (!(reply instanceof Refusal)) {
-            expire(); // the grant may have revoked lapsed leases
-        }
+
         for (Map.Entry<Holder, RangeLock.Type[]> other : file.locks.entrySet()) {
             List<RangeLock.Type> held = Arrays.asList(other.getValue()).subList(from, to);
             boolean conflicts = held.contains(RangeLock.Type.EXCLUSIVE)
