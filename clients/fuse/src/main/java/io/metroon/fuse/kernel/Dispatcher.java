@@ -140,7 +140,7 @@ record Dispatcher(Operations operations, Handshake agreed) {
                 Replies.lock(Replies.begin(in), held);
             }
             case OPENDIR -> {
-                long handle = operations.directories().open(caller, node, in.getInt());
+                long handle = operations.directories().open(caller, node, in.getInt(BODY));
                 Replies.opened(Replies.begin(in), new Opened(handle, false, false));
             }
             case READDIR, READDIRPLUS ->
