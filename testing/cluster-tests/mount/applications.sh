@@ -1,0 +1,122 @@
+#!/bin/bash
+# git, PostgreSQL and fio on a mount. Usage: applications.sh STEP MOUNTED LOCAL, with absolute paths.
+# What the programs report as committed is noted in LOCAL, and must be in MOUNTED at the end.
+#
+#   prepare   makes a repository, a database and a file
+#   work      runs all three in rounds until LOCAL/end exists; none may see an error
+#   full      runs them once while the quota is full; each must get that error
+#   check     recovers the database as after a crash, and verifies all three
+set -euo pipefail
+step=$1 mounted=$2 local=$3
+bins=(/usr/lib/postgresql/*/bin)
+export PATH=${bins[-1]}:$PATH LC_ALL=C PGHOST=$local/socket PGUSER=nobody PGDATABASE=postgres PGDATA=$mounted/database
+export GIT_AUTHOR_NAME=test GIT_AUTHOR_EMAIL=test@example.org GIT_COMMITTER_NAME=test GIT_COMMITTER_EMAIL=test@example.org
+cd "$local"
+
+as_nobody() {
+    setpriv --reuid 65534 --regid 65534 --clear-groups "$@"
+}
+
+start_database() {
+    as_nobody pg_ctl -s -w -t 300 -D "$PGDATA" -l "$PGHOST/log" -o "-c listen_addresses= -c shared_buffers=2MB -k $PGHOST" start
+}
+
+sql() {
+    psql -XqAt -v ON_ERROR_STOP=1 -c "$1"
+}
+
+commit() {
+    echo "$RANDOM" >>"$1" && git add "$1" && git commit -qm "change $1"
+}
+
+git_round() (
+    cd "$mounted/repository"
+    git checkout -qB topic main
+    commit topic && commit topic || exit
+    git checkout -q main
+    commit main
+    git rebase -q main topic
+    echo unfinished >>topic
+    git stash -q
+    git checkout -q main
+    git merge -q --no-ff -m merge topic
+    git stash pop -q
+    commit topic
+    git gc -q
+    git rev-parse HEAD >>"$local/commits"
+)
+
+# pgbench writes a line for each transaction that has committed.
+postgres_round() {
+    pgbench -n -c 2 -t "${1-20}" --log --log-prefix="$local/committed-$SECONDS" >/dev/null
+}
+
+fio_round() {
+    fio --name=image --filename="$mounted/image" --size=2m --rw=randwrite --bs=16k --ioengine=psync --fallocate=none \
+        --fsync=32 --end_fsync=1 --verify=crc32c --verify_fatal=1 --output="$local/fio.log" "$@"
+}
+
+rounds() {
+    until [ -e "$local/end" ]; do
+        "$1_round"
+        touch "$local/$1.worked"
+        sleep 1
+    done
+}
+
+refused() {
+    local said
+    if said=$("$@" 2>&1) || [[ $said != *"quota exceeded"* ]]; then
+        echo "not refused for the quota: $*: $said"
+        return 1
+    fi
+}
+
+case $step in
+    prepare)
+        install -d -o 65534 "$PGHOST"
+        # initdb writes a thousand files, of which the test needs a third.
+        as_nobody initdb -N -A trust --data-checksums --wal-segsize=1 "$PGHOST/database" >/dev/null
+        PGDATA=$PGHOST/database start_database
+        sql "create extension amcheck; update pg_database set datistemplate = false"
+        sql "drop database template0"
+        sql "drop database template1"
+        pgbench -q -i 2>/dev/null
+        as_nobody pg_ctl -s -w -D "$PGHOST/database" stop
+        cp -a "$PGHOST/database" "$PGDATA"
+        start_database
+        git init -q -b main "$mounted/repository"
+        (cd "$mounted/repository" && commit main)
+        ;;
+    work)
+        workers=()
+        for program in git postgres fio; do
+            rounds "$program" &
+            workers+=($!)
+        done
+        for worker in "${workers[@]}"; do
+            wait "$worker"
+        done
+        ;;
+    full)
+        refused git -C "$mounted/repository" commit-tree -m "no room" "HEAD^{tree}"
+        refused fio --name=second --directory="$mounted" --size=1m --rw=write --fallocate=none
+        refused postgres_round 2000
+        ;;
+    check)
+        # Without room for its log, PostgreSQL has stopped by itself.
+        as_nobody pg_ctl -s -w -m immediate stop || true
+        start_database
+        pg_amcheck --heapallindexed --schema=public
+        committed=$(cat "$local"/committed-* | wc -l)
+        stored=$(sql "select count(*) from pgbench_history")
+        echo "$committed transactions were committed, and $stored are stored"
+        [ "$stored" -ge "$committed" ]
+        [ "$(sql "select sum(delta) from pgbench_history")" = "$(sql "select sum(abalance) from pgbench_accounts")" ]
+        as_nobody pg_ctl -s -w stop
+        fio_round --verify_only
+        git_round
+        git -C "$mounted/repository" fsck --full --strict --no-dangling
+        xargs -I{} git -C "$mounted/repository" merge-base --is-ancestor {} main <"$local/commits"
+        ;;
+esac
