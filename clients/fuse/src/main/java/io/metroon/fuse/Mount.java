@@ -98,6 +98,11 @@ public final class Mount {
         return mount;
     }
 
+    /** The same without a log of requests. */
+    public static Mount start(MetroonClient client, Settings settings) throws IOException {
+        return start(client, settings, line -> {}, false);
+    }
+
     private static Outcome.Done root(MetroonClient client, MetroonPath path) throws IOException {
         Outcome.Done root = client.blocking().execute(new Operation.GetStat(path, false));
         if (!root.entry().isDirectory()) {
