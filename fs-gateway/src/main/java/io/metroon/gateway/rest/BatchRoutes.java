@@ -10,6 +10,7 @@ import io.metroon.gateway.facade.Exchange;
 import io.metroon.gateway.facade.JsonBodies;
 import io.metroon.gateway.facade.NodeInfo;
 import io.metroon.gateway.facade.Resource;
+import io.metroon.gateway.facade.Rooms;
 import io.metroon.gateway.facade.StrictJsonObject;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.Json;
@@ -232,7 +233,10 @@ final class BatchRoutes {
     }
 
     private Future<Response> respond(Exchange call, List<Operation> operations, RevisionedReply answer) {
-        return rooms.of(call, operations, answer).map(told -> response(Format.ofResponse(call), answer, told));
+        Format format = Format.ofResponse(call);
+        Future<Map<Reply.Result, Long>> room =
+                format == Format.PROTOBUF ? rooms.of(call, operations, answer) : Future.succeededFuture(Map.of());
+        return room.map(told -> response(format, answer, told));
     }
 
     private static Response response(Format format, RevisionedReply answer, Map<Reply.Result, Long> rooms) {

@@ -1,6 +1,7 @@
 package io.metroon.namespace.tree;
 
 import java.nio.charset.StandardCharsets;
+import java.util.function.Function;
 import java.util.zip.CRC32C;
 
 /**
@@ -24,15 +25,15 @@ final class PathRights {
     }
 
     /** Takes the entry at the next depth. False if it is the last, and the rights differ. */
-    boolean pass(int depth, TreeView tree, Dentry dentry) {
+    boolean pass(int depth, Inode entry, Function<Inode, byte[]> aclOf) {
         if (depth < first || depth > last) {
             return true;
         }
-        Inode entry = tree.inode(dentry);
+
         sum.update((Integer.toOctalString(entry.mode() & 01777) + ':' + entry.owner() + ':' + entry.group() + ':')
                 .getBytes(StandardCharsets.UTF_8));
         if (entry.hasXattrs()) {
-            sum.update(tree.xattrs(entry).getOrDefault(Acl.ACCESS, new byte[0]));
+            sum.update(aclOf.apply(entry));
         }
         sum.update('\n');
         return depth < last || sum.getValue() >>> 1 == expected;

@@ -199,11 +199,16 @@ public final class PathWalk {
                             : isInode(dentry, anchor.number()))) {
                 throw refused(ErrorCode.ESTALE, "the path doesn't lead to inode " + anchor.number());
             }
-            if (rights != null && !(rights.endWithin(anchor.depth()) && rights.pass(depth, tree, dentry))) {
+            if (rights != null
+                    && !(rights.endWithin(anchor.depth()) && rights.pass(depth, tree.inode(dentry), this::aclOf))) {
                 throw refused(ErrorCode.ECONDITION, "the rights on the path are not those of the anchor");
             }
         }
         return place;
+    }
+
+    private byte[] aclOf(Inode entry) {
+        return tree.xattrs(entry).getOrDefault(Acl.ACCESS, new byte[0]);
     }
 
     private boolean isInode(Dentry dentry, long number) {

@@ -1,7 +1,5 @@
-package io.metroon.gateway.rest;
+package io.metroon.gateway.facade;
 
-import io.metroon.gateway.facade.Exchange;
-import io.metroon.gateway.facade.NodeInfo;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.LeaseChange;
@@ -21,17 +19,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Tells clients that buffer writes how much room their files have, with the answers that they wait for anyway. */
-record Rooms(NodeInfo node) {
+public record Rooms(NodeInfo node) {
     /** Each takes a query. */
     private static final int TOLD_MAX = 64;
     /** Twice what a mount answers ahead of the log. */
     private static final long DELEGATED_BYTES = 16 << 20;
 
     /** The room in bytes for the results that tell it, by identity. Never fails, since the request has taken effect: unknown room is 0. */
-    Future<Map<Reply.Result, Long>> of(Exchange call, List<Operation> operations, RevisionedReply answer) {
-        if (!call.has(Feature.WRITE_BEHIND)
-                || Format.ofResponse(call) != Format.PROTOBUF
-                || !(answer.reply() instanceof Reply.Results results)) {
+    public Future<Map<Reply.Result, Long>> of(Exchange call, List<Operation> operations, RevisionedReply answer) {
+        if (!call.has(Feature.WRITE_BEHIND) || !(answer.reply() instanceof Reply.Results results)) {
+
             return Future.succeededFuture(Map.of());
         }
         IdentityHashMap<Reply.Result, Long> rooms = new IdentityHashMap<>(2);
@@ -49,7 +46,7 @@ record Rooms(NodeInfo node) {
     }
 
     /** Shows delegations as recalled while the disk is nearly full, so that their holders answer no change that won't fit. */
-    Future<RevisionedReply> recallIfLow(Exchange call, RevisionedReply answer) {
+    public Future<RevisionedReply> recallIfLow(Exchange call, RevisionedReply answer) {
         if (!(answer.reply() instanceof Reply.Results results)
                 || results.items().stream().noneMatch(Rooms::isDelegation)) {
             return Future.succeededFuture(answer);
@@ -67,12 +64,11 @@ record Rooms(NodeInfo node) {
     }
 
     private static boolean isDelegation(Reply.Result result) {
-        return result.reply() instanceof Reply.Leases one
-                && LeaseRoutes.only(one).delegation() != null;
+        return result.reply() instanceof Reply.Leases one && one.leases().get(0).delegation() != null;
     }
 
     private static Reply.Result recalled(Reply.Result result) {
-        Lease lease = LeaseRoutes.only((Reply.Leases) result.reply());
+        Lease lease = ((Reply.Leases) result.reply()).leases().get(0);
         Lease.Delegation held = Objects.requireNonNull(lease.delegation());
         return new Reply.Result(
                 new Reply.Leases(
