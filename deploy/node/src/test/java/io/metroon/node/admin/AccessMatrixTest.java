@@ -299,9 +299,10 @@ final class AccessMatrixTest {
         matrix.put("PATCH /v1/content/{path}", new Ask(Row.CHANGE, "/v1/content/private/f?append", "{}"));
         matrix.put("POST /v1/link", new Ask(Row.CHANGE, "/v1/link", "{\"from\":\"/private/f\",\"to\":\"/private/l\"}"));
         matrix.put("GET /v1/leases", new Ask(Row.ANY_USER, "/v1/leases", ""));
-        matrix.put("POST /v1/leases", new Ask(Row.REVOKE, "/v1/leases", "{}"));
-        matrix.put("POST /v1/leases/{path}", new Ask(Row.REVOKE, "/v1/leases/999999", ""));
-        matrix.put("DELETE /v1/leases/{path}", new Ask(Row.REVOKE, "/v1/leases/999999", ""));
+        // A token that only reads needs a lease for shared locks.
+        matrix.put("POST /v1/leases", new Ask(Row.ANY_USER, "/v1/leases", "{}"));
+        matrix.put("POST /v1/leases/{path}", new Ask(Row.ANY_USER, "/v1/leases/999999", ""));
+        matrix.put("DELETE /v1/leases/{path}", new Ask(Row.ANY_USER, "/v1/leases/999999", ""));
         matrix.put("GET /v1/usage", new Ask(Row.ANY_USER, "/v1/usage", ""));
         matrix.put("GET /v1/usage/{path}", new Ask(Row.READ, "/v1/usage/private", ""));
         matrix.put("GET /v1/find/{path}", new Ask(Row.READ, "/v1/find/private/f", ""));
