@@ -51,6 +51,11 @@ public final class HeapBudget {
         this(bytes, WAITING_MAX);
     }
 
+    /** A budget for requests that each hold some memory while they wait. So few may wait that this is no more than the budget. */
+    public static HeapBudget withWaiters(long bytes, int bytesOfWaiter) {
+        return new HeapBudget(bytes, (int) Math.min(WAITING_MAX, bytes / bytesOfWaiter));
+    }
+
     HeapBudget(long bytes, int waitingMax) {
         this(bytes, waitingMax, System::nanoTime);
     }

@@ -10,6 +10,9 @@ import io.vertx.core.streams.ReadStream;
 
 /** Stores small content in the namespace and larger content in a content store. */
 public final class StoredContent implements ContentService {
+    /** What might have been inline content, and one more read from the socket. */
+    private static final int WAITING_UPLOAD_BYTES = 128 << 10;
+
     private final NamespaceService service;
     private final ContentConfig config;
     private final HeapBudget incoming;
@@ -19,7 +22,7 @@ public final class StoredContent implements ContentService {
         this(
                 service,
                 config,
-                new HeapBudget(config.heapBytes()),
+                HeapBudget.withWaiters(config.heapBytes(), WAITING_UPLOAD_BYTES),
                 new ContentReader(service, config.store(), new HeapBudget(config.heapBytes())));
     }
 

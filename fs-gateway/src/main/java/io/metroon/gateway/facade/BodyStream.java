@@ -47,7 +47,7 @@ final class BodyStream implements ReadStream<Buffer> {
             throw HttpErrors.tooLarge(ErrorCode.EFBIG, bytesMax);
         }
         RequestBody.requireKnownExpectation(request);
-        request.pause();
+        RequestBody.pause(request);
         return new BodyStream(request, vertx, bytesMax, bounds);
     }
 
@@ -68,7 +68,7 @@ final class BodyStream implements ReadStream<Buffer> {
                 .handler(this::take);
         if (wanted) {
             rate.resume();
-            request.resume();
+            RequestBody.resume(request);
         }
         return this;
     }
@@ -133,7 +133,7 @@ final class BodyStream implements ReadStream<Buffer> {
         wanted = false;
         rate.pause();
         if (announced) {
-            request.pause();
+            RequestBody.pause(request);
         }
         return this;
     }
@@ -145,7 +145,7 @@ final class BodyStream implements ReadStream<Buffer> {
             if (!over) {
                 rate.resume();
             }
-            request.resume();
+            RequestBody.resume(request);
         }
         return this;
     }

@@ -394,7 +394,7 @@ public final class Exchange {
 
     private Future<Condition> settle(Preconditions conditions, FilePath path, boolean follow) {
         if (RequestBody.isPending(request)) {
-            request.pause();
+            RequestBody.pause(request);
         }
         return query(new Query.GetStat(path, follow, false), new ReadMode.Linearizable(), timeout())
                 .map(answer -> {

@@ -13,6 +13,7 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
+import io.vertx.core.net.impl.ConnectionBase;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
@@ -60,6 +61,33 @@ public final class RequestBody {
                                 && !request.headers().contains(HttpHeaders.CONTENT_LENGTH)));
     }
 
+    /** Pauses a body and the reads from its socket. Vert.x alone would go on for two dozen reads, a megabyte that nobody has charged. */
+    public static void pause(HttpServerRequest request) {
+        request.pause();
+        if (isPending(request)) {
+            readSocket(request, false);
+        }
+    }
+
+    public static void resume(HttpServerRequest request) {
+        readSocket(request, true);
+        request.resume();
+    }
+
+    /** Starts or stops reading from the socket. HTTP/2 shares it between requests, and has windows instead. */
+    private static void readSocket(HttpServerRequest request, boolean reads) {
+        if (request.version() != HttpVersion.HTTP_2 && request.connection() instanceof ConnectionBase connection) {
+            connection.channel().config().setAutoRead(reads);
+        }
+    }
+
+    /** How much of a paused body may be in memory: one read from the socket. */
+    public static long pausedBytes(HttpServerRequest request) {
+        String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
+        long announced = length == null || length.length() > 18 ? Long.MAX_VALUE : Long.parseLong(length);
+        return isAnnounced(request) ? Math.min(announced, UNRESERVED_BYTES_MAX) : 0;
+    }
+
     /**
      * Reads the body. Call it before the request handler returns.
      *
@@ -84,7 +112,7 @@ public final class RequestBody {
             return body.start(context.owner(), bounds);
         }
         requireKnownExpectation(request);
-        request.pause();
+        pause(request);
         return memory.awaitBody(RequestMemory.BODY_COPIES * announced, context, wait)
                 .compose(reserved -> {
                     long timer = context.owner()
@@ -115,8 +143,8 @@ public final class RequestBody {
                     take(piece);
                 })
                 .endHandler(end -> whole.tryComplete(bytes))
-                .exceptionHandler(broken -> whole.tryFail(HttpErrors.bodyBroken()))
-                .resume();
+                .exceptionHandler(broken -> whole.tryFail(HttpErrors.bodyBroken()));
+        resume(request);
         return whole.future();
     }
 

@@ -184,7 +184,13 @@ public final class Dispatcher {
                         caller.ifPresent(known -> permit.passTo(known.user()));
                         Exchange exchange = exchange(request, sender, permit, resource, caller, timeout);
                         return reached(exchange, request, context)
-                                .compose(reached -> enqueue(ticket, resource, exchange))
+                                .compose(reached -> {
+                                    Future<Void> turn = enqueue(ticket, resource, exchange);
+                                    if (!turn.isComplete() && resource.access() != Access.PEER) {
+                                        permit.memory().holdMore(RequestBody.pausedBytes(request));
+                                    }
+                                    return turn;
+                                })
                                 .map(exchange);
                     });
             return begun.isComplete()
@@ -197,11 +203,11 @@ public final class Dispatcher {
 
     /** Pauses the body until the request can be performed. */
     private Future<Response> later(HttpServerRequest request, Resource resource, Future<Exchange> begun) {
-        request.pause();
+        RequestBody.pause(request);
         return begun.compose(exchange -> {
             // Before the action, which pauses the body again if it reads it later. No byte
             // arrives until this task has ended.
-            request.resume();
+            RequestBody.resume(request);
             return perform(resource, exchange);
         });
     }

@@ -157,7 +157,7 @@ public final class ResponseWriter {
         }
         request.exceptionHandler(ignored -> {})
                 .endHandler(end -> request.connection().close());
-        request.handler(ignored -> {}).resume();
+        RequestBody.resume(request.handler(ignored -> {}));
         vertx.setTimer(DRAIN_MILLIS, id -> request.connection().close());
     }
 

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("full")
 class SlowDiskTest {
     @ParameterizedTest
-    @CsvSource({"paxos, 1, 2, 0", "paxos, 3, 2, 0", "raft, 3, 0, 2000"})
-    void writesGoOn(String engine, int nodes, int megabytes, int syncMillis) throws Exception {
+    @CsvSource({"paxos, 1, 20, 0, 1024", "paxos, 3, 2, 0, 60", "raft, 3, 0, 2000, 60"})
+    void writesGoOn(String engine, int nodes, int megabytes, int syncMillis, int kibibytes) throws Exception {
         Program.require("python3", "cc");
         try (Program program = new Program("slow-disk")) {
             Program.Started started = program.start(
@@ -30,6 +30,7 @@ class SlowDiskTest {
                     "--engine=" + engine,
                     "--nodes=" + nodes,
                     "--mb=" + megabytes,
+                    "--kib=" + kibibytes,
                     "--sync-millis=" + syncMillis,
                     "--seconds=" + (syncMillis == 0 ? 6 : 12),
                     "--timeout=30");
