@@ -2551,6 +2551,7 @@ components:
         retry:
           type: string
           enum: ["no", later, same-key]
+        limit: {type: string, enum: [entries, bytes], description: With EDQUOT the limit that the change would exceed}
     Version:
       type: object
       required: [version, api, features]

@@ -1,5 +1,6 @@
 package io.metroon.files;
 
+import io.metroon.client.ErrorCode;
 import io.metroon.client.Handle;
 import io.metroon.client.LeaseOperation;
 import io.metroon.client.MetroonException;
@@ -60,7 +61,7 @@ final class LeaseKeeper {
 
         /** Takes note of the answer to a request under this lease. */
         void saw(@Nullable MetroonException failure) {
-            if (Waits.isRefusal(failure, "EFENCED")) {
+            if (Waits.isRefusal(failure, ErrorCode.EFENCED)) {
                 fenced = failure;
             }
         }
@@ -80,7 +81,7 @@ final class LeaseKeeper {
     /** Opens a handle. The future completes under the monitor. */
     CompletableFuture<Opened> open(MetroonPath path, OpenOptions options) {
         return attempt(path, options)
-                .exceptionallyCompose(failure -> Waits.isRefusal(Waits.cause(failure), "EFENCED")
+                .exceptionallyCompose(failure -> Waits.isRefusal(Waits.cause(failure), ErrorCode.EFENCED)
                         ? attempt(path, options)
                         : CompletableFuture.failedFuture(failure));
     }

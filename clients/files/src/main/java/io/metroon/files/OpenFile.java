@@ -2,6 +2,7 @@ package io.metroon.files;
 
 import io.metroon.client.Attributes;
 import io.metroon.client.DataRanges;
+import io.metroon.client.ErrorCode;
 import io.metroon.client.LeaseOperation;
 import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
@@ -154,7 +155,7 @@ public final class OpenFile implements AutoCloseable {
         } catch (RefusedException refused) {
             synchronized (calls.monitor) {
                 ByteBuffer last = lasting && handle == null ? file.lastWhole() : null;
-                if (last == null || !Waits.isRefusal(refused, "ESTALE")) {
+                if (last == null || !Waits.isRefusal(refused, ErrorCode.ESTALE)) {
                     throw refused;
                 }
                 int start = (int) Math.min(offset, last.remaining());
@@ -171,7 +172,7 @@ public final class OpenFile implements AutoCloseable {
         try {
             return call.get();
         } catch (RefusedException refused) {
-            if (used == null || !Waits.isRefusal(refused, "EFENCED")) {
+            if (used == null || !Waits.isRefusal(refused, ErrorCode.EFENCED)) {
                 throw refused;
             }
             synchronized (calls.monitor) {
@@ -370,7 +371,7 @@ public final class OpenFile implements AutoCloseable {
                 file.invalidate();
             }
         }
-        throw Waits.copy(failure);
+        throw failure.copy();
     }
 
     /** The first offset from this one on that is not in a hole; empty if there is none before the end. */
@@ -430,7 +431,7 @@ public final class OpenFile implements AutoCloseable {
             untold = null;
             if (loss != null) {
                 files.losses.forget(inode);
-                throw Waits.copy(loss);
+                throw loss.copy();
             }
         }
     }
@@ -475,7 +476,7 @@ public final class OpenFile implements AutoCloseable {
             requireUsable();
             MetroonException fenced = held.lease().fenced();
             if (fenced != null) {
-                throw Waits.copy(fenced);
+                throw fenced.copy();
             }
             // Noted first: a lock whose outcome is unknown must be released too.
             OpenFile unused = file.locks.asks(owner, this);
@@ -639,7 +640,7 @@ public final class OpenFile implements AutoCloseable {
             MetroonException failure = lostWrite;
             lostWrite = null;
             if (failure != null) {
-                throw Waits.copy(failure);
+                throw failure.copy();
             }
         }
     }
@@ -685,7 +686,7 @@ public final class OpenFile implements AutoCloseable {
         OpenHandle held = handle;
         MetroonException fenced = held == null ? null : held.lease().fenced();
         if (fenced != null && !lasting) {
-            throw Waits.copy(fenced);
+            throw fenced.copy();
         }
         if (fenced != null) {
             file.locks.ownersThrough(this).forEach(file.locks::forget);
@@ -697,23 +698,23 @@ public final class OpenFile implements AutoCloseable {
 
     private void requireNoLoss() {
         if (lostWrite != null) {
-            throw Waits.copy(lostWrite);
+            throw lostWrite.copy();
         }
     }
 
     private void require(boolean condition, String otherwise) {
         if (!condition) {
             MetroonPath path = file.known().path();
-            throw new RefusedException("EBADF", 400, path, path + " is " + otherwise);
+            throw new RefusedException(ErrorCode.EBADF, 400, path, path + " is " + otherwise);
         }
     }
 
     private static void requireRange(long offset, long length) {
         if (offset < 0 || length < 0) {
-            throw new RefusedException("EINVAL", 400, null, "an offset or a length is negative");
+            throw new RefusedException(ErrorCode.EINVAL, 400, null, "an offset or a length is negative");
         }
         if (length > 0 && offset > SIZE_MAX - length) {
-            throw new RefusedException("EFBIG", 413, null, "a file has at most 2^53 - 1 bytes");
+            throw new RefusedException(ErrorCode.EFBIG, 413, null, "a file has at most 2^53 - 1 bytes");
         }
     }
 }

@@ -2,10 +2,10 @@ package io.metroon.files;
 
 import io.metroon.client.Attributes;
 import io.metroon.client.Bytes;
+import io.metroon.client.ErrorCode;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
-import io.metroon.client.Octets;
 import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
 import io.metroon.client.OutcomeUnknownException;
@@ -66,8 +66,6 @@ public final class OpenFiles implements AutoCloseable {
     private static final long TICK_MILLIS = 100;
     /** How long closing waits for the end of the lease, which otherwise expires. */
     private static final long END_MILLIS = 2_000;
-
-    private static final Octets SNAPSHOTS = Octets.of(".snapshot");
 
     final Calls calls;
     final LeaseKeeper leases;
@@ -166,7 +164,7 @@ public final class OpenFiles implements AutoCloseable {
         boolean medium = expectedSize > WriteQueue.SMALL_BYTES_MAX && expectedSize <= WHOLE_BYTES_MAX;
         for (int replaced = 0; ; replaced++) {
             OpenFile open = openByPath(path, medium ? WHOLE_BYTES_MAX : WriteQueue.SMALL_BYTES_MAX, true);
-            if (path.names().contains(SNAPSHOTS)) {
+            if (path.isInSnapshot()) {
                 return open;
             }
             open.makeLasting();
@@ -174,7 +172,8 @@ public final class OpenFiles implements AutoCloseable {
                 return open;
             }
             CompletableFuture<Boolean> gone = open.hold()
-                    .handle((held, failure) -> failure != null && Waits.isRefusal(Waits.cause(failure), "ESTALE"));
+                    .handle((held, failure) ->
+                            failure != null && Waits.isRefusal(Waits.cause(failure), ErrorCode.ESTALE));
             try {
                 Waits.atMost(gone, HOLD_MILLIS);
             } catch (UnavailableException interrupted) {
@@ -313,7 +312,7 @@ public final class OpenFiles implements AutoCloseable {
 
     private SharedFile shared(MetroonPath path, Stat stat) {
         // A file in a snapshot shows the number of the live one.
-        if (path.names().contains(SNAPSHOTS)) {
+        if (path.isInSnapshot()) {
             return new SharedFile(stat, calls, budget, cache);
         }
         SharedFile file = byInode.computeIfAbsent(stat.inode(), inode -> new SharedFile(stat, calls, budget, cache));

@@ -10,7 +10,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -150,26 +149,8 @@ final class SharedFile implements WriteQueue.Listener {
     Stat stat(MetroonPath path) {
         Attributes own = queue.holdsWrites() ? shown : Attributes.NONE;
         long size = size();
-        return new Stat(
-                path,
-                known.inode(),
-                known.type(),
-                size,
-                Objects.requireNonNullElse(own.mode(), known.mode()),
-                known.owner(),
-                known.group(),
-                Objects.requireNonNullElse(own.atime(), known.atime()),
-                Objects.requireNonNullElse(own.mtime(), known.mtime()),
-                known.ctime(),
-                known.version(),
-                known.contentVersion(),
-                known.nlink(),
-                known.contentAbsent(),
-                known.target(),
-                known.xattrs(),
-                known.layout(),
-                known.device(),
-                Math.max(0, size - (known.size() - known.holeBytes()) - queue.bytes()));
+        long holeBytes = Math.max(0, size - (known.size() - known.holeBytes()) - queue.bytes());
+        return known.with(path, own.size(size), known.ctime(), known.nlink(), holeBytes);
     }
 
     @Override

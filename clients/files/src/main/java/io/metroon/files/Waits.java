@@ -1,5 +1,6 @@
 package io.metroon.files;
 
+import io.metroon.client.ErrorCode;
 import io.metroon.client.MetroonException;
 import io.metroon.client.OutcomeUnknownException;
 import io.metroon.client.RefusedException;
@@ -24,7 +25,7 @@ final class Waits {
         try {
             return result.get();
         } catch (ExecutionException failed) {
-            throw copy(cause(failed));
+            throw cause(failed).copy();
         } catch (InterruptedException stopped) {
             throw interrupted();
         }
@@ -35,7 +36,7 @@ final class Waits {
         try {
             return result.get();
         } catch (ExecutionException failed) {
-            throw copy(cause(failed));
+            throw cause(failed).copy();
         } catch (InterruptedException stopped) {
             return afterInterrupt(result);
         }
@@ -45,7 +46,7 @@ final class Waits {
         try {
             return result.get(GRACE_MILLIS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException failed) {
-            throw copy(cause(failed));
+            throw cause(failed).copy();
         } catch (InterruptedException | TimeoutException unanswered) {
             throw new OutcomeUnknownException("", "interrupted while waiting for the reply");
         } finally {
@@ -85,22 +86,7 @@ final class Waits {
         return unknown;
     }
 
-    /** A copy with the caller's stack trace. One failure reaches several calls, and an exception can't suppress itself. */
-    static MetroonException copy(MetroonException failure) {
-        String message = String.valueOf(failure.getMessage());
-        MetroonException copy;
-        if (failure instanceof RefusedException refused) {
-            copy = new RefusedException(refused.code(), refused.status(), refused.path(), message);
-        } else if (failure instanceof OutcomeUnknownException unknown) {
-            copy = new OutcomeUnknownException(unknown.key(), message);
-        } else {
-            copy = new UnavailableException(message);
-        }
-        copy.initCause(failure.getCause());
-        return copy;
-    }
-
-    static boolean isRefusal(@Nullable MetroonException failure, String code) {
-        return failure instanceof RefusedException refused && refused.code().equals(code);
+    static boolean isRefusal(@Nullable MetroonException failure, ErrorCode code) {
+        return failure instanceof RefusedException refused && refused.is(code);
     }
 }

@@ -1,6 +1,7 @@
 package io.metroon.files;
 
 import io.metroon.client.Attributes;
+import io.metroon.client.ErrorCode;
 import io.metroon.client.MetroonException;
 import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
@@ -214,7 +215,7 @@ final class WriteQueue {
                 calls.send(operations, outcomes -> {
                     if (request.minSize > 0
                             && !request.abandoned
-                            && Waits.isRefusal(Calls.failure(outcomes.get(0)), "ECONDITION")) {
+                            && Waits.isRefusal(Calls.failure(outcomes.get(0)), ErrorCode.ECONDITION)) {
                         request.sent = false;
                         keepOrder();
                     } else {

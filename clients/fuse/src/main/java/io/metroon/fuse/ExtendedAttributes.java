@@ -2,13 +2,13 @@ package io.metroon.fuse;
 
 import io.metroon.client.Attributes;
 import io.metroon.client.Octets;
+import io.metroon.client.PosixAcl;
+import io.metroon.client.PosixAcl.Use;
 import io.metroon.client.Stat;
 import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.Operations;
-import io.metroon.fuse.linux.PosixAcl;
-import io.metroon.fuse.linux.PosixAcl.Use;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -3,6 +3,7 @@ package io.metroon.fuse;
 import io.metroon.client.Attributes;
 import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.EntryType;
+import io.metroon.client.ErrorCode;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.client.Operation;
@@ -240,7 +241,7 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, FileHandles files, 
             return true;
         } catch (RefusedException refused) {
             // A rename has a second path that can be stale.
-            if (!refused.code().equals("ESTALE")
+            if (!refused.is(ErrorCode.ESTALE)
                     || remote.client
                                     .batch(List.of(new Operation.GetStat(path, false)))
                                     .get(0)

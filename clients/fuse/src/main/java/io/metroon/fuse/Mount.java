@@ -1,5 +1,6 @@
 package io.metroon.fuse;
 
+import io.metroon.client.ErrorCode;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Operation;
@@ -115,7 +116,7 @@ public final class Mount {
                     .blocking()
                     .execute(new Operation.GetStat(path.resolve("probe").ofInode(Inodes.SIZE_MAX), false));
         } catch (RefusedException refused) {
-            if (refused.code().equals("ESTALE")) {
+            if (refused.is(ErrorCode.ESTALE)) {
                 return root;
             }
             if (refused.isForbidden()) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * known, and after that until it is evicted or loses its last name. Counts the heap that all this takes. Not thread-safe.
  */
 final class NodeTable {
-    static final Octets SNAPSHOTS = Octets.of(".snapshot");
+    static final Octets SNAPSHOTS = MetroonPath.SNAPSHOTS;
 
     private static final int NODE_BYTES = 480;
     private static final int LINK_BYTES = 110;
@@ -46,7 +46,7 @@ final class NodeTable {
 
     NodeTable(MetroonPath path, Stat stat) {
         rootPath = path;
-        root = add(path.names().contains(SNAPSHOTS) ? mark(0, SNAPSHOTS) : 0, stat);
+        root = add(path.isInSnapshot() ? mark(0, SNAPSHOTS) : 0, stat);
         root.lookups = 1;
     }
 

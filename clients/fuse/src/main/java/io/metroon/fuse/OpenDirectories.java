@@ -1,6 +1,7 @@
 package io.metroon.fuse;
 
 import io.metroon.client.EntryType;
+import io.metroon.client.ErrorCode;
 import io.metroon.client.Listing;
 import io.metroon.client.Octets;
 import io.metroon.client.Page;
@@ -267,7 +268,7 @@ final class OpenDirectories implements Operations.Directories {
                         answer = remote.client.list(path, Listing.FIRST.after(cursor));
                     } catch (RefusedException refused) {
                         // The program was slow, the node that held the listing is gone, or the directory has moved.
-                        if (!refused.code().equals("ESTALE") && !refused.code().equals("EINVAL")) {
+                        if (!refused.is(ErrorCode.ESTALE) && !refused.is(ErrorCode.EINVAL)) {
                             throw refused;
                         }
                     }

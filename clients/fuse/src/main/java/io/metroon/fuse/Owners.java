@@ -3,11 +3,11 @@ package io.metroon.fuse;
 import io.metroon.client.Accounts;
 import io.metroon.client.Attributes;
 import io.metroon.client.EntryType;
+import io.metroon.client.PosixAcl;
 import io.metroon.client.Stat;
 import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.Operations.NewName;
 import io.metroon.fuse.linux.LocalIds;
-import io.metroon.fuse.linux.PosixAcl;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -157,13 +157,6 @@ final class Owners {
     }
 
     private static boolean allows(String userName, List<String> groups, Stat stat, int rights) {
-        if (stat.owner().equals(userName)) {
-            return (stat.mode() >> 6 & rights) == rights;
-        }
-        var text = stat.xattrs().get(PosixAcl.Use.ACCESS.inNamespace);
-        PosixAcl list = text == null
-                ? PosixAcl.ofMode(stat.mode())
-                : PosixAcl.ofText(text).orElseGet(() -> PosixAcl.ofMode(stat.mode()));
-        return list.allowsOther(userName, groups, stat.group(), rights);
+        return PosixAcl.allows(stat, userName, groups, rights);
     }
 }

@@ -16,16 +16,13 @@ import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
  * Calls the cluster about nodes, and turns its failures into errnos.
@@ -38,8 +35,6 @@ final class Remote {
     private static final Duration FEED_WAIT = Duration.ofSeconds(5);
     private static final int MOVES_MAX = 64;
     private static final ThreadLocal<Guard> GUARD = ThreadLocal.withInitial(() -> (node, path) -> path);
-    private static final Map<String, Errno> SAME_NAME =
-            Arrays.stream(Errno.values()).collect(Collectors.toUnmodifiableMap(Errno::name, errno -> errno));
 
     final BlockingMetroonClient client;
     /** Of the cluster, when the mount began. */
@@ -227,12 +222,33 @@ final class Remote {
     private ErrnoException errno(MetroonException failure) {
         Errno errno = Errno.EIO;
         if (failure instanceof RefusedException refused) {
-            errno = switch (refused.code()) {
-                case "EAUTH" -> Errno.EACCES;
+            errno = switch (refused.error()) {
+                case EAUTH -> Errno.EACCES;
                 // A lock of WebDAV or "metroon lock".
-                case "ELOCKED" -> Errno.EBUSY;
-                case "EAGAIN" -> Errno.EIO;
-                default -> SAME_NAME.getOrDefault(refused.code(), Errno.EIO);
+                case ELOCKED -> Errno.EBUSY;
+                case EAGAIN, EIO, EFENCED, ECONDITION, EKEYREUSED, EKEYEXPIRED, ENOTSUP, OTHER -> Errno.EIO;
+                case EINVAL,
+                        ENAMETOOLONG,
+                        ENOENT,
+                        EEXIST,
+                        ENOTEMPTY,
+                        ENOTDIR,
+                        EISDIR,
+                        EBUSY,
+                        ELOOP,
+                        EMLINK,
+                        ENODATA,
+                        EFBIG,
+                        E2BIG,
+                        ESTALE,
+                        EPERM,
+                        EACCES,
+                        ENOSPC,
+                        EBADF,
+                        ENOLCK,
+                        EDQUOT,
+                        EPROTO,
+                        ENOSYS -> Errno.valueOf(refused.code());
             };
         } else if (failure instanceof UnavailableException
                 && Thread.currentThread().isInterrupted()) {

@@ -8,7 +8,6 @@ import io.metroon.client.Stat;
 import io.metroon.fuse.kernel.Errno;
 import java.time.Instant;
 import java.util.Map;
-import java.util.Objects;
 
 /** Attributes as the cache keeps them, and their types and device numbers as Linux writes them. */
 final class Stats {
@@ -27,50 +26,18 @@ final class Stats {
     }
 
     static Stat with(Stat stat, Instant mtime, Instant ctime, int nlink) {
-        return new Stat(
-                MetroonPath.ROOT,
-                stat.inode(),
-                stat.type(),
-                stat.size(),
-                stat.mode(),
-                stat.owner().intern(),
-                stat.group().intern(),
-                stat.atime().equals(mtime) ? mtime : stat.atime(),
-                mtime,
-                ctime.equals(mtime) ? mtime : ctime,
-                stat.version(),
-                stat.contentVersion(),
-                nlink,
-                stat.contentAbsent(),
-                stat.target(),
-                stat.xattrs().isEmpty() ? Map.of() : stat.xattrs(),
-                null,
-                stat.device(),
-                stat.holeBytes());
+        Attributes shared = Attributes.NONE
+                .owner(stat.owner().intern())
+                .group(stat.group().intern())
+                .atime(stat.atime().equals(mtime) ? mtime : stat.atime())
+                .mtime(mtime)
+                .removeLayout();
+        return stat.with(MetroonPath.ROOT, shared, ctime.equals(mtime) ? mtime : ctime, nlink, stat.holeBytes());
     }
 
     /** After a change at a time, of anything but extended attributes. */
     static Stat changed(Stat stat, Attributes set, long size, Instant time) {
-        return new Stat(
-                MetroonPath.ROOT,
-                stat.inode(),
-                stat.type(),
-                size,
-                Objects.requireNonNullElse(set.mode(), stat.mode()),
-                Objects.requireNonNullElse(set.owner(), stat.owner()),
-                Objects.requireNonNullElse(set.group(), stat.group()),
-                Attributes.NOW.equals(set.atime()) ? time : Objects.requireNonNullElse(set.atime(), stat.atime()),
-                Attributes.NOW.equals(set.mtime()) ? time : Objects.requireNonNullElse(set.mtime(), stat.mtime()),
-                time,
-                stat.version(),
-                stat.contentVersion(),
-                stat.nlink(),
-                stat.contentAbsent(),
-                stat.target(),
-                stat.xattrs(),
-                null,
-                stat.device(),
-                stat.holeBytes());
+        return stat.with(MetroonPath.ROOT, set.size(size).removeLayout(), time, stat.nlink(), stat.holeBytes());
     }
 
     /** The heap that its parts of variable size take. */

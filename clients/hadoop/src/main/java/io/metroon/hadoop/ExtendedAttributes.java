@@ -6,6 +6,7 @@ import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
+import io.metroon.client.PosixAcl;
 import io.metroon.client.Precondition;
 import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
@@ -88,8 +89,8 @@ final class ExtendedAttributes {
 
     private static boolean isLegal(String name) {
         return NAME.matcher(name).matches()
-                && !name.equals(MetroonFileStatus.ACCESS_ACL)
-                && !name.equals(MetroonFileStatus.DEFAULT_ACL);
+                && !name.equals(PosixAcl.Use.ACCESS.inNamespace)
+                && !name.equals(PosixAcl.Use.DEFAULT.inNamespace);
     }
 
     /** HDFS takes the prefix in any case. */

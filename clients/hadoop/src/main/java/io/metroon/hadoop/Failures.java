@@ -1,9 +1,10 @@
 package io.metroon.hadoop;
 
+import io.metroon.client.ErrorCode;
 import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
-import io.metroon.client.Octets;
 import io.metroon.client.OutcomeUnknownException;
+import io.metroon.client.Quota;
 import io.metroon.client.RefusedException;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -30,11 +31,9 @@ final class Failures {
 
     private static final String PROTOCOL = "org.apache.hadoop.hdfs.protocol.";
     private static final String IN_SNAPSHOT = PROTOCOL + "SnapshotAccessControlException";
-    private static final Octets SNAPSHOTS = Octets.of(".snapshot");
     private static final Set<String> UNWRAPPED = Set.of(
             AccessControlException.class.getName(),
             FileAlreadyExistsException.class.getName(),
-            FileNotFoundException.class.getName(),
             ParentNotDirectoryException.class.getName(),
             PathIsNotEmptyDirectoryException.class.getName(),
             IOException.class.getName(),
@@ -72,45 +71,70 @@ final class Failures {
             unanswered.initCause(failure);
             return unanswered;
         }
-        return switch (refused.code()) {
-            case "ENOENT", "ESTALE" -> new FileNotFoundException("File does not exist: " + message);
-            case "EISDIR" -> new FileNotFoundException("Path is not a file: " + message);
-            default -> named(className(refused), message);
-        };
+        String prefix = refused.is(ErrorCode.EISDIR)
+                ? "Path is not a file: "
+                : refused.isNotFound() || refused.is(ErrorCode.ESTALE) ? "File does not exist: " : "";
+        return named(className(refused), prefix + message);
     }
 
     /** The exception with which the client of HDFS reports that a NameNode has thrown this class. */
     static IOException named(String className, String message) {
+        if (className.equals(FileNotFoundException.class.getName())) {
+            return new FileNotFoundException(message);
+        }
         RemoteException remote = new RemoteException(className, message);
         return UNWRAPPED.contains(className) ? remote.unwrapRemoteException() : remote;
     }
 
-    private static String className(RefusedException refused) {
+    static String className(RefusedException refused) {
         MetroonPath path = refused.path();
-        String message = String.valueOf(refused.getMessage());
-        return switch (refused.code()) {
-            case "EEXIST" -> FileAlreadyExistsException.class.getName();
-            case "ENOTDIR" -> ParentNotDirectoryException.class.getName();
-            case "ENOTEMPTY" -> PathIsNotEmptyDirectoryException.class.getName();
-            case "EPERM" ->
-                path != null && path.names().contains(SNAPSHOTS) ? IN_SNAPSHOT : AccessControlException.class.getName();
-            case "EACCES", "EAUTH" -> AccessControlException.class.getName();
-            case "ELOCKED" -> BEING_WRITTEN;
-            case "EFENCED", "EBADF" -> "org.apache.hadoop.hdfs.server.namenode.LeaseExpiredException";
-            case "EBUSY" -> SNAPSHOT;
-            case "ENAMETOOLONG" -> PROTOCOL + "FSLimitException$PathComponentTooLongException";
-            case "EDQUOT" ->
-                PROTOCOL + (message.contains(" entries, ") ? "NS" : message.contains(" bytes, ") ? "DS" : "")
-                        + "QuotaExceededException";
-            case "EINVAL", "java.lang.IllegalArgumentException" -> ILLEGAL_ARGUMENT;
-            default ->
-                refused.code().contains(".") ? refused.code() : IOException.class.getName(); // WebHDFS names the class
+        return switch (refused.error()) {
+            case ENOENT, ESTALE, EISDIR -> FileNotFoundException.class.getName();
+            case EEXIST -> FileAlreadyExistsException.class.getName();
+            case ENOTDIR -> ParentNotDirectoryException.class.getName();
+            case ENOTEMPTY -> PathIsNotEmptyDirectoryException.class.getName();
+            case EPERM -> path != null && path.isInSnapshot() ? IN_SNAPSHOT : AccessControlException.class.getName();
+            case EACCES, EAUTH -> AccessControlException.class.getName();
+            case ELOCKED -> BEING_WRITTEN;
+            case EFENCED, EBADF -> "org.apache.hadoop.hdfs.server.namenode.LeaseExpiredException";
+            case EBUSY -> SNAPSHOT;
+            case ENAMETOOLONG -> PROTOCOL + "FSLimitException$PathComponentTooLongException";
+            case EDQUOT ->
+                PROTOCOL
+                        + refused.limit()
+                                .map(limit -> limit == Quota.Limit.ENTRIES ? "NS" : "DS")
+                                .orElse("") + "QuotaExceededException";
+            case EINVAL -> ILLEGAL_ARGUMENT;
+            case ELOOP,
+                    EMLINK,
+                    ENODATA,
+                    EFBIG,
+                    E2BIG,
+                    ECONDITION,
+                    EKEYREUSED,
+                    EKEYEXPIRED,
+                    ENOSPC,
+                    EIO,
+                    ENOLCK,
+                    EAGAIN,
+                    EPROTO,
+                    ENOSYS,
+                    ENOTSUP -> IOException.class.getName();
+            case OTHER -> ofWebHdfs(refused.code());
         };
+    }
+
+    /** WebHDFS names a class in place of a code. */
+    private static String ofWebHdfs(String code) {
+        if (code.equals(IllegalArgumentException.class.getName())) {
+            return ILLEGAL_ARGUMENT;
+        }
+        return code.contains(".") ? code : IOException.class.getName();
     }
 
     /** Whether a path leads to nothing, also because a file is in its middle. */
     static boolean isAbsence(RefusedException refused) {
-        return refused.isNotFound() || refused.code().equals("ENOTDIR");
+        return refused.isNotFound() || refused.is(ErrorCode.ENOTDIR);
     }
 
     /** Runs a call on an entry that must exist. */

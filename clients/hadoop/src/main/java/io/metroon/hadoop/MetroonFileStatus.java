@@ -1,6 +1,7 @@
 package io.metroon.hadoop;
 
 import io.metroon.client.EntryType;
+import io.metroon.client.PosixAcl;
 import io.metroon.client.Stat;
 import org.apache.hadoop.fs.BlockLocation;
 import org.apache.hadoop.fs.EtagSource;
@@ -14,9 +15,6 @@ import org.jspecify.annotations.Nullable;
 final class MetroonFileStatus extends FileStatus implements EtagSource {
     /** Where jobs split files, as in HDFS. It is independent of the size of chunks. */
     static final long BLOCK_BYTES = 128L << 20;
-
-    static final String ACCESS_ACL = "system.acl";
-    static final String DEFAULT_ACL = "system.acl.default";
 
     private static final long serialVersionUID = 1L;
     private static final int STICKY_MODE_MAX = 01777;
@@ -40,7 +38,8 @@ final class MetroonFileStatus extends FileStatus implements EtagSource {
                         ? null
                         : new Path(null, null, stat.target().toString()),
                 path,
-                stat.xattrs().containsKey(ACCESS_ACL) || stat.xattrs().containsKey(DEFAULT_ACL),
+                stat.xattrs().containsKey(PosixAcl.Use.ACCESS.inNamespace)
+                        || stat.xattrs().containsKey(PosixAcl.Use.DEFAULT.inNamespace),
                 false,
                 false);
         inode = stat.inode();

@@ -1,6 +1,7 @@
 package io.metroon.hadoop;
 
 import io.metroon.client.Attributes;
+import io.metroon.client.ErrorCode;
 import io.metroon.client.LeaseOperation;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Operation;
@@ -172,7 +173,7 @@ public final class MetroonFileSystem extends FileSystem implements LeaseRecovera
         try {
             return text.isEmpty() ? MetroonPath.ROOT : MetroonPath.of(text);
         } catch (RefusedException invalid) {
-            if (invalid.code().equals("EINVAL")) {
+            if (invalid.is(ErrorCode.EINVAL)) {
                 throw new InvalidPathException(text, invalid.getMessage());
             }
             throw Failures.of(invalid);

@@ -1,5 +1,6 @@
 package io.metroon.hadoop;
 
+import io.metroon.client.ErrorCode;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.RefusedException;
 import io.metroon.files.OpenFiles;
@@ -46,7 +47,7 @@ record MetroonPathHandle(String path, long inode, long contentVersion) implement
         try {
             file = new ReadableFile(files, MetroonPath.of(path).ofInode(inode));
         } catch (RefusedException refused) {
-            if (refused.code().equals("ESTALE") || refused.code().equals("EINVAL")) {
+            if (refused.is(ErrorCode.ESTALE) || refused.is(ErrorCode.EINVAL)) {
                 throw new InvalidPathHandleException(path + " was moved, replaced or deleted", refused);
             }
             throw refused;

@@ -1,5 +1,6 @@
 package io.metroon.hadoop;
 
+import io.metroon.client.ErrorCode;
 import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.RefusedException;
@@ -71,7 +72,7 @@ final class ReadableFile implements Closeable {
         try {
             return used.read(offset, into);
         } catch (RefusedException refused) {
-            if (!refused.code().equals("EFENCED")) {
+            if (!refused.is(ErrorCode.EFENCED)) {
                 throw refused;
             }
             return current(used).read(offset, into.rewind());

@@ -28,7 +28,6 @@ final class StatusCache implements Flow.Subscriber<WatchEvent> {
     private static final System.Logger LOG = System.getLogger(StatusCache.class.getName());
     private static final long BYTES_MAX = 32 << 20;
     private static final int ENTRY_BYTES = 700;
-    private static final Octets SNAPSHOTS = Octets.of(".snapshot");
 
     private final long ageNanos;
     private final LongSupplier nanoClock;
@@ -68,7 +67,7 @@ final class StatusCache implements Flow.Subscriber<WatchEvent> {
             if (clearings == before
                     && answer.revision() >= revision
                     && stat.type() == EntryType.FILE
-                    && !path.names().contains(SNAPSHOTS)) {
+                    && !path.isInSnapshot()) {
                 put(path, stat, now);
             }
         }

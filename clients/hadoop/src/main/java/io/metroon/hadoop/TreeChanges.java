@@ -3,13 +3,14 @@ package io.metroon.hadoop;
 import io.metroon.client.Attributes;
 import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.Entry;
+import io.metroon.client.ErrorCode;
 import io.metroon.client.LeaseOperation;
 import io.metroon.client.Listing;
 import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
-import io.metroon.client.Octets;
 import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
+import io.metroon.client.PosixAcl;
 import io.metroon.client.Precondition;
 import io.metroon.client.RefusedException;
 import io.metroon.client.RenameMode;
@@ -19,12 +20,8 @@ import io.metroon.files.OpenFiles;
 import io.metroon.files.OpenOptions;
 import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.apache.hadoop.fs.CreateFlag;
 import org.apache.hadoop.fs.FileAlreadyExistsException;
 import org.apache.hadoop.fs.InvalidPathException;
@@ -41,7 +38,6 @@ final class TreeChanges {
     private static final int OWNER_WRITES_AND_ENTERS = 0300;
 
     private static final int STICKY = 01000;
-    private static final Pattern BASE_ENTRY = Pattern.compile("(?m)^(user|group|mask|other)::([rwx-]{3})$");
 
     private final BlockingMetroonClient client;
     private final OpenFiles files;
@@ -95,7 +91,7 @@ final class TreeChanges {
                     makeParent(path);
                 } else if (refused.isAlreadyExists() && flags.contains(CreateFlag.APPEND)) {
                     return append(path);
-                } else if (!refused.isAlreadyExists() && !refused.code().equals("ESTALE")) {
+                } else if (!refused.isAlreadyExists() && !refused.is(ErrorCode.ESTALE)) {
                     throw refused;
                 }
                 options =
@@ -166,7 +162,7 @@ final class TreeChanges {
 
     private OpenFile created(OpenFile file, MetroonPath path, Mode mode) {
         try {
-            if (mode.masked() != mode.unmasked() && file.stat().xattrs().containsKey(MetroonFileStatus.ACCESS_ACL)) {
+            if (mode.masked() != mode.unmasked() && file.stat().xattrs().containsKey(PosixAcl.Use.ACCESS.inNamespace)) {
                 unmask(file.path(), client.stat(path.parent()), mode);
             }
             return file;
@@ -179,26 +175,15 @@ final class TreeChanges {
 
     /** The umask doesn't count below a default list. An entry shows that it has inherited one, so only then this costs a further change. */
     private void unmask(MetroonPath path, Stat holder, Mode mode) {
-        Octets list = holder.xattrs().get(MetroonFileStatus.DEFAULT_ACL);
-        if (list == null) {
-            return;
-        }
-        // Only the entries without a name: Hadoop can't parse every name that a list may have.
-        Map<String, FsAction> base = new HashMap<>();
-        for (Matcher entry = BASE_ENTRY.matcher(list.toString()); entry.find(); ) {
-            base.put(entry.group(1), FsAction.getFsAction(entry.group(2)));
-        }
-        int allowed = new FsPermission(
-                        base.get("user"), base.getOrDefault("mask", base.get("group")), base.get("other"))
-                .toShort();
-        Stat unused = client.setMode(path, mode.unmasked() & (STICKY | allowed));
+        PosixAcl.of(holder, PosixAcl.Use.DEFAULT)
+                .ifPresent(list -> client.setMode(path, mode.unmasked() & (STICKY | list.mode())));
     }
 
     OpenFile append(MetroonPath path) throws IOException {
         try {
             return Failures.ofExisting(path, () -> files.open(path, OpenOptions.SOLE_WRITE));
         } catch (RefusedException refused) {
-            if (refused.code().equals("EISDIR")) {
+            if (refused.is(ErrorCode.EISDIR)) {
                 throw new FileAlreadyExistsException(
                         "Cannot append to directory " + path + "; already exists as a directory.");
             }
@@ -265,7 +250,7 @@ final class TreeChanges {
             } catch (RefusedException refused) {
                 if (Failures.isAbsence(refused)) {
                     return false;
-                } else if (!refused.code().equals("E2BIG")) {
+                } else if (!refused.is(ErrorCode.E2BIG)) {
                     throw refused;
                 }
                 deletePage(path); // the rights to a large tree can't be checked in one log entry

@@ -166,7 +166,7 @@ public final class BlockingMetroonClient implements AutoCloseable {
     public Octets readSymlink(MetroonPath path) {
         Octets target = stat(path, false).target();
         if (target == null) {
-            throw new RefusedException("EINVAL", 400, path, path + " is not a symlink");
+            throw new RefusedException(ErrorCode.EINVAL, 400, path, path + " is not a symlink");
         }
         return target;
     }
@@ -267,7 +267,7 @@ public final class BlockingMetroonClient implements AutoCloseable {
      */
     public Stream<Stat> find(MetroonPath path, Search search) {
         return find(path, search, directory -> {
-            throw new RefusedException("EACCES", 403, directory, directory + ": permission denied");
+            throw new RefusedException(ErrorCode.EACCES, 403, directory, directory + ": permission denied");
         });
     }
 
@@ -340,7 +340,10 @@ public final class BlockingMetroonClient implements AutoCloseable {
             Stat there = stat(to, false);
             if (there.type() != EntryType.FILE) {
                 throw new RefusedException(
-                        "EEXIST", 409, to, to + " is a " + there.type().word() + ", which a file doesn't replace");
+                        ErrorCode.EEXIST,
+                        409,
+                        to,
+                        to + " is a " + there.type().word() + ", which a file doesn't replace");
             }
             HttpReply unused = operations.copy(from, to, there).await();
         }
@@ -575,8 +578,8 @@ public final class BlockingMetroonClient implements AutoCloseable {
             try {
                 return bytes.length == 0 ? file : operations.append(file, bytes).await();
             } catch (RefusedException refused) {
-                boolean changedMeanwhile = refused.isConditionFailed()
-                        || (refused.status() == 409 && refused.code().equals("EPROTO"));
+                boolean changedMeanwhile =
+                        refused.isConditionFailed() || (refused.status() == 409 && refused.is(ErrorCode.EPROTO));
                 if (!changedMeanwhile || tries == APPENDS_MAX) {
                     throw refused;
                 }

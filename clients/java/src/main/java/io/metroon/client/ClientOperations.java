@@ -268,7 +268,7 @@ final class ClientOperations {
         return Pending.ofRead(inFlight.track(() -> calls.download(target, readMode, timeout, download)), reply -> {
             if (reply.status() == 412) {
                 throw new RefusedException(
-                        "ECONDITION", 412, path, path + " changed during the download: download it again");
+                        ErrorCode.ECONDITION, 412, path, path + " changed during the download: download it again");
             }
             boolean behindTheEnd = reply.status() == 416;
             if (!behindTheEnd) {

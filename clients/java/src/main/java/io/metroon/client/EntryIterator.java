@@ -46,7 +46,7 @@ final class EntryIterator implements Iterator<Entry> {
         try {
             return pages.apply(after == null ? listing : listing.after(after));
         } catch (RefusedException refused) {
-            if (!refused.code().equals("ESTALE")) {
+            if (!refused.is(ErrorCode.ESTALE)) {
                 throw refused;
             }
             return pages.apply(new Listing(listing.limit(), null, listing.glob()));

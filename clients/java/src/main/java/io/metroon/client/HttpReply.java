@@ -40,7 +40,7 @@ record HttpReply(
 
     /** Whether the server no longer knows the idempotency key, and has done nothing. */
     boolean isKeyExpired() {
-        return status == 410 && OperationReply.of(this).refusal().code().equals("EKEYEXPIRED");
+        return status == 410 && OperationReply.of(this).refusal().is(ErrorCode.EKEYEXPIRED);
     }
 
     /** Whether the server does not know if the change took effect. */

@@ -64,6 +64,7 @@ record JsonReply(Supplier<JsonNode> document) implements ReplyBody {
         return new Problem(
                 json.path("code").asText(null),
                 named ? StatJson.path(json, "path") : null,
-                json.path("detail").asText(json.path("title").asText(null)));
+                json.path("detail").asText(json.path("title").asText(null)),
+                json.path("limit").asText());
     }
 }

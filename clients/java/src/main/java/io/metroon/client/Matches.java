@@ -47,7 +47,7 @@ final class Matches implements Iterator<Stat> {
         try {
             return operations.document(target + "&cursor=" + cursor);
         } catch (RefusedException refused) {
-            if (!refused.code().equals("ESTALE")) {
+            if (!refused.is(ErrorCode.ESTALE)) {
                 throw refused;
             }
             return operations.document(last == null ? target : target + "&after=" + last.encoded());

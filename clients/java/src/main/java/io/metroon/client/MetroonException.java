@@ -9,6 +9,14 @@ public abstract sealed class MetroonException extends RuntimeException
         super(message);
     }
 
-    /** A copy with the stack trace of the current thread. */
-    abstract MetroonException copy();
+    /** A copy with the stack trace of the current thread. One failure may reach several calls, and an exception can't suppress itself. */
+    public final MetroonException copy() {
+        MetroonException copy = withoutCause();
+        if (getCause() != null) {
+            copy.initCause(getCause());
+        }
+        return copy;
+    }
+
+    abstract MetroonException withoutCause();
 }

@@ -19,6 +19,9 @@ public final class MetroonPath implements Comparable<MetroonPath> {
     /** The path {@code /}. */
     public static final MetroonPath ROOT = new MetroonPath("/");
 
+    /** The name below which a directory shows its snapshots. */
+    public static final Octets SNAPSHOTS = Octets.of(".snapshot");
+
     /** The encoded path up to the last name, with a slash at its end; all of the path if there is no {@link #last}. */
     private final String beginning;
 
@@ -174,6 +177,11 @@ public final class MetroonPath implements Comparable<MetroonPath> {
     /** Whether this is {@code /}. */
     public boolean isRoot() {
         return encoded().length() == 1;
+    }
+
+    /** Whether one of the names is {@link #SNAPSHOTS}. */
+    public boolean isInSnapshot() {
+        return names().contains(SNAPSHOTS);
     }
 
     /** The parent directory, without an anchor. The parent of the root is the root. */

@@ -27,7 +27,7 @@ public final class OutcomeUnknownException extends MetroonException {
     }
 
     @Override
-    OutcomeUnknownException copy() {
+    OutcomeUnknownException withoutCause() {
         return new OutcomeUnknownException(key, String.valueOf(getMessage()));
     }
 }

@@ -119,16 +119,18 @@ record ProtobufReply(ByteBuffer message, int otherField, ByteBuffer other) imple
     public Problem problem() {
         String code = null;
         String detail = null;
+        String limit = "";
         MetroonPath path = null;
         MessageReader in = new MessageReader(message);
         for (int field = in.next(); field != 0; field = in.next()) {
             switch (field) {
                 case ProblemMessage.CODE_FIELD_NUMBER -> code = in.text("");
                 case ProblemMessage.DETAIL_FIELD_NUMBER -> detail = in.text("");
+                case ProblemMessage.LIMIT_FIELD_NUMBER -> limit = in.text("");
                 case ProblemMessage.PATH_FIELD_NUMBER -> path = MetroonPath.ofBytes(in.bytes());
                 default -> in.skip();
             }
         }
-        return new Problem(code, path, detail);
+        return new Problem(code, path, detail, limit);
     }
 }

@@ -51,4 +51,12 @@ public record Quota(OptionalLong entries, OptionalLong bytes) {
             long bytes,
             Quota quota,
             boolean exact) {}
+
+    /** One of the two limits of a quota. */
+    public enum Limit {
+        /** The number of entries. */
+        ENTRIES,
+        /** The sum of the sizes. */
+        BYTES
+    }
 }

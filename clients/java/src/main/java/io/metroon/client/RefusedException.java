@@ -1,5 +1,6 @@
 package io.metroon.client;
 
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The cluster refused a call and changed nothing. The same call fails again until something else changes. */
@@ -9,6 +10,7 @@ public final class RefusedException extends MetroonException {
     private final String code;
     private final int status;
     private final long revision;
+    private final Quota.@Nullable Limit limit;
     private final transient @Nullable MetroonPath path;
 
     /**
@@ -20,11 +22,23 @@ public final class RefusedException extends MetroonException {
      * @param message description of the failure, one sentence
      */
     public RefusedException(String code, int status, @Nullable MetroonPath path, String message) {
-        this(code, status, path, message, -1);
+        this(code, status, path, message, -1, null);
     }
 
-    RefusedException(String code, int status, @Nullable MetroonPath path, String message, long revision) {
+    /** The same for a code that this client knows. */
+    public RefusedException(ErrorCode code, int status, @Nullable MetroonPath path, String message) {
+        this(code.name(), status, path, message);
+    }
+
+    RefusedException(
+            String code,
+            int status,
+            @Nullable MetroonPath path,
+            String message,
+            long revision,
+            Quota.@Nullable Limit limit) {
         super(message);
+        this.limit = limit;
         this.revision = revision;
         this.code = code;
         this.status = status;
@@ -32,12 +46,27 @@ public final class RefusedException extends MetroonException {
     }
 
     static RefusedException invalid(String message) {
-        return new RefusedException("EINVAL", 400, null, message);
+        return new RefusedException(ErrorCode.EINVAL, 400, null, message);
     }
 
     /** The error code, as in POSIX: {@code ENOENT}, {@code EEXIST}, … */
     public String code() {
         return code;
+    }
+
+    /** The error code as a constant. */
+    public ErrorCode error() {
+        return ErrorCode.of(code);
+    }
+
+    /** Whether it has this code. */
+    public boolean is(ErrorCode other) {
+        return error() == other;
+    }
+
+    /** The limit that {@code EDQUOT} is about. Empty for other codes, and for a replayed refusal below feature level 12. */
+    public Optional<Quota.Limit> limit() {
+        return Optional.ofNullable(limit);
     }
 
     /** The HTTP status of the reply. */
@@ -57,31 +86,31 @@ public final class RefusedException extends MetroonException {
 
     /** Whether there is no such entry, or no such directory above it: {@code ENOENT}. */
     public boolean isNotFound() {
-        return code.equals("ENOENT");
+        return is(ErrorCode.ENOENT);
     }
 
     /** Whether an entry with this name exists: {@code EEXIST}. */
     public boolean isAlreadyExists() {
-        return code.equals("EEXIST");
+        return is(ErrorCode.EEXIST);
     }
 
     /** Whether the entry is not in the state that a {@link Precondition} requires: {@code ECONDITION}. */
     public boolean isConditionFailed() {
-        return code.equals("ECONDITION");
+        return is(ErrorCode.ECONDITION);
     }
 
     /** Whether another client has locked the entry: {@code ELOCKED}. */
     public boolean isLocked() {
-        return code.equals("ELOCKED");
+        return is(ErrorCode.ELOCKED);
     }
 
     /** Whether the user may not do this: {@code EACCES} or {@code EPERM}. */
     public boolean isForbidden() {
-        return code.equals("EACCES") || code.equals("EPERM");
+        return is(ErrorCode.EACCES) || is(ErrorCode.EPERM);
     }
 
     @Override
-    RefusedException copy() {
-        return new RefusedException(code, status, path, String.valueOf(getMessage()), revision);
+    RefusedException withoutCause() {
+        return new RefusedException(code, status, path, String.valueOf(getMessage()), revision, limit);
     }
 }

@@ -1,6 +1,7 @@
 package io.metroon.client;
 
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,9 +32,25 @@ interface ReplyBody {
      * @param code error code, such as {@code ENOENT}; null if the reply has none
      * @param path the path that caused it; null if there is none
      * @param detail one sentence; null if the reply has none
+     * @param limit which one of a quota was exceeded; empty if the reply has none
      */
     record Problem(
             @Nullable String code,
             @Nullable MetroonPath path,
-            @Nullable String detail) {}
+            @Nullable String detail,
+            String limit) {
+        /** Nodes of earlier releases name the limit only in their sentence. */
+        Quota.@Nullable Limit quotaLimit() {
+            for (Quota.Limit one : Quota.Limit.values()) {
+                String word = one.name().toLowerCase(Locale.ROOT);
+                if (limit.isEmpty()
+                        ? ErrorCode.EDQUOT.name().equals(code)
+                                && String.valueOf(detail).contains(word + ", and this would make")
+                        : limit.equals(word)) {
+                    return one;
+                }
+            }
+            return null;
+        }
+    }
 }

@@ -2,6 +2,7 @@ package io.metroon.client;
 
 import java.time.Instant;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,5 +107,33 @@ public record Stat(
     /** The entity tag of the content in this state. */
     String contentEtag() {
         return "\"" + inode + "-" + contentVersion + "\"";
+    }
+
+    /** A copy after a change at {@code newCtime}. The extended attributes in {@code set} are ignored. */
+    public Stat with(MetroonPath newPath, Attributes set, Instant newCtime, int newNlink, long newHoleBytes) {
+        return new Stat(
+                newPath,
+                inode,
+                type,
+                Objects.requireNonNullElse(set.size(), size),
+                Objects.requireNonNullElse(set.mode(), mode),
+                Objects.requireNonNullElse(set.owner(), owner),
+                Objects.requireNonNullElse(set.group(), group),
+                time(set.atime(), atime, newCtime),
+                time(set.mtime(), mtime, newCtime),
+                newCtime,
+                version,
+                contentVersion,
+                newNlink,
+                contentAbsent,
+                target,
+                xattrs.isEmpty() ? Map.of() : xattrs,
+                set.layout() == null ? layout : set.layout().value(),
+                device,
+                newHoleBytes);
+    }
+
+    private static Instant time(@Nullable Instant set, Instant before, Instant now) {
+        return Attributes.NOW.equals(set) ? now : Objects.requireNonNullElse(set, before);
     }
 }

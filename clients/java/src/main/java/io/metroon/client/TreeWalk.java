@@ -148,7 +148,7 @@ public final class TreeWalk implements Iterator<Stat> {
             try {
                 return page.await();
             } catch (RefusedException refused) {
-                if (emptyIfDeleted && (refused.isNotFound() || refused.code().equals("ENOTDIR"))) {
+                if (emptyIfDeleted && (refused.isNotFound() || refused.is(ErrorCode.ENOTDIR))) {
                     return new Page(directory.path(), 0, List.of(), null);
                 }
                 throw refused;

@@ -10,7 +10,7 @@ public final class UnavailableException extends MetroonException {
     }
 
     @Override
-    UnavailableException copy() {
+    UnavailableException withoutCause() {
         return new UnavailableException(String.valueOf(getMessage()));
     }
 }

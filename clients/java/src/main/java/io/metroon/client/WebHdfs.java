@@ -43,7 +43,8 @@ public final class WebHdfs {
                     reply.status(),
                     path,
                     thrown.path("message").asText(),
-                    reply.revision());
+                    reply.revision(),
+                    null);
         }
         JsonNode document = reply.orThrow().json();
         return document.isObject()

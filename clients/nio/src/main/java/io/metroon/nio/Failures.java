@@ -1,5 +1,6 @@
 package io.metroon.nio;
 
+import io.metroon.client.ErrorCode;
 import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.RefusedException;
@@ -17,22 +18,47 @@ final class Failures {
     static FileSystemException of(MetroonException failure, Object path) {
         String file = path.toString();
         FileSystemException known = switch (code(failure)) {
-            case "ENOENT" -> new NoSuchFileException(file);
-            case "EEXIST" -> new FileAlreadyExistsException(file);
-            case "ENOTEMPTY" -> new DirectoryNotEmptyException(file);
-            case "EACCES", "EPERM", "EAUTH" -> new AccessDeniedException(file, null, failure.getMessage());
-            default -> new FileSystemException(file, null, failure.getMessage());
+            case ENOENT -> new NoSuchFileException(file);
+            case EEXIST -> new FileAlreadyExistsException(file);
+            case ENOTEMPTY -> new DirectoryNotEmptyException(file);
+            case EACCES, EPERM, EAUTH -> new AccessDeniedException(file, null, failure.getMessage());
+            case EINVAL,
+                    ENAMETOOLONG,
+                    ENOTDIR,
+                    EISDIR,
+                    EBUSY,
+                    ELOOP,
+                    EMLINK,
+                    ENODATA,
+                    EFBIG,
+                    E2BIG,
+                    ESTALE,
+                    ECONDITION,
+                    EKEYREUSED,
+                    EKEYEXPIRED,
+                    ELOCKED,
+                    ENOSPC,
+                    EIO,
+                    EBADF,
+                    EFENCED,
+                    ENOLCK,
+                    EDQUOT,
+                    EAGAIN,
+                    EPROTO,
+                    ENOSYS,
+                    ENOTSUP,
+                    OTHER -> new FileSystemException(file, null, failure.getMessage());
         };
         known.initCause(failure);
         return known;
     }
 
-    /** The errno of a refusal; empty for other failures. */
-    static String code(@Nullable Throwable failure) {
-        return failure instanceof RefusedException refused ? refused.code() : "";
+    /** The errno of a refusal; {@code OTHER} for other failures. */
+    static ErrorCode code(@Nullable Throwable failure) {
+        return failure instanceof RefusedException refused ? refused.error() : ErrorCode.OTHER;
     }
 
-    static RefusedException refusal(String code, MetroonPath path, String reason) {
+    static RefusedException refusal(ErrorCode code, MetroonPath path, String reason) {
         return new RefusedException(code, 409, path, reason);
     }
 }

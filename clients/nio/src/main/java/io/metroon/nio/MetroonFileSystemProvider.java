@@ -239,7 +239,7 @@ public final class MetroonFileSystemProvider extends FileSystemProvider {
         for (AccessMode mode : modes) {
             int bit = switch (mode) {
                 case READ -> 4;
-                case WRITE -> own.fileSystem().isReadOnly() || NioFileSystem.isInSnapshot(stat.path()) ? 0 : 2;
+                case WRITE -> own.fileSystem().isReadOnly() || stat.path().isInSnapshot() ? 0 : 2;
                 case EXECUTE -> 1;
             };
             if ((granted & bit) == 0) {

@@ -1,6 +1,7 @@
 package io.metroon.nio;
 
 import io.metroon.client.Attributes;
+import io.metroon.client.ErrorCode;
 import io.metroon.client.MetroonException;
 import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
@@ -64,7 +65,7 @@ final class NioChannel extends FileChannel {
             if (options.contains(LinkOption.NOFOLLOW_LINKS)
                     && !how.mustBeNew()
                     && fileSystem.find(at, false).filter(Stat::isSymlink).isPresent()) {
-                throw Failures.refusal("ELOOP", at, "it is a symbolic link");
+                throw Failures.refusal(ErrorCode.ELOOP, at, "it is a symbolic link");
             }
             try {
                 OpenFile file = how.equals(OpenOptions.READ)
@@ -73,7 +74,7 @@ final class NioChannel extends FileChannel {
                 return fileSystem.track(
                         new NioChannel(path, options, file.stat().inode(), file));
             } catch (RefusedException refused) {
-                if (how.writes() || !refused.code().equals("EISDIR")) {
+                if (how.writes() || !refused.is(ErrorCode.EISDIR)) {
                     throw refused;
                 }
                 return fileSystem.track(new NioChannel(path, options, 0, null));

@@ -1,6 +1,7 @@
 package io.metroon.nio;
 
 import io.metroon.client.Entry;
+import io.metroon.client.ErrorCode;
 import io.metroon.client.Listing;
 import io.metroon.client.MetroonException;
 import java.io.IOException;
@@ -39,7 +40,7 @@ final class NioDirectoryStream implements DirectoryStream<Path> {
                 return listed;
             });
         } catch (FileSystemException failure) {
-            throw Failures.code(failure.getCause()).equals("ENOTDIR")
+            throw Failures.code(failure.getCause()) == ErrorCode.ENOTDIR
                     ? new NotDirectoryException(directory.toString())
                     : failure;
         }

@@ -3,6 +3,7 @@ package io.metroon.nio;
 import io.metroon.client.Attributes;
 import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.EntryType;
+import io.metroon.client.ErrorCode;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
@@ -116,7 +117,7 @@ final class NioFileSystem extends FileSystem {
             if (target == null) {
                 at = next;
             } else if (++links > LINKS_MAX) {
-                throw Failures.refusal("ELOOP", path, "too many levels of symbolic links");
+                throw Failures.refusal(ErrorCode.ELOOP, path, "too many levels of symbolic links");
             } else {
                 NioPath way = NioPath.ofBytes(this, target);
                 at = way.absolute() ? MetroonPath.ROOT : at;
@@ -142,12 +143,8 @@ final class NioFileSystem extends FileSystem {
     Stat stat(NioPath path, boolean follow) throws IOException {
         return call(path, at -> {
             Stat stat = cluster().stat(at, follow);
-            return isInSnapshot(at) ? stat : files.settle(stat);
+            return at.isInSnapshot() ? stat : files.settle(stat);
         });
-    }
-
-    static boolean isInSnapshot(MetroonPath path) {
-        return path.names().contains(Octets.of(".snapshot"));
     }
 
     /** Changes attributes, behind the buffered writes. */

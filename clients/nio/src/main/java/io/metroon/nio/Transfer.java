@@ -2,6 +2,7 @@ package io.metroon.nio;
 
 import io.metroon.client.Attributes;
 import io.metroon.client.EntryType;
+import io.metroon.client.ErrorCode;
 import io.metroon.client.Listing;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
@@ -54,8 +55,8 @@ record Transfer(NioPath from, NioPath to, Set<CopyOption> options) {
         return target.isPresent()
                 && target.get().inode() == source.inode()
                 && (staysInside() || target.get().atime().equals(source.atime()))
-                && !NioFileSystem.isInSnapshot(source.path())
-                && !NioFileSystem.isInSnapshot(target.get().path());
+                && !source.path().isInSnapshot()
+                && !target.get().path().isInSnapshot();
     }
 
     void copy() throws IOException {
@@ -155,8 +156,8 @@ record Transfer(NioPath from, NioPath to, Set<CopyOption> options) {
                 return fileSystem.cluster().rename(source.path(), path, mode);
             });
         } catch (FileSystemException failure) {
-            String code = Failures.code(failure.getCause());
-            if (!atomic && replaces() && (code.equals("EISDIR") || code.equals("ENOTDIR"))) {
+            ErrorCode code = Failures.code(failure.getCause());
+            if (!atomic && replaces() && (code == ErrorCode.EISDIR || code == ErrorCode.ENOTDIR)) {
                 // Unlike rename(2), Java lets a file and an empty directory replace each other.
                 fileSystem.call(
                         to,
@@ -166,7 +167,7 @@ record Transfer(NioPath from, NioPath to, Set<CopyOption> options) {
                                 .add(new Operation.Delete(path, false, Precondition.NONE))
                                 .add(new Operation.Rename(source.path(), path, RenameMode.NOREPLACE))
                                 .commit());
-            } else if (!code.equals("EEXIST") || !isOneFile(source)) {
+            } else if (code != ErrorCode.EEXIST || !isOneFile(source)) {
                 throw failure;
             }
         }

@@ -90,10 +90,7 @@ public final class HttpErrors {
     /** Turns a refusal into an exception with this status. */
     public static ProblemException refusedAs(Status status, Refusal refusal, long revision) {
         Problem problem = of(refusal);
-        return new ProblemException(
-                new Problem(
-                        status.number, problem.code(), problem.detail(), problem.path(), problem.retry(), List.of()),
-                revision);
+        return new ProblemException(problem.with(status.number, List.of()), revision);
     }
 
     /** Gives a failure another status if it is a refusal with this code; returns other failures unchanged. */
@@ -101,15 +98,7 @@ public final class HttpErrors {
         if (failure instanceof ProblemException refused
                 && refused.problem().code().equals(code.name())) {
             Problem problem = refused.problem();
-            return new ProblemException(
-                    new Problem(
-                            status.number,
-                            problem.code(),
-                            problem.detail(),
-                            problem.path(),
-                            problem.retry(),
-                            problem.headers()),
-                    refused.revision());
+            return new ProblemException(problem.with(status.number, problem.headers()), refused.revision());
         }
         return failure;
     }
@@ -125,7 +114,14 @@ public final class HttpErrors {
         boolean full = refusal.code() == ErrorCode.EKEYSFULL;
         String code = full ? "EAGAIN" : refusal.code().name();
         List<Header> headers = full ? RETRY_SOON : refusal.code() == ErrorCode.EAUTH ? CHALLENGE : List.of();
-        return new Problem(status, code, refusal.detail(), refusal.path(), full ? Retry.LATER : Retry.NO, headers);
+        return new Problem(
+                status,
+                code,
+                refusal.detail(),
+                refusal.path(),
+                full ? Retry.LATER : Retry.NO,
+                headers,
+                refusal.limit());
     }
 
     /**
@@ -138,9 +134,7 @@ public final class HttpErrors {
         Problem problem = of(refusal);
         List<Header> all = new ArrayList<>(problem.headers());
         all.addAll(headers);
-        return new ProblemException(
-                new Problem(problem.status(), problem.code(), problem.detail(), problem.path(), problem.retry(), all),
-                revision);
+        return new ProblemException(problem.with(problem.status(), all), revision);
     }
 
     /** The revision at which a failure was found, or {@link Response#NEWEST}. */

@@ -1,6 +1,7 @@
 package io.metroon.gateway.http;
 
 import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.QuotaLimit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,9 +14,30 @@ import org.jspecify.annotations.Nullable;
  * @param path the entry that caused the error; absent if none did
  * @param retry whether a retry can help
  * @param headers headers that the status requires, such as {@code Allow}
+ * @param limit what {@code EDQUOT} is about; absent for other codes
  */
 public record Problem(
-        int status, String code, String detail, @Nullable FilePath path, Retry retry, List<Response.Header> headers) {
+        int status,
+        String code,
+        String detail,
+        @Nullable FilePath path,
+        Retry retry,
+        List<Response.Header> headers,
+        @Nullable QuotaLimit limit) {
+    /** A problem that is not about a quota. */
+    public Problem(
+            int status,
+            String code,
+            String detail,
+            @Nullable FilePath path,
+            Retry retry,
+            List<Response.Header> headers) {
+        this(status, code, detail, path, retry, headers, null);
+    }
+
+    Problem with(int otherStatus, List<Response.Header> otherHeaders) {
+        return new Problem(otherStatus, code, detail, path, retry, otherHeaders, limit);
+    }
 
     /** Whether and how a retry can help. */
     public enum Retry {

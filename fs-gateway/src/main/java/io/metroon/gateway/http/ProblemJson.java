@@ -34,6 +34,9 @@ public final class ProblemJson {
             Json.writePath(json, "path", problem.path());
         }
         json.writeStringField("retry", problem.retry().text());
+        if (problem.limit() != null) {
+            json.writeStringField("limit", problem.limit().word());
+        }
         json.writeEndObject();
     }
 }

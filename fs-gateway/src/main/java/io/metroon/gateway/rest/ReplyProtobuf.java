@@ -266,6 +266,9 @@ final class ReplyProtobuf {
             out.bytes(ProblemMessage.PATH_FIELD_NUMBER, path(problem.path()));
         }
         out.string(ProblemMessage.RETRY_FIELD_NUMBER, problem.retry().text());
+        if (problem.limit() != null) {
+            out.string(ProblemMessage.LIMIT_FIELD_NUMBER, problem.limit().word());
+        }
         out.end(start);
     }
 

@@ -7,6 +7,7 @@ import io.metroon.gateway.http.Problem;
 import io.metroon.gateway.http.Response;
 import io.metroon.gateway.http.Response.Header;
 import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.QuotaLimit;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RemoteExceptions {
     /** A class and its status in HDFS; absent if the problem's own status is kept. */
-    private record JavaClass(String name, @Nullable Status status) {
+    record JavaClass(String name, @Nullable Status status) {
         String simpleName() {
             return name.substring(Math.max(name.lastIndexOf('.'), name.lastIndexOf('$')) + 1);
         }
@@ -57,7 +58,9 @@ final class RemoteExceptions {
             Map.entry(
                     ErrorCode.ENOTDIR.name(),
                     new JavaClass("org.apache.hadoop.fs.ParentNotDirectoryException", Status.FORBIDDEN)),
-            Map.entry(ErrorCode.EBUSY.name(), NOT_ALLOWED),
+            Map.entry(
+                    ErrorCode.EBUSY.name(),
+                    new JavaClass("org.apache.hadoop.hdfs.protocol.SnapshotException", Status.FORBIDDEN)),
             Map.entry(ErrorCode.EPERM.name(), NOT_ALLOWED),
             Map.entry(ErrorCode.EACCES.name(), NOT_ALLOWED),
             Map.entry(ErrorCode.ELOCKED.name(), IN_USE),
@@ -101,12 +104,9 @@ final class RemoteExceptions {
         return unsaid ? "File already exists: " + problem.detail() : problem.detail();
     }
 
-    private static JavaClass classOf(Problem problem) {
+    static JavaClass classOf(Problem problem) {
         if (problem.code().equals(ErrorCode.EDQUOT.name())) {
-            // A stored refusal no longer says which limit it was.
-            String kind = problem.detail().contains(" entries, ")
-                    ? "NS"
-                    : problem.detail().contains(" bytes, ") ? "DS" : "";
+            String kind = problem.limit() == null ? "" : problem.limit() == QuotaLimit.ENTRIES ? "NS" : "DS";
             return new JavaClass(
                     "org.apache.hadoop.hdfs.protocol." + kind + "QuotaExceededException", Status.FORBIDDEN);
         }

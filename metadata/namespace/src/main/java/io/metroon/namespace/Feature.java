@@ -63,6 +63,8 @@ public enum Feature {
     WRITE_BEHIND(12),
     /** A lease that is not renewed keeps what it holds until another client needs that. */
     LAPSED_LEASES(12),
+    /** A stored refusal says which limit of a quota was exceeded. */
+    STORED_QUOTA_LIMITS(12),
     /** On a low disk, housekeeping makes the chunks of deleted content garbage before their deadline. */
     EARLY_GARBAGE(12);
 

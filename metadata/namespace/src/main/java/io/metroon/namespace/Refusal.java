@@ -2,6 +2,7 @@ package io.metroon.namespace;
 
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.QuotaLimit;
 import io.metroon.namespace.model.RefusedException;
 import org.jspecify.annotations.Nullable;
 
@@ -15,15 +16,25 @@ import org.jspecify.annotations.Nullable;
  * @param path the path component that failed; absent if there is none
  * @param precondition whether a precondition of the request failed: always for {@link ErrorCode#ECONDITION}, and for
  *     {@link ErrorCode#EEXIST} if the request required that the entry doesn't exist
+ * @param limit what {@link ErrorCode#EDQUOT} is about; absent for other codes
  */
 public record Refusal(
-        ErrorCode code, String detail, @Nullable FilePath path, boolean precondition) implements Reply {
+        ErrorCode code,
+        String detail,
+        @Nullable FilePath path,
+        boolean precondition,
+        @Nullable QuotaLimit limit) implements Reply {
+    /** A refusal that is not about a quota. */
+    public Refusal(ErrorCode code, String detail, @Nullable FilePath path, boolean precondition) {
+        this(code, detail, path, precondition, null);
+    }
+
     /** A refusal; a failed precondition only if the code is ECONDITION. */
     public Refusal(ErrorCode code, String detail, @Nullable FilePath path) {
         this(code, detail, path, code == ErrorCode.ECONDITION);
     }
 
     public static Refusal of(RefusedException refused) {
-        return new Refusal(refused.code(), refused.detail(), refused.path(), refused.precondition());
+        return new Refusal(refused.code(), refused.detail(), refused.path(), refused.precondition(), refused.limit());
     }
 }

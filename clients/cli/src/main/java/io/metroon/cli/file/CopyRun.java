@@ -2,6 +2,7 @@ package io.metroon.cli.file;
 
 import io.metroon.cli.console.Progress;
 import io.metroon.client.Attributes;
+import io.metroon.client.ErrorCode;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
@@ -121,8 +122,7 @@ final class CopyRun implements AutoCloseable {
         try {
             client.blocking().copy(source.path(), to);
         } catch (RefusedException exists) {
-            if (exists.code().equals("EEXIST")
-                    && client.blocking().stat(to, false).isDirectory()) {
+            if (exists.is(ErrorCode.EEXIST) && client.blocking().stat(to, false).isDirectory()) {
                 return false;
             }
             throw exists;
@@ -203,7 +203,7 @@ final class CopyRun implements AutoCloseable {
         try {
             outcome.done();
         } catch (RefusedException refusal) {
-            if (!replacing || !refusal.code().equals("EEXIST")) {
+            if (!replacing || !refusal.is(ErrorCode.EEXIST)) {
                 throw refusal;
             }
             Stat there = client.blocking().stat(operation.path(), false);

@@ -6,6 +6,7 @@ import io.metroon.cli.console.ExitCode;
 import io.metroon.cli.console.Output;
 import io.metroon.cli.console.Progress;
 import io.metroon.cli.console.Terminal;
+import io.metroon.client.ErrorCode;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Operation;
@@ -75,7 +76,7 @@ public final class Cp implements Callable<Integer> {
                 MetroonPath to = path.isRoot() ? path : destination.of(path);
                 if (to.startsWith(path)) {
                     throw new RefusedException(
-                            "EINVAL", 400, path, path + " can't be copied to itself, or into itself");
+                            ErrorCode.EINVAL, 400, path, path + " can't be copied to itself, or into itself");
                 }
                 run.copy(source, to);
                 if (!failed.get()) {
@@ -92,7 +93,7 @@ public final class Cp implements Callable<Integer> {
                 .stat()
                 .orElseThrow();
         if (source.isDirectory() && !recursive) {
-            throw new RefusedException("EISDIR", 409, path, path + " is a directory: -r copies it");
+            throw new RefusedException(ErrorCode.EISDIR, 409, path, path + " is a directory: -r copies it");
         }
         return source;
     }

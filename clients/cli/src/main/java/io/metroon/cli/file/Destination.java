@@ -1,6 +1,7 @@
 package io.metroon.cli.file;
 
 import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.ErrorCode;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.RefusedException;
 import java.util.List;
@@ -41,7 +42,7 @@ record Destination(MetroonPath path, boolean inside) {
         try {
             return client.stat(path).isDirectory();
         } catch (RefusedException absent) {
-            if (absent.code().equals("ENOENT")) {
+            if (absent.is(ErrorCode.ENOENT)) {
                 return false;
             }
             throw absent;

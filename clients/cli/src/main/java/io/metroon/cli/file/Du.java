@@ -5,6 +5,7 @@ import io.metroon.cli.console.ClusterOptions;
 import io.metroon.cli.console.Output;
 import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.EntryType;
+import io.metroon.client.ErrorCode;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Quota;
@@ -16,7 +17,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -99,7 +99,7 @@ public final class Du implements Runnable {
                             .filter(Quota.Standing::exact)
                     : Optional.empty();
         } catch (RefusedException refused) {
-            if (Set.of("ENODATA", "ESTALE").contains(refused.code())) {
+            if (refused.is(ErrorCode.ENODATA) || refused.is(ErrorCode.ESTALE)) {
                 return Optional.empty();
             }
             throw refused;

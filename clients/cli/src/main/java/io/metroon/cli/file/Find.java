@@ -3,6 +3,7 @@ package io.metroon.cli.file;
 import io.metroon.cli.console.ClusterOptions;
 import io.metroon.cli.console.Durations;
 import io.metroon.cli.console.Output;
+import io.metroon.client.ErrorCode;
 import io.metroon.client.Glob;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
@@ -180,7 +181,7 @@ public final class Find implements Runnable {
                 .forEach(this::show);
         if (denied.get() != null) {
             throw new RefusedException(
-                    "EACCES",
+                    ErrorCode.EACCES,
                     403,
                     denied.get(),
                     denied.get() + ": permission denied; the directories that you may list were searched");

@@ -2,6 +2,7 @@ package io.metroon.cli.file;
 
 import io.metroon.cli.console.ClusterOptions;
 import io.metroon.cli.console.Output;
+import io.metroon.client.ErrorCode;
 import io.metroon.client.Listing;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
@@ -56,7 +57,7 @@ public final class Rm implements Runnable {
             removeAll(client, path);
             print.json(json -> StatText.put(json, "path", StatText.bytes(path)));
         } catch (RefusedException refused) {
-            if (!force || !refused.code().equals("ENOENT")) {
+            if (!force || !refused.is(ErrorCode.ENOENT)) {
                 throw refused;
             }
         }
@@ -67,7 +68,7 @@ public final class Rm implements Runnable {
         try {
             client.blocking().delete(path, recursive);
         } catch (RefusedException refused) {
-            if (!recursive || !refused.code().equals("E2BIG")) {
+            if (!recursive || !refused.is(ErrorCode.E2BIG)) {
                 throw refused;
             }
             removeParts(client, path);

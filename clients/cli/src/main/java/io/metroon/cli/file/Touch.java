@@ -4,6 +4,7 @@ import io.metroon.cli.console.ClusterOptions;
 import io.metroon.cli.console.Output;
 import io.metroon.client.Attributes;
 import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.ErrorCode;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Operation;
@@ -47,7 +48,7 @@ public final class Touch implements Runnable {
             try {
                 return client.createFile(path);
             } catch (RefusedException exists) {
-                if (!exists.code().equals("EEXIST")) {
+                if (!exists.is(ErrorCode.EEXIST)) {
                     throw exists;
                 }
             }

@@ -4,6 +4,7 @@ import io.metroon.cli.console.ByteSize;
 import io.metroon.cli.console.ClusterOptions;
 import io.metroon.cli.console.Output;
 import io.metroon.client.Attributes;
+import io.metroon.client.ErrorCode;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
@@ -60,7 +61,8 @@ public final class Truncate implements Runnable {
                     client.blocking()
                             .execute(new Operation.PutContent(
                                     path, Octets.of(""), Attributes.NONE, Precondition.contentUnchanged(resized)));
-                    throw new RefusedException("EINVAL", 400, path, "holes need feature level 11: upgrade all nodes");
+                    throw new RefusedException(
+                            ErrorCode.EINVAL, 400, path, "holes need feature level 11: upgrade all nodes");
                 }
                 print.json(json -> StatText.fill(json, resized));
             }

@@ -4,6 +4,7 @@ import io.metroon.cli.console.ClusterOptions;
 import io.metroon.cli.console.Output;
 import io.metroon.cli.console.Terminal;
 import io.metroon.client.Attributes;
+import io.metroon.client.ErrorCode;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
@@ -51,7 +52,7 @@ public final class XattrVerb {
         final Octets require(MetroonClient client, String name) {
             Octets value = client.blocking().stat(path).xattrs().get(name);
             if (value == null) {
-                throw new RefusedException("ENODATA", 409, path, path + " has no extended attribute " + name);
+                throw new RefusedException(ErrorCode.ENODATA, 409, path, path + " has no extended attribute " + name);
             }
             return value;
         }

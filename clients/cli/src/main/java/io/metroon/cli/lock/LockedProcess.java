@@ -1,5 +1,6 @@
 package io.metroon.cli.lock;
 
+import io.metroon.client.ErrorCode;
 import io.metroon.client.HeldLock;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.RefusedException;
@@ -104,7 +105,7 @@ final class LockedProcess {
             if (!succeeded && isLost(ended)) {
                 processes.stop(allowed());
                 throw new RefusedException(
-                        "ELOCKED", 423, path, "the lock of " + path + " was lost, and the command was stopped");
+                        ErrorCode.ELOCKED, 423, path, "the lock of " + path + " was lost, and the command was stopped");
             }
         }
         return process.exitValue();

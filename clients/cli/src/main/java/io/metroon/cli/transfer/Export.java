@@ -6,6 +6,7 @@ import io.metroon.cli.console.Output;
 import io.metroon.cli.console.Progress;
 import io.metroon.cli.console.Resumable;
 import io.metroon.cli.transfer.TransferStats.Count;
+import io.metroon.client.ErrorCode;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.RefusedException;
@@ -65,7 +66,7 @@ public final class Export implements Callable<Integer>, Resumable {
                 Progress progress = print.progress("export", Progress.Unit.ENTRIES)) {
             Stat top = client.blocking().stat(source);
             if (!top.isDirectory()) {
-                throw new RefusedException("ENOTDIR", 409, source, source + " is not a directory");
+                throw new RefusedException(ErrorCode.ENOTDIR, 409, source, source + " is not a directory");
             }
             export(client, top, tally, progress);
         } finally {

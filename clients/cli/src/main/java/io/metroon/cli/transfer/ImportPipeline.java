@@ -4,6 +4,7 @@ import io.metroon.cli.console.Progress;
 import io.metroon.cli.transfer.TransferStats.Count;
 import io.metroon.client.Attributes;
 import io.metroon.client.ContentSource;
+import io.metroon.client.ErrorCode;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
@@ -149,7 +150,7 @@ final class ImportPipeline {
     private void failed(Operation operation, MetroonException cause) {
         if (!(cause instanceof RefusedException refused) || isFull(refused)) {
             fatal.set(cause);
-        } else if (refused.code().equals("EFBIG") && operation instanceof Operation.PutContent put) {
+        } else if (refused.is(ErrorCode.EFBIG) && operation instanceof Operation.PutContent put) {
             withoutContent(put.path(), put.attributes().size(put.content().length()));
         } else {
             tally.fail(target(operation) + ": " + cause.getMessage() + " (" + refused.code() + ")");
@@ -214,7 +215,7 @@ final class ImportPipeline {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         if (cause instanceof RefusedException refused && isFull(refused)) {
             fatal.set(refused);
-        } else if (cause instanceof RefusedException refused && refused.code().equals("EFBIG")) {
+        } else if (cause instanceof RefusedException refused && refused.is(ErrorCode.EFBIG)) {
             withoutContent(path, sized);
         } else if (cause instanceof RefusedException refused) {
             tally.fail(path + ": " + refused.getMessage() + " (" + refused.code() + ")");

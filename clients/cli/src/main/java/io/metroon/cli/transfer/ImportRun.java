@@ -6,15 +6,16 @@ import io.metroon.cli.console.Progress;
 import io.metroon.cli.transfer.TransferStats.Count;
 import io.metroon.client.Attributes;
 import io.metroon.client.EntryType;
+import io.metroon.client.ErrorCode;
 import io.metroon.client.Listing;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.client.Operation;
+import io.metroon.client.PosixAcl;
 import io.metroon.client.Precondition;
 import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
-import io.metroon.fuse.linux.PosixAcl;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 public final class ImportRun {
     static final String MARKER = "user.metroon.import";
     /** The name under which every directory of a namespace shows its snapshots. */
-    private static final Octets RESERVED = Octets.of(".snapshot");
+    private static final Octets RESERVED = MetroonPath.SNAPSHOTS;
 
     private static final int OWNER_ONLY = 0700;
     private static final int SET_GROUP = 02000;
@@ -138,13 +139,14 @@ public final class ImportRun {
         resumed = !created && found.xattrs().containsKey(MARKER);
         if (!created && !resumed && !isEmpty(target)) {
             throw new RefusedException(
-                    "ENOTEMPTY", 409, target, target + " must be new, empty or an unfinished import");
+                    ErrorCode.ENOTEMPTY, 409, target, target + " must be new, empty or an unfinished import");
         }
         try {
             return client.blocking().setAttributes(target, closed(found, marked));
         } catch (RefusedException refused) {
-            throw refused.code().equals("EPERM")
-                    ? new RefusedException("EPERM", 403, target, target + " is not yours: import into a new directory")
+            throw refused.is(ErrorCode.EPERM)
+                    ? new RefusedException(
+                            ErrorCode.EPERM, 403, target, target + " is not yours: import into a new directory")
                     : refused;
         }
     }
@@ -321,7 +323,7 @@ public final class ImportRun {
         try {
             tally.add(Count.BYTES, sparse.copy(local, path, attributes));
         } catch (RefusedException refused) {
-            if (refused.code().equals("EFBIG")) {
+            if (refused.is(ErrorCode.EFBIG)) {
                 client.blocking().delete(path);
             }
             pipeline.streamed(path, attributes.size(local.size()), refused);

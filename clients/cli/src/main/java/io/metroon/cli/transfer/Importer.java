@@ -5,11 +5,12 @@ import io.metroon.client.Accounts;
 import io.metroon.client.Attributes;
 import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.EntryType;
+import io.metroon.client.ErrorCode;
 import io.metroon.client.Octets;
+import io.metroon.client.PosixAcl;
+import io.metroon.client.PosixAcl.Use;
 import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
-import io.metroon.fuse.linux.PosixAcl;
-import io.metroon.fuse.linux.PosixAcl.Use;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +50,7 @@ final class Importer {
             client.removeXattr(own.path(), "trusted.metroon.import");
             return new Importer(tally, names, true, owner);
         } catch (RefusedException refused) {
-            if (!refused.code().equals("EPERM")) {
+            if (!refused.is(ErrorCode.EPERM)) {
                 throw refused;
             }
             return new Importer(tally, names, false, withGroups(client, owner));

@@ -3,6 +3,7 @@ package io.metroon.cli.transfer;
 import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.Bytes;
 import io.metroon.client.DataRanges;
+import io.metroon.client.ErrorCode;
 import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
 import java.io.IOException;
@@ -74,7 +75,8 @@ final class SparseExport {
 
     private static void requireUnchanged(Stat before, Stat now) {
         if (now.inode() != before.inode() || now.contentVersion() != before.contentVersion()) {
-            throw new RefusedException("ECONDITION", 412, before.path(), "changed during the export: run it again");
+            throw new RefusedException(
+                    ErrorCode.ECONDITION, 412, before.path(), "changed during the export: run it again");
         }
     }
 }

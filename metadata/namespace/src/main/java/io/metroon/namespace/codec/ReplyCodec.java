@@ -16,6 +16,7 @@ import io.metroon.namespace.model.LockState;
 import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.PackedXattrs;
 import io.metroon.namespace.model.Piece;
+import io.metroon.namespace.model.QuotaLimit;
 import io.metroon.namespace.model.RangeLock;
 import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.model.Stat.ContentState;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes replies for {@link Table#KEY}: one byte of format, one of kind, then the fields. Equal replies give equal
@@ -44,6 +46,7 @@ public final class ReplyCodec {
     private static final int CONTENT = 5;
     private static final int RESULTS = 6;
     private static final int REFUSAL_BY_CODE = 7;
+    private static final int OVER_QUOTA = 8;
     private static final int LOCKED = 20;
     private static final int CHUNKED = 40;
     private static final int STAGED = 41;
@@ -184,7 +187,8 @@ public final class ReplyCodec {
     private static Reply read(ByteReader in) {
         int kind = in.int8();
         return switch (kind) {
-            case REFUSAL, REFUSAL_BY_CODE -> readRefusal(in, kind == REFUSAL);
+            case REFUSAL, REFUSAL_BY_CODE -> readRefusal(in, kind == REFUSAL, null);
+            case OVER_QUOTA -> readRefusal(in, false, QuotaLimit.valueOf(in.string()));
             case STATED -> {
                 boolean created = in.bool();
                 yield new Reply.Stated(readStat(in), created);
@@ -244,7 +248,12 @@ public final class ReplyCodec {
 
     private static void writeRefusal(ByteWriter bytes, Refusal refusal, int level) {
         boolean worded = !Feature.BRIEF_REFUSALS.isIn(level);
-        bytes.int8(worded ? REFUSAL : REFUSAL_BY_CODE).string(refusal.code().name());
+        if (refusal.limit() != null && Feature.STORED_QUOTA_LIMITS.isIn(level)) {
+            bytes.int8(OVER_QUOTA).string(refusal.limit().name());
+        } else {
+            bytes.int8(worded ? REFUSAL : REFUSAL_BY_CODE);
+        }
+        bytes.string(refusal.code().name());
         if (worded) {
             bytes.string(refusal.detail());
         }
@@ -255,11 +264,11 @@ public final class ReplyCodec {
         bytes.bool(refusal.precondition());
     }
 
-    private static Refusal readRefusal(ByteReader in, boolean worded) {
+    private static Refusal readRefusal(ByteReader in, boolean worded, @Nullable QuotaLimit limit) {
         ErrorCode code = ErrorCode.valueOf(in.string());
         String detail = worded ? in.string() : "";
         FilePath path = in.bool() ? FilePath.read(in) : null;
-        return new Refusal(code, worded ? detail : code.sentence(path), path, in.bool());
+        return new Refusal(code, worded ? detail : code.sentence(path), path, in.bool(), limit);
     }
 
     private static void writeStat(ByteWriter bytes, Stat stat) {

@@ -10,6 +10,7 @@ public final class RefusedException extends RuntimeException {
     private final String detail;
     private final transient @Nullable FilePath path;
     private final boolean precondition;
+    private final @Nullable QuotaLimit limit;
 
     /** A refusal without a path. */
     public RefusedException(ErrorCode code, String detail) {
@@ -18,11 +19,17 @@ public final class RefusedException extends RuntimeException {
 
     /** The parameters become those of the reply, a {@code Refusal}. */
     public RefusedException(ErrorCode code, String detail, @Nullable FilePath path, boolean precondition) {
+        this(code, detail, path, precondition, null);
+    }
+
+    private RefusedException(
+            ErrorCode code, String detail, @Nullable FilePath path, boolean precondition, @Nullable QuotaLimit limit) {
         super(code + ": " + detail, null, false, false);
         this.code = code;
         this.detail = detail;
         this.path = path;
         this.precondition = precondition;
+        this.limit = limit;
     }
 
     /** A refusal of one path component. */
@@ -44,5 +51,14 @@ public final class RefusedException extends RuntimeException {
 
     public boolean precondition() {
         return precondition;
+    }
+
+    public @Nullable QuotaLimit limit() {
+        return limit;
+    }
+
+    /** The same refusal, about one limit of a quota. */
+    public RefusedException exceeding(QuotaLimit exceeded) {
+        return new RefusedException(code, detail, path, precondition, exceeded);
     }
 }

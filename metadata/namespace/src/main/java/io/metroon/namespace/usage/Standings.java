@@ -252,19 +252,22 @@ public record Standings(TreeView tree) {
 
     /** Requires that a sum which has grown by so much is within its quota: EDQUOT. */
     void requireWithin(RowKey key, Sum sum, Usage growth) {
-        String excess = sum.isLimited() ? sum.excess(growth, tree.overlay()) : null;
-        if (excess == null) {
-            return;
+        Sum.Excess excess = sum.isLimited() ? sum.excess(growth, tree.overlay()) : null;
+        if (excess != null) {
+            throw refused(key, excess).exceeding(excess.limit());
         }
+    }
+
+    private RefusedException refused(RowKey key, Sum.Excess excess) {
         if (key instanceof UsageKey.OfOwner owner) {
-            throw new RefusedException(
+            return new RefusedException(
                     ErrorCode.EDQUOT,
                     "the quota of " + (owner.group() ? "group " : "user ") + owner.name() + " " + excess);
         }
         long directory = ((UsageKey.OfDirectory) key).directory();
         FilePath path = pathOf(directory);
         // Another name of the file may be in a directory that the caller doesn't know.
-        throw path != null && tree.permissions().reaches(directory)
+        return path != null && tree.permissions().reaches(directory)
                 ? Checks.refused(ErrorCode.EDQUOT, path, "the quota of this directory " + excess)
                 : new RefusedException(ErrorCode.EDQUOT, "the quota of a directory " + excess);
     }

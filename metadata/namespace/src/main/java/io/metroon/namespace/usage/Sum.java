@@ -3,6 +3,7 @@ package io.metroon.namespace.usage;
 import io.metroon.namespace.Quota;
 import io.metroon.namespace.bytes.ByteReader;
 import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.model.QuotaLimit;
 import io.metroon.namespace.model.Usage;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.RowKey;
@@ -95,14 +96,21 @@ record Sum(long parent, Usage usage, Quota quota, Usage reserved, long reservedA
     }
 
     /** What a request has exceeded that has added so much, in words; null if nothing. What doesn't grow may stay above its limit. */
-    @Nullable String excess(Usage growth, Overlay overlay) {
+    @Nullable Excess excess(Usage growth, Overlay overlay) {
         Usage used = usage.plus(reserved(overlay)).capped();
         if (growth.entries() > 0 && quota.entriesMax() != Quota.UNLIMITED && used.entries() > quota.entriesMax()) {
-            return "allows " + quota.entriesMax() + " entries, and this would make " + used.entries();
+            return new Excess(QuotaLimit.ENTRIES, quota.entriesMax(), used.entries());
         }
         if (growth.bytes() > 0 && quota.bytesMax() != Quota.UNLIMITED && used.bytes() > quota.bytesMax()) {
-            return "allows " + quota.bytesMax() + " bytes, and this would make " + used.bytes();
+            return new Excess(QuotaLimit.BYTES, quota.bytesMax(), used.bytes());
         }
         return null;
+    }
+
+    record Excess(QuotaLimit limit, long allowed, long wanted) {
+        @Override
+        public String toString() {
+            return "allows " + allowed + " " + limit.word() + ", and this would make " + wanted;
+        }
     }
 }

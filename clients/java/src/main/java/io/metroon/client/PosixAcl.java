@@ -1,6 +1,5 @@
-package io.metroon.fuse.linux;
+package io.metroon.client;
 
-import io.metroon.client.Octets;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -62,6 +61,12 @@ public record PosixAcl(List<Entry> entries) {
     /** The rights, 0 to 7, of somebody. Only {@code USER} and {@code GROUP} have a name. */
     public record Entry(Tag tag, String name, int rights) {}
 
+    /** One of the lists of an entry; empty if it has none. */
+    public static Optional<PosixAcl> of(Stat stat, Use use) {
+        return Optional.ofNullable(stat.xattrs().get(use.inNamespace)).flatMap(PosixAcl::ofText);
+    }
+
+    /** The list that says as much as these permission bits. */
     public static PosixAcl ofMode(int mode) {
         return new PosixAcl(List.of(
                 new Entry(Tag.OWNER, "", mode >> 6 & 7),
@@ -87,6 +92,7 @@ public record PosixAcl(List<Entry> entries) {
         return Optional.of(new PosixAcl(entries));
     }
 
+    /** The value of the extended attribute in the namespace. */
     public Octets text() {
         StringBuilder text = new StringBuilder();
         for (Entry entry : entries) {
@@ -152,6 +158,16 @@ public record PosixAcl(List<Entry> entries) {
                     .putInt((int) entry.id);
         }
         return out.array();
+    }
+
+    /** Whether the mode and list of an entry give all these rights, 0 to 7, to a user who is no superuser. */
+    public static boolean allows(Stat stat, String user, List<String> groups, int rights) {
+        if (stat.owner().equals(user)) {
+            return (stat.mode() >> 6 & rights) == rights;
+        }
+        return of(stat, Use.ACCESS)
+                .orElseGet(() -> ofMode(stat.mode()))
+                .allowsOther(user, groups, stat.group(), rights);
     }
 
     /** Whether a user who is not the owner has all these rights. */
