@@ -1846,6 +1846,7 @@ components:
             properties:
               name: {type: string}
               groups: {type: array, items: {type: string}}
+              actsFor: {$ref: "#/components/schemas/ActsFor"}
     NewUser:
       type: object
       required: [name, password]
@@ -1853,6 +1854,7 @@ components:
       properties:
         name: {type: string}
         groups: {type: array, items: {type: string}, description: The first one is that of the user's new entries}
+        actsFor: {$ref: "#/components/schemas/ActsFor"}
         password:
           type: [string, "null"]
           minLength: 8
@@ -1864,6 +1866,12 @@ components:
       properties:
         groups: {type: array, items: {type: string}}
         password: {type: [string, "null"], minLength: 8, maxLength: 1024, description: Null removes it}
+        actsFor: {$ref: "#/components/schemas/ActsFor"}
+    ActsFor:
+      type: array
+      maxItems: 256
+      items: {type: string}
+      description: For whom the user may act with the header `Metroon-Act-As`. Each is a name, `@GROUP` or `*`. Needs feature level 12
     Tokens:
       type: object
       required: [tokens]
@@ -1884,6 +1892,7 @@ components:
               readOnly: {type: boolean}
               label: {type: string}
               secondsLeft: {type: integer, description: Absent if it has no end}
+              jobUser: {type: string, description: For whom a job token acts; absent for other tokens}
     TokenRequest:
       type: object
       additionalProperties: false
@@ -1892,6 +1901,7 @@ components:
         pathBytes: {type: string}
         readOnly: {type: boolean, default: false}
         seconds: {type: integer, minimum: 1, description: How long it can be used}
+        job: {type: boolean, default: false, description: "A job token, which needs an end. Ignored below feature level 12"}
         label: {type: string, maxLength: 255}
     NewToken:
       type: object
@@ -2336,6 +2346,8 @@ components:
         name: {type: string, description: Absent in a cluster without users}
         groups: {type: array, items: {type: string}}
         superuser: {type: boolean}
+        actsFor: {$ref: "#/components/schemas/ActsFor"}
+        secondsLeft: {type: integer, description: Of the token in use; absent if it has no end}
     Time:
       type: string
       format: date-time

@@ -26,8 +26,14 @@ public final class Accounts {
      * A user.
      *
      * @param groups the first one is that of the user's new entries
+     * @param actsFor as in {@link #setActsFor}
      */
-    public record User(String name, List<String> groups) {}
+    public record User(String name, List<String> groups, List<String> actsFor) {
+        /** A user who acts for nobody else. */
+        public User(String name, List<String> groups) {
+            this(name, groups, List.of());
+        }
+    }
 
     /**
      * A token, without its secret.
@@ -83,10 +89,22 @@ public final class Accounts {
                 json.path("superuser").asBoolean());
     }
 
+    /** How long the token of this client can still be used. Empty without an end, without a token, and from nodes of releases up to feature level 11. */
+    public Optional<Duration> timeLeft() {
+        return left(operations.document("/v1/me"));
+    }
+
+    private static Optional<Duration> left(JsonNode token) {
+        JsonNode seconds = token.path("secondsLeft");
+        return seconds.isNumber() ? Optional.of(Duration.ofSeconds(seconds.asLong())) : Optional.empty();
+    }
+
     private static User user(JsonNode json) {
         List<String> groups = new ArrayList<>();
         json.path("groups").forEach(group -> groups.add(group.asText()));
-        return new User(json.path("name").asText(), groups);
+        List<String> actsFor = new ArrayList<>();
+        json.path("actsFor").forEach(rule -> actsFor.add(rule.asText()));
+        return new User(json.path("name").asText(), groups, actsFor);
     }
 
     /** The users by name. */
@@ -140,6 +158,17 @@ public final class Accounts {
                 "PATCH", user(name), bytes(JSON.createObjectNode().putNull("password")));
     }
 
+    /**
+     * Sets for whom a user may be a proxy. Needs feature level 12.
+     *
+     * @param rules each is a name, {@code @GROUP}, or {@code *} for all but root
+     */
+    public void setActsFor(String name, List<String> rules) {
+        ObjectNode body = JSON.createObjectNode();
+        rules.forEach(body.putArray("actsFor")::add);
+        JsonNode unused = operations.json("PATCH", user(name), bytes(body));
+    }
+
     /** Removes a user with all tokens. The user's files keep their owner. */
     public void removeUser(String name) {
         JsonNode unused = operations.json("DELETE", user(name), HttpCall.NO_BODY);
@@ -153,21 +182,36 @@ public final class Accounts {
     public List<Token> tokens() {
         List<Token> tokens = new ArrayList<>();
         for (JsonNode token : listed(TOKENS, "tokens")) {
-            JsonNode left = token.path("secondsLeft");
+
             tokens.add(new Token(
                     token.path("id").asLong(),
                     token.path("user").asText(),
                     StatJson.path(token, "path"),
                     token.path("readOnly").asBoolean(),
                     token.path("label").asText(),
-                    left.isNumber() ? Optional.of(Duration.ofSeconds(left.asLong())) : Optional.empty()));
+                    left(token)));
         }
         return tokens;
     }
 
     /** Creates a token for the user of this client. */
     public NewToken createToken(TokenRequest request) {
-        ObjectNode body = JSON.createObjectNode();
+        return createToken(request, JSON.createObjectNode());
+    }
+
+    /** Creates a token for the tasks of a job. It needs an end, can't act for further users, and doesn't count towards the 1,000 of a user. Below feature level 12 it is an ordinary one. */
+    public NewToken createJobToken(TokenRequest request) {
+        try {
+            return createToken(request, JSON.createObjectNode().put("job", true));
+        } catch (RefusedException refused) {
+            if (refused.is(ErrorCode.EINVAL) && request.life().isPresent()) {
+                return createToken(request); // a node of an earlier release doesn't know the member
+            }
+            throw refused;
+        }
+    }
+
+    private NewToken createToken(TokenRequest request, ObjectNode body) {
         body.put("readOnly", request.readOnly()).put("label", request.label());
         body.put("pathBytes", request.path().encoded());
         request.life().ifPresent(life -> body.put("seconds", life.toSeconds()));

@@ -191,11 +191,17 @@ public final class HeapSize {
                             all.schedules(),
                             one -> (long) RECORD_BYTES + one.name().length());
         } else if (reply instanceof Reply.Accounts accounts) {
-            return sum(accounts.users(), user -> RECORD_BYTES + of(user.name()) + sum(user.groups(), HeapSize::of))
+            return sum(
+                            accounts.users(),
+                            user -> RECORD_BYTES
+                                    + of(user.name())
+                                    + sum(user.groups(), HeapSize::of)
+                                    + sum(user.actsFor(), HeapSize::of))
                     + sum(
                             accounts.tokens(),
                             token -> STAT_BYTES
                                     + of(token.user())
+                                    + of(token.jobUser())
                                     + of(token.label())
                                     + of(token.scope().path()));
         } else if (reply instanceof Reply.Extent extent) {

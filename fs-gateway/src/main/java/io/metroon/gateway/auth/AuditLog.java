@@ -12,6 +12,7 @@ import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
+import io.metroon.namespace.model.Caller;
 import io.vertx.core.AsyncResult;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +20,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,8 +43,21 @@ public final class AuditLog {
      * @param user empty if nobody is logged in
      * @param client its address
      * @param request method and path, up to the part that names a file; or {@code login}
+     * @param proxy who has logged in and acts for the user; empty for nobody
      */
-    public record Sent(String user, String client, String request) {}
+    public record Sent(String user, String client, String request, String proxy) {
+        public Sent(String user, String client, String request) {
+            this(user, client, request, "");
+        }
+
+        public static Sent by(Optional<Caller> caller, String client, String request) {
+            return new Sent(
+                    caller.map(Caller::user).orElse(""),
+                    client,
+                    request,
+                    caller.map(Caller::proxy).orElse(""));
+        }
+    }
 
     /** Writes what is known once a change has ended. */
     @FunctionalInterface
@@ -149,6 +164,9 @@ public final class AuditLog {
                     json.writeStringField(
                             "time", Instant.now().truncatedTo(ChronoUnit.MILLIS).toString());
                     json.writeStringField("user", by.user());
+                    if (!by.proxy().isEmpty()) {
+                        json.writeStringField("proxy", by.proxy());
+                    }
                     json.writeStringField("client", by.client());
                     json.writeStringField("request", by.request());
                     if (change != null) {

@@ -123,8 +123,9 @@ public final class Authenticator {
                 : certified
                         .map(user -> certifiedCaller(user, context))
                         .orElseGet(() -> verify(Login.parse(String.valueOf(field)), sender.client(), context))
-                        .compose(known ->
-                                known.isPresent() ? Future.succeededFuture(known) : anonymous(request, sender));
+                        .compose(known -> known.isPresent()
+                                ? acting(request, sender, known.get(), context)
+                                : anonymous(request, sender));
         boolean changes = !RequestHeaders.SAFE_METHODS.contains(request.method());
         if (access == Access.MONITOR && service.hasUsers()) {
             return caller.compose(known -> require(new AccountQuery.Monitor(), known, false, context));
@@ -134,6 +135,18 @@ public final class Authenticator {
                 ? caller.compose(known -> require(new AccountQuery.Operator(changes), known, changes, context)
                         .onFailure(refusal -> auditRefusal(request, sender, known, refusal)))
                 : caller;
+    }
+
+    /** The caller for whom a login acts. It is checked here too, since admission and some routes go by the name alone. */
+    private Future<Optional<Caller>> acting(HttpServerRequest request, Sender sender, Caller login, Context context) {
+        Optional<Caller> wanted = Optional.of(ActAs.wanted(request, login));
+        if (!login.isProxied() && !wanted.get().isProxied()) {
+            return Future.succeededFuture(wanted);
+        }
+        AccountQuery admitted = new AccountQuery.Self();
+        return require(admitted, wanted, false, context)
+                .recover(mayLag -> require(admitted, wanted, true, context))
+                .onFailure(refusal -> auditRefusal(request, sender, wanted, refusal));
     }
 
     /** The user whom the client's certificate names. */
@@ -159,9 +172,9 @@ public final class Authenticator {
 
     private void auditRefusal(HttpServerRequest request, Sender sender, Optional<Caller> caller, Throwable refusal) {
         if (AuditLog.isOn() && service.hasUsers()) {
-            String user = caller.map(Caller::user).orElse("");
+
             AuditLog.operated(
-                    new AuditLog.Sent(user, sender.client(), request.method().name() + ' ' + request.path()),
+                    AuditLog.Sent.by(caller, sender.client(), request.method().name() + ' ' + request.path()),
                     Future.failedFuture(refusal));
         }
     }
@@ -281,7 +294,7 @@ public final class Authenticator {
         if (given != null) {
             Token token = stored.token();
             if (token != null && given.matches(token)) {
-                return Future.succeededFuture(Optional.of(new Caller(token.user(), List.of(), 0, token.number())));
+                return Future.succeededFuture(Optional.of(token.caller()));
             }
             failures.requireFewTokens(client);
             return NO_CALLER;

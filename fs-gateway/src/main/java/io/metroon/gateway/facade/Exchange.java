@@ -28,6 +28,7 @@ import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
+import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Limits;
@@ -49,6 +50,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
@@ -75,7 +77,7 @@ public final class Exchange {
     private final ContentService contents;
     private final Bounds bounds;
     private final Duration timeout;
-    private final String user;
+    private final Optional<Caller> caller;
     private final Guard settled;
 
     public Exchange(
@@ -88,7 +90,7 @@ public final class Exchange {
             ContentService contents,
             Bounds bounds,
             Duration timeout,
-            String user) {
+            Optional<Caller> caller) {
         this.request = request;
         this.sender = sender;
         this.permit = permit;
@@ -98,7 +100,7 @@ public final class Exchange {
         this.contents = contents;
         this.bounds = bounds;
         this.timeout = timeout;
-        this.user = user;
+        this.caller = caller;
         settled = Guard.NONE;
     }
 
@@ -112,7 +114,7 @@ public final class Exchange {
         contents = exchange.contents;
         bounds = exchange.bounds;
         timeout = exchange.timeout;
-        user = exchange.user;
+        caller = exchange.caller;
         this.settled = settled;
     }
 
@@ -123,7 +125,7 @@ public final class Exchange {
 
     /** The user who sends the request; empty while the cluster has no users. */
     public String user() {
-        return user;
+        return caller.map(Caller::user).orElse("");
     }
 
     /** The header fields, without credentials. */
@@ -355,7 +357,7 @@ public final class Exchange {
 
     /** Who sends this request to a path, for the audit log. */
     public AuditLog.Sent sent(String path) {
-        return new AuditLog.Sent(user, sender.client(), method().name() + ' ' + path);
+        return AuditLog.Sent.by(caller, sender.client(), method().name() + ' ' + path);
     }
 
     private Command guarded(Command command, Guard guard) {

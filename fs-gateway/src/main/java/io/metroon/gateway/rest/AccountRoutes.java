@@ -16,6 +16,7 @@ import io.metroon.gateway.http.PercentCoding;
 import io.metroon.gateway.http.Response;
 import io.metroon.namespace.AccountChange;
 import io.metroon.namespace.AccountQuery;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
@@ -41,9 +42,9 @@ import org.jspecify.annotations.Nullable;
 final class AccountRoutes {
     private static final String USERS = "/v1/users";
     private static final String TOKENS = "/v1/tokens";
-    private static final Set<String> USER_MEMBERS = Set.of("name", "groups", "password");
-    private static final Set<String> CHANGE_MEMBERS = Set.of("groups", "password");
-    private static final Set<String> TOKEN_MEMBERS = Set.of("path", "pathBytes", "readOnly", "seconds", "label");
+    private static final Set<String> USER_MEMBERS = Set.of("name", "groups", "password", "actsFor");
+    private static final Set<String> CHANGE_MEMBERS = Set.of("groups", "password", "actsFor");
+    private static final Set<String> TOKEN_MEMBERS = Set.of("path", "pathBytes", "readOnly", "seconds", "label", "job");
     private static final long SECONDS_MAX = 100L * 366 * 86_400;
 
     private final Passwords passwords;
@@ -80,6 +81,9 @@ final class AccountRoutes {
                         for (User user : ((Reply.Accounts) self).users()) {
                             writeMembers(json, user);
                         }
+                        for (Token token : ((Reply.Accounts) self).tokens()) {
+                            writeEnd(json, token, ((Reply.Accounts) self).clockMillis());
+                        }
                         json.writeBooleanField("superuser", results.get(1).reply() instanceof Reply.Done);
                     })
                     .at(answer);
@@ -93,6 +97,11 @@ final class AccountRoutes {
             json.writeString(group);
         }
         json.writeEndArray();
+        if (!user.actsFor().isEmpty()) {
+            json.writeFieldName("actsFor");
+            json.writeArray(
+                    user.actsFor().toArray(String[]::new), 0, user.actsFor().size());
+        }
     }
 
     private static Future<Response> users(Exchange call) {
@@ -148,10 +157,17 @@ final class AccountRoutes {
         Json.writePath(json, "path", token.scope().path());
         json.writeBooleanField("readOnly", token.scope().readOnly());
         json.writeStringField("label", token.label());
+        if (token.isOfJob()) {
+            json.writeStringField("jobUser", token.jobUser());
+        }
+        writeEnd(json, token, clockMillis);
+        json.writeEndObject();
+    }
+
+    private static void writeEnd(JsonGenerator json, Token token, long clockMillis) throws IOException {
         if (token.expiryMillis() != 0) {
             json.writeNumberField("secondsLeft", (token.expiryMillis() - clockMillis) / 1_000);
         }
-        json.writeEndObject();
     }
 
     /** Writes the members of a response. */
@@ -195,34 +211,36 @@ final class AccountRoutes {
     }
 
     private Future<RevisionedReply> put(Exchange call, String name, boolean create, StrictJsonObject body) {
-        List<String> groups = groups(body.value("groups"));
+        List<String> groups = names(body, "groups");
+        List<String> actsFor = names(body, "actsFor");
         if (body.isNull("password")) {
             if (name.equals(Caller.ROOT)) {
                 throw HttpErrors.invalid(Caller.ROOT + " needs a password");
             }
-            return call.execute(new AccountChange.PutUser(name, create, groups, new NoPassword(0).stored()));
+            return call.execute(new AccountChange.PutUser(name, create, groups, new NoPassword(0).stored(), actsFor));
         }
         String password = body.text("password");
         return password == null
-                ? call.execute(new AccountChange.PutUser(name, create, groups, null))
+                ? call.execute(new AccountChange.PutUser(name, create, groups, null, actsFor))
                 : call.here(passwords.hash(password))
-                        .compose(hash -> call.execute(new AccountChange.PutUser(name, create, groups, hash)));
+                        .compose(hash -> call.execute(new AccountChange.PutUser(name, create, groups, hash, actsFor)));
     }
 
-    private static @Nullable List<String> groups(@Nullable JsonNode value) {
+    private static @Nullable List<String> names(StrictJsonObject body, String member) {
+        JsonNode value = body.value(member);
         if (value == null) {
             return null;
         }
         // Before they wait for the hash of a password: a few bytes of the body make a string.
         if (value.size() > Caller.GROUPS_MAX) {
-            throw HttpErrors.invalid("a user has at most " + Caller.GROUPS_MAX + " groups");
+            throw HttpErrors.invalid("a user has at most " + Caller.GROUPS_MAX + " " + member);
         }
         List<String> groups = new ArrayList<>();
         for (JsonNode group : value) {
             groups.add(group.isTextual() ? group.textValue() : "");
         }
         if (!value.isArray() || groups.contains("")) {
-            throw HttpErrors.invalid("member \"groups\" must be an array of names");
+            throw HttpErrors.invalid("member \"" + member + "\" must be an array of names");
         }
         return groups;
     }
@@ -260,7 +278,8 @@ final class AccountRoutes {
                     limited ? body.path("path") : FilePath.ROOT,
                     body.flag("readOnly"),
                     seconds == null ? 0 : seconds * 1_000,
-                    label == null ? "" : label);
+                    label == null ? "" : label,
+                    body.flag("job") && Feature.PROXY_USERS.isIn(call.service().featureLevel()));
             return call.execute(change).map(answer -> created(answer, secret));
         });
     }

@@ -257,7 +257,7 @@ public final class Dispatcher {
                 caller.isEmpty() && at == null ? contents : contents.through(seen),
                 bounds,
                 timeout,
-                caller.map(Caller::user).orElse(""));
+                caller);
     }
 
     /** Completes when this node has the revision that the request asks for. */

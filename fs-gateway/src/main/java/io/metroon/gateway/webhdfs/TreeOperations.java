@@ -5,6 +5,7 @@ import io.metroon.gateway.http.Response;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Command.IfExists;
 import io.metroon.namespace.Condition;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
@@ -88,7 +89,9 @@ final class TreeOperations {
         if (request.path().isRoot()) {
             return recursive ? Future.succeededFuture(HdfsResponses.bool(false)) : deleteRoot(request);
         }
-        Command command = new Command.Delete(request.path(), recursive, false, Condition.NONE);
+        boolean freesQuota = recursive
+                && Feature.FREEING_DELETES.isIn(request.call().service().featureLevel());
+        Command command = new Command.Delete(request.path(), recursive, false, Condition.NONE, freesQuota);
         return execute(request.call(), command).map(answer -> {
             boolean absent = answer.reply() instanceof Refusal refusal
                     && (refusal.code() == ErrorCode.ENOENT || refusal.code() == ErrorCode.ENOTDIR);

@@ -7,11 +7,14 @@ import io.metroon.gateway.RawConnection;
 import io.metroon.gateway.RunningGateway;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.FeatureLevel;
+import io.metroon.namespace.Quota;
+import io.metroon.namespace.model.Caller;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -54,7 +57,7 @@ final class WebHdfsAccessTest {
     }
 
     private Answer hdfs(String login, String method, String path, String query) {
-        String target = "/webhdfs/v1" + path + "?user.name=root&doas=root&op=" + query;
+        String target = "/webhdfs/v1" + path + "?user.name=root&op=" + query;
         return metroon.send(method, target, "Authorization", login);
     }
 
@@ -126,5 +129,46 @@ final class WebHdfsAccessTest {
                 assertThat(hdfs(root, "GET", path, "OPEN&data=true").text()).isEqualTo("whole");
             }
         }
+    }
+
+    @Test
+    void doas_needsARule_andGivesOnlyTheRightsOfThatUser() {
+        user("bob", root);
+        hdfs(root, "PUT", "/d", "MKDIRS&permission=700");
+        hdfs(root, "PUT", "/d", "SETOWNER&owner=ada");
+        assertThat(access(ada, "---&doas=bob")).isEqualTo("AccessControlException");
+
+        metroon.sendJson("PATCH", "/v1/users/ada", "{\"actsFor\":[\"*\"]}", "Authorization", root);
+
+        assertThat(access(ada, "---&doas=bob")).isEqualTo("granted");
+        assertThat(access(ada, "r--&doAs=bob")).isEqualTo("AccessControlException");
+        assertThat(access(ada, "r--&doas=ada")).isEqualTo("granted");
+        assertThat(access(ada, "---&doas=root")).isEqualTo("AccessControlException");
+        assertThat(access(ada, "---&doas=a:b")).isEqualTo("IllegalArgumentException");
+    }
+
+    @Test
+    void aDelete_freesTheQuotaOfItsUserAtOnce_andOtherwiseGoesToTheTrash() {
+        hdfs(root, "PUT", "/", "SETPERMISSION&permission=777");
+        metroon.service
+                .as(new Caller("root", List.of()))
+                .execute(
+                        new Command.SetQuota(new Quota.Owner(false, "ada"), new Quota(3, Quota.UNLIMITED)),
+                        null,
+                        Duration.ofMinutes(1))
+                .toCompletableFuture()
+                .join();
+
+        for (String login : List.of(ada, ada, root, ada)) {
+            assertThat(hdfs(login, "PUT", "/table/year/month", "MKDIRS").status())
+                    .isEqualTo(200);
+            assertThat(hdfs(login, "DELETE", "/table", "DELETE&recursive=true").status())
+                    .isEqualTo(200);
+        }
+
+        assertThat(metroon.send("GET", "/v1/trash", "Authorization", root)
+                        .json()
+                        .findValuesAsText("user"))
+                .containsExactly("root");
     }
 }

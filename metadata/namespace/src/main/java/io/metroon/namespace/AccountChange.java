@@ -32,9 +32,19 @@ public sealed interface AccountChange {
      * @param create whether to create the user, EEXIST for an existing one; otherwise the user must exist
      * @param groups absent to keep them, or for none
      * @param password as in {@code User}; absent to keep it. A new user needs one
+     * @param actsFor as in {@code User}; absent to keep it
      */
-    record PutUser(String name, boolean create, @Nullable List<String> groups, byte @Nullable [] password)
+    record PutUser(
+            String name,
+            boolean create,
+            @Nullable List<String> groups,
+            byte @Nullable [] password,
+            @Nullable List<String> actsFor)
             implements AccountChange {
+        public PutUser(String name, boolean create, @Nullable List<String> groups, byte @Nullable [] password) {
+            this(name, create, groups, password, null);
+        }
+
         @Override
         public <R> R dispatch(Handler<R> handler) {
             return handler.handle(this);
@@ -61,9 +71,14 @@ public sealed interface AccountChange {
      * @param readOnly whether it can't change anything
      * @param lifeMillis in log time; 0 for no end
      * @param label what it is for, up to 255 bytes
+     * @param job whether it is a job token, which must have an end. All that a proxy or a job token creates are
      */
-    record CreateToken(byte[] hash, FilePath path, boolean readOnly, long lifeMillis, String label)
+    record CreateToken(byte[] hash, FilePath path, boolean readOnly, long lifeMillis, String label, boolean job)
             implements AccountChange {
+        public CreateToken(byte[] hash, FilePath path, boolean readOnly, long lifeMillis, String label) {
+            this(hash, path, readOnly, lifeMillis, label, false);
+        }
+
         @Override
         public <R> R dispatch(Handler<R> handler) {
             return handler.handle(this);

@@ -33,7 +33,7 @@ public sealed interface AccountQuery {
      */
     record Operator(boolean changes) implements AccountQuery {}
 
-    /** The caller's user without secrets, as {@link Reply.Accounts}; none while the cluster has no users. */
+    /** The caller's user and token without secrets, as {@link Reply.Accounts}; none while the cluster has no users. */
     record Self() implements AccountQuery {}
 
     /** Whether permissions don't apply to the caller, whatever its token is limited to: {@link Reply.Done}, else EPERM. */

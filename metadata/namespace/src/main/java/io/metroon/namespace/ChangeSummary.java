@@ -268,7 +268,9 @@ public record ChangeSummary(
 
         @Override
         public ChangeSummary handle(AccountChange.PutUser putUser) {
-            return only(putUser.create() ? "create-user" : "change-user").with("name", putUser.name());
+            return only(putUser.create() ? "create-user" : "change-user")
+                    .with("name", putUser.name())
+                    .with("actsFor", putUser.actsFor() == null ? null : String.join(",", putUser.actsFor()));
         }
 
         @Override

@@ -183,9 +183,15 @@ public sealed interface Command {
      * @param recursive whether a directory may be removed with its entries
      * @param mustBeDirectory whether to refuse anything but a directory with ENOTDIR
      * @param condition precondition
+     * @param freesQuota whether to bypass the trash if the caller, or the directory's owner or group, has a quota. For clients that can't
+     *     empty the trash
      */
-    record Delete(FilePath path, boolean recursive, boolean mustBeDirectory, Condition condition)
+    record Delete(FilePath path, boolean recursive, boolean mustBeDirectory, Condition condition, boolean freesQuota)
             implements Command, Operation, Operation.OnPath {
+        public Delete(FilePath path, boolean recursive, boolean mustBeDirectory, Condition condition) {
+            this(path, recursive, mustBeDirectory, condition, false);
+        }
+
         @Override
         public <R> R dispatch(Handler<R> handler) {
             return handler.handle(this);

@@ -22,7 +22,7 @@ final class CommandLevel implements Command.Handler<Integer> {
 
     @Override
     public Integer handle(Command.Delete command) {
-        return of(command.path());
+        return command.freesQuota() ? Feature.FREEING_DELETES.level() : of(command.path());
     }
 
     @Override
@@ -107,7 +107,9 @@ final class CommandLevel implements Command.Handler<Integer> {
                 AccountChange.DeleteUser.class,
                 AccountChange.CreateToken.class,
                 AccountChange.RevokeToken.class);
-        return Feature.USERS.level();
+        boolean newer = (command.change() instanceof AccountChange.PutUser put && put.actsFor() != null)
+                || (command.change() instanceof AccountChange.CreateToken create && create.job());
+        return (newer ? Feature.PROXY_USERS : Feature.USERS).level();
     }
 
     @Override
@@ -136,7 +138,8 @@ final class CommandLevel implements Command.Handler<Integer> {
 
     @Override
     public Integer handle(Command.As command) {
-        return Math.max(Feature.USERS.level(), command.command().dispatch(this));
+        Feature needed = command.caller().isProxied() ? Feature.PROXY_USERS : Feature.USERS;
+        return Math.max(needed.level(), command.command().dispatch(this));
     }
 
     @Override

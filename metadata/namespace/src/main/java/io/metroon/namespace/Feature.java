@@ -65,6 +65,10 @@ public enum Feature {
     LAPSED_LEASES(12),
     /** A stored refusal says which limit of a quota was exceeded. */
     STORED_QUOTA_LIMITS(12),
+    /** A user can be allowed to act for others. There are job tokens, and users know when they were added. */
+    PROXY_USERS(12),
+    /** A recursive delete can bypass the trash where that would fill the quota of a user or group. */
+    FREEING_DELETES(12),
     /** On a low disk, housekeeping makes the chunks of deleted content garbage before their deadline. */
     EARLY_GARBAGE(12);
 

@@ -140,6 +140,13 @@ public final class UserVerb {
         @Option(names = "--new-password", description = "Set a random password, shown once.")
         private boolean renew;
 
+        @Option(
+                names = "--acts-for",
+                paramLabel = "WHOM",
+                split = ",",
+                description = "Let the user be a proxy for these: NAME, @GROUP, * for all but root, or '' for nobody.")
+        private @Nullable List<String> actsFor;
+
         Change(Terminal terminal) {
             super(terminal);
         }
@@ -152,6 +159,11 @@ public final class UserVerb {
                 Accounts accounts = client.blocking().accounts();
                 if (groups != null || !without) {
                     accounts.changeUser(name, groups, given.orElse(made));
+                }
+                if (actsFor != null) {
+                    accounts.setActsFor(
+                            name,
+                            actsFor.stream().filter(rule -> !rule.isEmpty()).toList());
                 }
                 if (without) {
                     accounts.removePassword(name);
@@ -178,8 +190,12 @@ public final class UserVerb {
                     print.json(json -> {
                         json.put("name", user.name());
                         user.groups().forEach(json.putArray("groups")::add);
+                        if (!user.actsFor().isEmpty()) {
+                            user.actsFor().forEach(json.putArray("actsFor")::add);
+                        }
                     });
-                    print.line(String.format(Locale.ROOT, "%-16s %s", user.name(), String.join(",", user.groups())));
+                    print.line(String.format(Locale.ROOT, "%-16s %s", user.name(), String.join(",", user.groups()))
+                            + (user.actsFor().isEmpty() ? "" : "  acts for " + String.join(",", user.actsFor())));
                 }
             }
         }

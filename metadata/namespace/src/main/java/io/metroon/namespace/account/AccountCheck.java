@@ -36,7 +36,9 @@ public final class AccountCheck implements SnapshotReader.RowCheck {
             }
             case TOKEN -> {
                 Token token = Accounts.token(row);
-                TreeCheck.require(users.contains(token.user()), "token " + token.number() + " belongs to no user");
+                TreeCheck.require(
+                        token.isOfJob() || users.contains(token.user()),
+                        "token " + token.number() + " belongs to no user");
                 expect(new AccountKey.TokenCount(), AccountIndex.keys(token));
             }
             case ACCOUNT_INDEX -> unmatched -= tree.hash(table, row);

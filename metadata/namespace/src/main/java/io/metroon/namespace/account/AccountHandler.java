@@ -22,6 +22,7 @@ import io.metroon.namespace.tree.Tree;
 import io.metroon.namespace.tree.TreeView;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,11 @@ public final class AccountHandler implements AccountChange.Handler<Reply> {
     private static final int USERS_MAX = 10_000;
 
     private static final int TOKENS_OF_USER_MAX = 1_000;
+    /** Each use of a job token reads its ancestors. */
+    private static final int JOB_GENERATIONS_MAX = 16;
+    /** How many expired job tokens a new one removes. */
+    private static final int SWEPT_MAX = 64;
+
     private static final int HASH_BYTES = 32;
     private static final int PASSWORD_BYTES_MAX = 1_024;
     private static final int LABEL_CHARS_MAX = 255;
@@ -87,7 +93,9 @@ public final class AccountHandler implements AccountChange.Handler<Reply> {
                 put.name(),
                 groups != null ? groups : before == null ? List.of() : before.groups(),
                 password != null ? password : before == null ? new byte[0] : before.password(),
-                password != null || before == null ? rows.revision() : before.passwordRevision());
+                password != null || before == null ? rows.revision() : before.passwordRevision(),
+                before != null ? before.addedRevision() : tree.has(Feature.PROXY_USERS) ? rows.revision() : 0,
+                Objects.requireNonNullElse(put.actsFor(), before == null ? List.of() : before.actsFor()));
         requireLegal(after);
         if (before != null) {
             unindex(new AccountKey.UserCount(), AccountIndex.keys(before));
@@ -136,7 +144,7 @@ public final class AccountHandler implements AccountChange.Handler<Reply> {
     }
 
     private void requireMayPut(AccountChange.PutUser put, @Nullable User before) {
-        boolean ownPassword = !put.create() && put.groups() == null && isSelf(put.name());
+        boolean ownPassword = !put.create() && put.groups() == null && put.actsFor() == null && isSelf(put.name());
         if (!ownPassword) {
             tree.permissions().requireOperator();
         }
@@ -154,9 +162,11 @@ public final class AccountHandler implements AccountChange.Handler<Reply> {
         }
     }
 
-    /** Whether callers change their own account, and not with a token, which could give more than it has. */
+    /** Whether callers change their own account, and not with a token or as a proxy, which could give more than it has. */
     private boolean isSelf(String name) {
-        return tree.principal().token() == null && tree.permissions().user().equals(name);
+        return tree.principal().token() == null
+                && !tree.permissions().isProxied()
+                && tree.permissions().user().equals(name);
     }
 
     private static void requireLegal(User user) {
@@ -165,6 +175,7 @@ public final class AccountHandler implements AccountChange.Handler<Reply> {
         }
         try {
             Caller unused = new Caller(user.name(), user.groups());
+            Caller unusedToo = new Caller(user.name(), user.actsFor()); // they have the limits of groups
         } catch (IllegalArgumentException e) {
             throw Checks.invalid(String.valueOf(e.getMessage()));
         }
@@ -189,7 +200,7 @@ public final class AccountHandler implements AccountChange.Handler<Reply> {
 
     private void remove(Token token) {
         rows.remove(new AccountKey.OfToken(token.number()));
-        new Shares(tree).release(Pool.TOKENS, new AccountKey.OfToken(token.number()));
+        new Shares(tree).release(pool(token), new AccountKey.OfToken(token.number()));
         unindex(new AccountKey.TokenCount(), AccountIndex.keys(token));
     }
 
@@ -206,22 +217,48 @@ public final class AccountHandler implements AccountChange.Handler<Reply> {
                 || create.label().length() > LABEL_CHARS_MAX) {
             throw Checks.invalid("a token has a hash of " + HASH_BYTES + " bytes, a positive life and a short label");
         }
-        makeRoom(user);
+        boolean job = create.job() || tree.permissions().isProxied() || (parent != null && parent.isOfJob());
+        if (job) {
+            makeRoomForJob(create, parent);
+        } else {
+            makeRoom(user);
+        }
         // Resolved with the rights of the caller, so that it is within the scope of the token in use.
         LookupResult place = tree.open(create.path(), true);
         Token.Scope scope = new Token.Scope(Checks.requireDentry(place).inode(), create.path(), create.readOnly());
         Token token = new Token(
                 rows.revision(),
-                user,
+                login(),
                 create.hash(),
                 scope,
                 expiry(create.lifeMillis(), parent),
                 create.label(),
-                parent == null ? 0 : parent.number());
-        new Shares(tree).take(Pool.TOKENS, new AccountKey.OfToken(token.number()));
+                parent == null ? 0 : parent.number(),
+                job ? user : "");
+        new Shares(tree).take(pool(token), new AccountKey.OfToken(token.number()));
         rows.put(new AccountKey.OfToken(token.number()), Accounts.encode(token, rows.revision()));
         index(new AccountKey.TokenCount(), AccountIndex.keys(token));
         return new Reply.Done();
+    }
+
+    private String login() {
+        return Objects.requireNonNull(tree.principal().caller()).login();
+    }
+
+    private static Pool pool(Token token) {
+        return token.isOfJob() ? Pool.JOB_TOKENS : Pool.TOKENS;
+    }
+
+    private void makeRoomForJob(AccountChange.CreateToken create, @Nullable Token parent) {
+        if (expiry(create.lifeMillis(), parent) == 0) {
+            throw Checks.invalid("a job token, and a token that a proxy creates, must have an end");
+        }
+        if (accounts.lineage(parent).takeWhile(Token::isOfJob).count() >= JOB_GENERATIONS_MAX) {
+            throw new RefusedException(
+                    ErrorCode.E2BIG,
+                    "job tokens create each other for at most " + JOB_GENERATIONS_MAX + " generations");
+        }
+        index.expired(true, tree.clockMillis()).limit(SWEPT_MAX).toList().forEach(this::remove);
     }
 
     private long expiry(long lifeMillis, @Nullable Token parent) {
@@ -235,12 +272,15 @@ public final class AccountHandler implements AccountChange.Handler<Reply> {
         Permissions permissions = tree.permissions();
         Token used = tree.principal().token();
         boolean limited = permissions.scope() != TreeView.ROOT && used != null && used.number() != token.number();
-        return permissions.isOperator() || (token.user().equals(permissions.user()) && !limited);
+        boolean own = permissions.isProxied()
+                ? token.user().equals(login()) && token.jobUser().equals(permissions.user())
+                : token.user().equals(permissions.user());
+        return permissions.isOperator() || (own && !limited);
     }
 
     /** Removes expired tokens, and refuses one more than the limits. */
     private void makeRoom(String user) {
-        index.expired(tree.clockMillis()).forEach(this::remove);
+        index.expired(false, tree.clockMillis()).forEach(this::remove);
         long all = index.tokens();
         long own = index.tokensOf(user);
         if ((!tree.has(Feature.SHARES) && all >= Pool.TOKENS.size()) || own >= TOKENS_OF_USER_MAX) {
@@ -264,6 +304,10 @@ public final class AccountHandler implements AccountChange.Handler<Reply> {
         Token token = accounts.token(revoke.number());
         if (token == null || !mayRevoke(token)) {
             throw new RefusedException(ErrorCode.ENOENT, "there is no token " + revoke.number());
+        }
+        if (token.isOfJob()) {
+            remove(token);
+            return new Reply.Done();
         }
         // Tokens are in order of creation, so each comes after the one that created it.
         Set<Long> revoked = new HashSet<>(Set.of(revoke.number()));

@@ -5,6 +5,7 @@ import io.metroon.namespace.model.User;
 import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.RowKey;
 import io.metroon.namespace.store.View;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -19,10 +20,10 @@ record AccountIndex(View view) {
     }
 
     static List<RowKey> keys(Token token) {
-        RowKey own = new AccountKey.UserToken(token.user(), token.number());
+        RowKey own = new AccountKey.UserToken(token.isOfJob(), token.user(), token.number());
         return token.expiryMillis() == 0
                 ? List.of(own)
-                : List.of(own, new AccountKey.Expiry(token.expiryMillis(), token.number()));
+                : List.of(own, new AccountKey.Expiry(token.isOfJob(), token.expiryMillis(), token.number()));
     }
 
     private boolean exists() {
@@ -46,25 +47,39 @@ record AccountIndex(View view) {
     }
 
     long tokensOf(String user) {
-        return exists() ? rowsOfUser(user, 0).count() : tokensOf(user, 0).count();
+        return exists() ? rowsOfUser(false, user, 0).count() : tokensOf(user, 0).count();
     }
 
-    /** The tokens of a user after a number, oldest first. */
+    /** The ordinary tokens of a user after a number, oldest first. */
     Stream<Token> tokensOf(String user, long after) {
         return exists()
-                ? rowsOfUser(user, after).map(this::token)
+                ? rowsOfUser(false, user, after).map(this::token)
                 : accounts().tokens(after).filter(token -> token.user().equals(user));
     }
 
-    private Stream<Row> rowsOfUser(String user, long after) {
-        RowKey from = new AccountKey.UserToken(user, after + 1);
+    /** The first so many of them and of the user's job tokens. */
+    Stream<Token> allTokensOf(String user, long after, int most) {
+        return exists()
+                ? Stream.concat(
+                                rowsOfUser(false, user, after),
+                                rowsOfUser(true, user, after).limit(most))
+                        .sorted(Comparator.comparingLong(Row::lastKeyNumber))
+                        .limit(most)
+                        .toList()
+                        .stream()
+                        .map(this::token)
+                : tokensOf(user, after);
+    }
+
+    private Stream<Row> rowsOfUser(boolean job, String user, long after) {
+        RowKey from = new AccountKey.UserToken(job, user, after + 1);
         return view.scan(from, from.bytes().length - Long.BYTES).stream();
     }
 
     /** The tokens that have expired at a time of the log clock. */
-    Stream<Token> expired(long clockMillis) {
+    Stream<Token> expired(boolean job, long clockMillis) {
         return exists()
-                ? view.scan(new AccountKey.Expiry(0, 0), 1).stream()
+                ? view.scan(new AccountKey.Expiry(job, 0, 0), 1).stream()
                         .takeWhile(row -> row.keyNumber(1) <= clockMillis)
                         .map(this::token)
                 : accounts().tokens(0).filter(token -> token.isExpired(clockMillis));

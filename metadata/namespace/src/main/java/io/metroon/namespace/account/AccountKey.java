@@ -24,10 +24,10 @@ public interface AccountKey {
     }
 
     /** Marks when a token expires. */
-    record Expiry(long expiryMillis, long token) implements RowKey {
+    record Expiry(boolean job, long expiryMillis, long token) implements RowKey {
         @Override
         public Encoded encode() {
-            return Table.ACCOUNT_INDEX.tagged('E', expiryMillis, token);
+            return Table.ACCOUNT_INDEX.tagged(job ? 'F' : 'E', expiryMillis, token);
         }
     }
 
@@ -41,10 +41,11 @@ public interface AccountKey {
     }
 
     /** Marks a token of a user. */
-    record UserToken(String user, long token) implements RowKey {
+    record UserToken(boolean job, String user, long token) implements RowKey {
         @Override
         public Encoded encode() {
-            return Table.ACCOUNT_INDEX.keyOf(new ByteWriter(48).int8('T').string(user), token);
+            return Table.ACCOUNT_INDEX.keyOf(
+                    new ByteWriter(48).int8(job ? 'J' : 'T').string(user), token);
         }
     }
 

@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +67,10 @@ public record Accounts(View view) {
                 .bytes(user.password())
                 .int16(user.groups().size());
         user.groups().forEach(bytes::string);
+        if (user.addedRevision() != 0 || !user.actsFor().isEmpty()) {
+            bytes.int64(user.addedRevision()).int16(user.actsFor().size());
+            user.actsFor().forEach(bytes::string);
+        }
         return bytes.toBytes();
     }
 
@@ -73,11 +78,19 @@ public record Accounts(View view) {
         ByteReader in = RowFormat.payload(row.value());
         long passwordRevision = in.int64();
         byte[] password = in.bytes();
-        List<String> groups = new ArrayList<>();
+        List<String> groups = names(in);
+        String name = new String(row.key(), StandardCharsets.UTF_8);
+        return in.atEnd()
+                ? new User(name, groups, password, passwordRevision)
+                : new User(name, groups, password, passwordRevision, in.int64(), names(in));
+    }
+
+    private static List<String> names(ByteReader in) {
+        List<String> names = new ArrayList<>();
         for (int count = in.int16(); count > 0; count--) {
-            groups.add(in.string());
+            names.add(in.string());
         }
-        return new User(new String(row.key(), StandardCharsets.UTF_8), groups, password, passwordRevision);
+        return names;
     }
 
     public static byte[] encode(Token token, long revision) {
@@ -86,6 +99,9 @@ public record Accounts(View view) {
         bytes.int64(scope.inode()).bool(scope.readOnly());
         bytes.int64(token.expiryMillis()).string(token.label()).int64(token.parent());
         scope.path().write(bytes);
+        if (token.isOfJob()) {
+            bytes.string(token.jobUser());
+        }
         return bytes.toBytes();
     }
 
@@ -99,34 +115,68 @@ public record Accounts(View view) {
         String label = in.string();
         long parent = in.int64();
         Token.Scope scope = new Token.Scope(inode, FilePath.read(in), readOnly);
-        return new Token(row.keyNumber(0), user, hash, scope, expiryMillis, label, parent);
+        return new Token(
+                row.keyNumber(0), user, hash, scope, expiryMillis, label, parent, in.atEnd() ? "" : in.string());
+    }
+
+    /** A job token counts as expired once one of its users, or a token that it descends from, is gone. */
+    private Token current(Token token) {
+        boolean orphan = token.isOfJob()
+                && !(predates(token.user(), token)
+                        && predates(token.jobUser(), token)
+                        && lineage(token).anyMatch(one -> !one.isOfJob() || one.parent() == 0));
+        return orphan ? token.ended() : token;
+    }
+
+    private boolean predates(String name, Token token) {
+        User user = user(name);
+        return user != null && user.addedRevision() < token.number();
+    }
+
+    /** A token, its parent, and so on, as far as they exist. */
+    Stream<Token> lineage(@Nullable Token token) {
+        return Stream.iterate(token, Objects::nonNull, child -> token(child.parent()));
     }
 
     /**
      * Lets a caller in, with the user's current groups. While there are no users, callers aren't checked, and requests
      * without a caller are the system's.
      *
-     * @throws RefusedException EAUTH if there is no such user, or the credential is not valid
+     * @throws RefusedException EAUTH if there is no such user, or the credential is not valid; EPERM for a proxy who may not act for the user
      */
     public Principal admit(@Nullable Caller caller, long clockMillis) {
         if (!any()) {
             return new Principal(caller, null);
         }
-        User user = caller == null ? null : user(caller.user());
+        User user = caller == null ? null : user(caller.login());
         if (caller == null || user == null) {
             throw new RefusedException(
-                    ErrorCode.EAUTH, caller == null ? "this cluster has users: log in" : "no user " + caller.user());
+                    ErrorCode.EAUTH, caller == null ? "this cluster has users: log in" : "no user " + caller.login());
         }
-        Caller known = new Caller(user.name(), user.groups(), caller.umask(), caller.credential());
+        Token token = shownToken(caller, user, clockMillis);
+        if (token != null && token.isOfJob() && !token.jobUser().equals(caller.user())) {
+            throw new RefusedException(ErrorCode.EPERM, "this job token acts only for " + token.jobUser());
+        }
+        User acting = caller.isProxied() ? user(caller.user()) : user;
+        if (acting == null || (caller.isProxied() && !user.mayActFor(acting))) {
+            throw new RefusedException(
+                    ErrorCode.EPERM,
+                    user.name() + " is not allowed to impersonate " + caller.user()
+                            + ": see metroon user change --acts-for");
+        }
+        return new Principal(
+                new Caller(acting.name(), acting.groups(), caller.umask(), caller.credential(), caller.proxy()), token);
+    }
+
+    private @Nullable Token shownToken(Caller caller, User user, long clockMillis) {
         if (caller.credential() == 0 || caller.credential() == user.passwordRevision()) {
-            return new Principal(known, null);
+            return null;
         }
         Token token = token(caller.credential());
-        if (token == null || !token.user().equals(user.name()) || token.isExpired(clockMillis)) {
+        if (token == null || !token.user().equals(user.name()) || current(token).isExpired(clockMillis)) {
             throw new RefusedException(ErrorCode.EAUTH, "the password or token is no longer valid");
         }
-
-        return new Principal(known, token);
+        return token;
     }
 
     /** Answers a question of somebody who was let in. */
@@ -136,7 +186,7 @@ public record Accounts(View view) {
             Token token = wanted.token() == 0 ? null : token(wanted.token());
             return new Reply.Accounts(
                     user == null ? List.of() : List.of(user),
-                    token == null || token.isExpired(clockMillis) ? List.of() : List.of(token),
+                    token == null || current(token).isExpired(clockMillis) ? List.of() : List.of(token),
                     clockMillis,
                     false,
                     false);
@@ -152,7 +202,13 @@ public record Accounts(View view) {
         if (about instanceof AccountQuery.Self) {
             User self = permissions.caller() == null ? null : user(permissions.user());
             return new Reply.Accounts(
-                    self == null ? List.of() : List.of(self.withoutSecret()), List.of(), clockMillis, false, false);
+                    self == null ? List.of() : List.of(self.withoutSecret()),
+                    Stream.ofNullable(principal.token())
+                            .map(Token::withoutSecret)
+                            .toList(),
+                    clockMillis,
+                    false,
+                    false);
         }
         if (about instanceof AccountQuery.Superuser) {
             return permissions.isSuperuser() ? new Reply.Done() : new Refusal(ErrorCode.EPERM, "not a superuser", null);
@@ -177,19 +233,21 @@ public record Accounts(View view) {
                 .iterator();
         Iterator<Token> tokens = (all
                         ? tokens(page.afterToken())
-                        : new AccountIndex(view).tokensOf(self, page.afterToken()))
+                        : new AccountIndex(view).allTokensOf(self, page.afterToken(), PAGE_BYTES / ITEM_BYTES + 2))
+                .map(this::current)
                 .map(Token::withoutSecret)
                 .iterator();
         return new Reply.Accounts(
                 page(
                         users,
                         user -> user.name().length()
-                                + user.groups().stream()
+                                + Stream.concat(user.groups().stream(), user.actsFor().stream())
                                         .mapToInt(group -> ITEM_BYTES / 2 + group.length())
                                         .sum()),
                 page(
                         tokens,
                         token -> token.user().length()
+                                + token.jobUser().length()
                                 + token.label().length()
                                 + token.scope().path().heapBytes()),
                 clockMillis,

@@ -22,6 +22,8 @@ public enum Pool {
     /** Each takes one bit of the inode numbers. */
     RESTORES('R', 8, ErrorCode.EBUSY, "large restores in progress"),
     TOKENS('T', 10_000, ErrorCode.E2BIG, "tokens"),
+    /** Two thirds of it are a token of a week every five seconds. */
+    JOB_TOKENS('J', 200_000, ErrorCode.E2BIG, "job tokens"),
     /** The metrics read all of them. */
     QUOTAS('Q', 10_000, ErrorCode.E2BIG, "quotas"),
     /** A sixteenth of the ordinary numbers. */

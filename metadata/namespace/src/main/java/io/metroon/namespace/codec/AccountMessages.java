@@ -33,7 +33,8 @@ final class AccountMessages {
                 message.getName(),
                 message.getCreate(),
                 message.hasGroups() ? message.getGroups().getNamesList() : null,
-                message.hasPassword() ? message.getPassword().toByteArray() : null);
+                message.hasPassword() ? message.getPassword().toByteArray() : null,
+                message.hasActsFor() ? message.getActsFor().getNamesList() : null);
     }
 
     private static AccountChange createToken(CreateTokenMessage message) {
@@ -42,7 +43,8 @@ final class AccountMessages {
                 OperationMessages.path(message.getPath()),
                 message.getReadOnly(),
                 message.getLifeMillis(),
-                message.getLabel());
+                message.getLabel(),
+                message.getJob());
     }
 
     private static final class MessageBuilder implements AccountChange.Handler<AccountMessage.Builder> {
@@ -57,6 +59,9 @@ final class AccountMessages {
             }
             if (put.password() != null) {
                 user.setPassword(ByteString.copyFrom(put.password()));
+            }
+            if (put.actsFor() != null) {
+                user.setActsFor(GroupsMessage.newBuilder().addAllNames(put.actsFor()));
             }
             return message.setPutUser(user);
         }
@@ -73,7 +78,8 @@ final class AccountMessages {
                     .setPath(OperationMessages.path(create.path()))
                     .setReadOnly(create.readOnly())
                     .setLifeMillis(create.lifeMillis())
-                    .setLabel(create.label()));
+                    .setLabel(create.label())
+                    .setJob(create.job()));
         }
 
         @Override

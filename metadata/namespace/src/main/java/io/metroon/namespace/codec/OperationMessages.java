@@ -56,11 +56,17 @@ final class OperationMessages {
                 .addAllGroups(caller.groups())
                 .setUmask(caller.umask())
                 .setCredential(caller.credential())
+                .setProxy(caller.proxy())
                 .build();
     }
 
     static Caller caller(CallerMessage message) {
-        return new Caller(message.getUser(), message.getGroupsList(), message.getUmask(), message.getCredential());
+        return new Caller(
+                message.getUser(),
+                message.getGroupsList(),
+                message.getUmask(),
+                message.getCredential(),
+                message.getProxy());
     }
 
     static CreateMessage create(Command.Create create) {
@@ -131,6 +137,7 @@ final class OperationMessages {
                 .setPath(path(delete.path()))
                 .setRecursive(delete.recursive())
                 .setMustBeDirectory(delete.mustBeDirectory())
+                .setFreesQuota(delete.freesQuota())
                 .setCondition(condition(delete.condition()))
                 .build();
     }
@@ -140,7 +147,8 @@ final class OperationMessages {
                 path(message.getPath()),
                 message.getRecursive(),
                 message.getMustBeDirectory(),
-                condition(message.getCondition()));
+                condition(message.getCondition()),
+                message.getFreesQuota());
     }
 
     static RenameMessage rename(Command.Rename rename) {

@@ -184,7 +184,7 @@ final class CommandHandler implements Command.Handler<Reply> {
 
     @Override
     public Reply handle(Command.Delete command) {
-        return new DeleteHandler(tree, lockRules, copyOnWrite, trash).handle(command);
+        return new DeleteHandler(tree, lockRules, copyOnWrite, trash, reclaim::freeNow).handle(command);
     }
 
     @Override

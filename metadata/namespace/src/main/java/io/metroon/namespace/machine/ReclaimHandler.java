@@ -20,6 +20,8 @@ import io.metroon.namespace.tree.LookupResult;
 import io.metroon.namespace.tree.Tree;
 import io.metroon.namespace.tree.TreeKey;
 import io.metroon.namespace.usage.SumKeeper;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -66,6 +68,27 @@ record ReclaimHandler(
         });
         locks.expire(left);
         return new Reply.Done();
+    }
+
+    /** Frees a directory that the current command has detached, so that the next one has its quota. Housekeeping frees the rest of a large one. */
+    void freeNow(long directory) {
+        if (Restores.of(tree.rows()).unwritten().isEmpty()) {
+            int unused = tree.during(Tree.Cause.BACKGROUND, () -> freeSubtree(directory));
+        }
+    }
+
+    private int freeSubtree(long top) {
+        Deque<Long> detached = new ArrayDeque<>(List.of(top));
+        int left = LISTED_MAX;
+        while (left > 0 && !detached.isEmpty() && !tree.rows().isSpent()) {
+            long directory = detached.pop();
+            tree.children(directory, new byte[0], left).stream()
+                    .map(child -> Dentry.decode(child.value()))
+                    .filter(Dentry::isDirectory)
+                    .forEach(below -> detached.push(below.inode()));
+            left -= free(directory, left);
+        }
+        return left;
     }
 
     /** Returns how many more entries may be freed. */

@@ -14,8 +14,9 @@ import java.util.List;
  * @param credential what the caller has shown: {@link User#passwordRevision} or {@link Token#number}; 0 if the sender vouches for
  *     the caller. Once the cluster has users, it must still be valid when the command is applied, and the groups are those of
  *     {@link User#groups}
+ * @param proxy the user who has shown the credential and acts for {@code user}; empty if that is {@code user}
  */
-public record Caller(String user, List<String> groups, int umask, long credential) {
+public record Caller(String user, List<String> groups, int umask, long credential, String proxy) {
     /** The user who may do everything. */
     public static final String ROOT = "root";
     /** The most groups of a user. */
@@ -32,11 +33,19 @@ public record Caller(String user, List<String> groups, int umask, long credentia
     public Caller {
         groups = groups.isEmpty() ? List.of(user) : List.copyOf(groups);
         requireName(user);
+        if (!proxy.isEmpty()) {
+            requireName(proxy);
+        }
         groups.forEach(Caller::requireName);
         if (groups.size() > GROUPS_MAX || umask < 0 || umask > UMASK_MAX) {
             throw new IllegalArgumentException(
                     user + " has " + groups.size() + " groups and the umask " + umask + ", beyond the limits");
         }
+    }
+
+    /** A caller without a proxy. */
+    public Caller(String user, List<String> groups, int umask, long credential) {
+        this(user, groups, umask, credential, "");
     }
 
     /** A caller that the sender vouches for. */
@@ -69,5 +78,20 @@ public record Caller(String user, List<String> groups, int umask, long credentia
     /** Whether the user is a member of a group. */
     public boolean isIn(String group) {
         return groups.contains(group);
+    }
+
+    /** Whether another user acts for this one. */
+    public boolean isProxied() {
+        return !proxy.isEmpty();
+    }
+
+    /** The user whose credential it is. */
+    public String login() {
+        return isProxied() ? proxy : user;
+    }
+
+    /** The same login for another user. The namespace checks whether that is allowed. */
+    public Caller actingFor(String other) {
+        return new Caller(other, List.of(), umask, credential, other.equals(login()) ? "" : login());
     }
 }

@@ -1,5 +1,7 @@
 package io.metroon.namespace.model;
 
+import java.util.List;
+
 /**
  * A secret that gives a program some of a user's rights: what both the user and the scope may do.
  *
@@ -10,8 +12,22 @@ package io.metroon.namespace.model;
  * @param expiryMillis end of its life by the log clock; 0 for none
  * @param label what it is for
  * @param parent the token with which it was created, and with which it is revoked; 0 for none
+ * @param jobUser empty unless it is a job token: then the only user for whom it acts, who is {@code user} or has {@code user} as a proxy
  */
-public record Token(long number, String user, byte[] hash, Scope scope, long expiryMillis, String label, long parent) {
+public record Token(
+        long number,
+        String user,
+        byte[] hash,
+        Scope scope,
+        long expiryMillis,
+        String label,
+        long parent,
+        String jobUser) {
+    /** An ordinary token. */
+    public Token(long number, String user, byte[] hash, Scope scope, long expiryMillis, String label, long parent) {
+        this(number, user, hash, scope, expiryMillis, label, parent, "");
+    }
+
     /**
      * The limits of a token.
      *
@@ -28,6 +44,22 @@ public record Token(long number, String user, byte[] hash, Scope scope, long exp
 
     /** The same token without the hash of its secret. */
     public Token withoutSecret() {
-        return new Token(number, user, new byte[0], scope, expiryMillis, label, parent);
+        return new Token(number, user, new byte[0], scope, expiryMillis, label, parent, jobUser);
+    }
+
+    /** Whether it is a job token. A user can have too many of these for one log entry, so they are not deleted with their parent or user, but checked at each use. */
+    public boolean isOfJob() {
+        return !jobUser.isEmpty();
+    }
+
+    /** The same token, expired. */
+    public Token ended() {
+        return new Token(number, user, hash, scope, 1, label, parent, jobUser);
+    }
+
+    /** Who uses it. */
+    public Caller caller() {
+        Caller owner = new Caller(user, List.of(), 0, number);
+        return isOfJob() ? owner.actingFor(jobUser) : owner;
     }
 }

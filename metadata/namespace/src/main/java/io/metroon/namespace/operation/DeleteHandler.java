@@ -3,6 +3,7 @@ package io.metroon.namespace.operation;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.lock.LockRules;
+import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.snapshot.CopyOnWrite;
@@ -13,9 +14,16 @@ import io.metroon.namespace.tree.LookupResult;
 import io.metroon.namespace.tree.Preconditions;
 import io.metroon.namespace.tree.SubtreeCheck;
 import io.metroon.namespace.tree.Tree;
+import io.metroon.namespace.usage.Standings;
+import java.util.function.LongConsumer;
 
-/** Removes entries. A directory with entries goes to the trash, in constant time. */
-public record DeleteHandler(Tree tree, LockRules locks, CopyOnWrite snapshots, TrashHandler trash) {
+/**
+ * Removes entries. A directory with entries goes to the trash, in constant time.
+ *
+ * @param freeNow frees a detached directory as far as one log entry may
+ */
+public record DeleteHandler(
+        Tree tree, LockRules locks, CopyOnWrite snapshots, TrashHandler trash, LongConsumer freeNow) {
 
     public Reply handle(Command.Delete delete) {
         LookupResult place = tree.open(delete.path(), false);
@@ -35,8 +43,23 @@ public record DeleteHandler(Tree tree, LockRules locks, CopyOnWrite snapshots, T
         }
         locks.requireRemovable(place, inode);
         locks.drop(inode);
-        tree.unlink(place, inode, trash.accept(delete.path(), inode));
+        boolean frees = delete.freesQuota() && inode.isDirectory() && countsInTrash(inode);
+        Tree.Fate fate = frees ? tree.fateOf(inode) : trash.accept(delete.path(), inode);
+        tree.unlink(place, inode, fate);
+        if (frees && fate == Tree.Fate.DETACHED) {
+            freeNow.accept(inode.number());
+        }
         return new Reply.Done();
+    }
+
+    /** The quotas of directories don't count the trash, but those of users and groups do. */
+    private boolean countsInTrash(Inode directory) {
+        Standings quotas = new Standings(tree);
+        Caller caller = tree.permissions().caller();
+        return quotas.isLimited(false, directory.owner())
+                || quotas.isLimited(true, directory.group())
+                || (caller != null
+                        && (quotas.isLimited(false, caller.user()) || quotas.isLimited(true, caller.group())));
     }
 
     static void requireEmpty(Tree tree, FilePath path, long directory) {

@@ -94,7 +94,12 @@ public record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
             return true;
         }
         String group = superusers();
-        return group != null && caller.isIn(group);
+        return group != null && caller.isIn(group) && !isProxied();
+    }
+
+    /** Whether another user acts for the caller. A proxy never gets the privileges of a superuser. */
+    public boolean isProxied() {
+        return caller != null && caller.isProxied();
     }
 
     /** The group of superusers; null if there is none. */

@@ -277,6 +277,11 @@ public record Standings(TreeView tree) {
         return sum(new UsageKey.OfDirectory(directory)).isLimited();
     }
 
+    /** Whether a user or group has a quota. */
+    public boolean isLimited(boolean group, String name) {
+        return sum(new UsageKey.OfOwner(group, name)).isLimited();
+    }
+
     /** Whether the caller could add so much below these directories, the nearest first, under any owner and group that it can name. */
     public boolean hasRoom(List<Long> directories, Usage growth) {
         if (!tree.view().contains(new UsageKey.Quotas())) {

@@ -350,4 +350,96 @@ class AccountsTest {
                         .owner())
                 .isEqualTo("ada");
     }
+
+    private static Command actsFor(String... rules) {
+        return new Command.Account(new AccountChange.PutUser("hive", false, null, null, List.of(rules)));
+    }
+
+    private static Command jobToken(long lifeMillis) {
+        return new Command.Account(new AccountChange.CreateToken(HASH, path("/"), false, lifeMillis, "job", true));
+    }
+
+    private Caller foundWithProxy(String rule) {
+        foundWithAda();
+        assertThat(List.of(by(ROOT, put("hive", List.of())), by(ROOT, put("bob", List.of())), by(ROOT, actsFor(rule))))
+                .containsOnly("done");
+        return new Caller("hive", List.of());
+    }
+
+    @Test
+    void aProxy_actsOnlyForWhomItMay_andGetsNeitherTheirAccountNorTheirPrivileges() {
+        Caller hive = foundWithProxy("@staff");
+        Caller forAda = hive.actingFor("ada");
+        by(
+                ROOT,
+                Tester.change(
+                        "/",
+                        new Attributes(
+                                null,
+                                null,
+                                null,
+                                null,
+                                null,
+                                null,
+                                Map.of("trusted.superusers", new Attributes.Setting(bytes("staff"))),
+                                null)));
+
+        assertThat(((Reply.Stated) tester.run(new Command.As(forAda, file("/f"))))
+                        .stat()
+                        .owner())
+                .isEqualTo("ada");
+        assertThat(by(hive.actingFor("bob"), TREE)).isEqualTo("EPERM");
+        assertThat(by(hive, actsFor("*"))).isEqualTo("EPERM");
+        assertThat(by(forAda, actsFor("*"))).isEqualTo("EPERM");
+        assertThat(by(forAda, password("ada", "other"))).isEqualTo("EPERM");
+        assertThat(by(forAda, revoke(with(ADA, token("/", false, 0)).credential())))
+                .isEqualTo("ENOENT");
+        assertThat(by(ADA, actsFor("*"))).isEqualTo("done");
+        assertThat(by(hive.actingFor("bob"), TREE)).isEqualTo("done");
+        assertThat(by(hive.actingFor("root"), TREE)).isEqualTo("EPERM");
+        assertThat(by(hive.actingFor("nobody"), TREE)).isEqualTo("EPERM");
+    }
+
+    @Test
+    void theTokenOfAProxy_isForOneUser_andEndsWithTheRuleAndWithItsParent() {
+        Caller hive = with(foundWithProxy("*"), token("/", false, 0));
+        assertThat(by(hive.actingFor("ada"), token("/", false, 0))).isEqualTo("EINVAL");
+        Caller task = new Caller(
+                "ada",
+                List.of(),
+                0,
+                with(hive.actingFor("ada"), token("/", false, 600_000)).credential(),
+                "hive");
+        Caller child =
+                new Caller("ada", List.of(), 0, with(task, token("/", false, 0)).credential(), "hive");
+
+        assertThat(by(task.actingFor("hive"), TREE)).isEqualTo("EPERM");
+        assertThat(by(child.actingFor("bob"), TREE)).isEqualTo("EPERM");
+        assertThat(by(task, revoke(hive.credential()))).isEqualTo("ENOENT");
+        by(ROOT, actsFor());
+        assertThat(by(task, TREE)).isEqualTo("EPERM");
+        by(ROOT, actsFor("ada"));
+        assertThat(by(child, TREE)).isEqualTo("done");
+        by(ROOT, revoke(hive.credential()));
+        assertThat(List.of(by(task, TREE), by(child, file("/f")))).containsOnly("EAUTH");
+    }
+
+    @Test
+    void jobTokens_leaveRoomForOthers_andDoNotPassToALaterUserOfTheName() {
+        foundWithAda();
+        Caller first = with(ADA, jobToken(604_800_000));
+        for (int i = 0; i < 1_100; i++) {
+            with(ADA, jobToken(604_800_000));
+        }
+        with(ADA, token("/", false, 0));
+
+        Reply listed = tester.ask(new Query.As(first, new Query.Account(new AccountQuery.Visible())));
+        assertThat(((Reply.Accounts) listed).tokens())
+                .map(Token::number)
+                .hasSize(1_102)
+                .isSorted();
+        by(ROOT, new Command.Account(new AccountChange.DeleteUser("ada")));
+        assertThat(by(ROOT, put("ada", List.of()))).isEqualTo("done");
+        assertThat(by(first, TREE)).isEqualTo("EAUTH");
+    }
 }

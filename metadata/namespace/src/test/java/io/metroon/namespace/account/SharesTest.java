@@ -28,6 +28,7 @@ import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Lease;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.Name;
@@ -157,6 +158,11 @@ class SharesTest {
                 yield by(user, RestoreTest.restore(source + "/.snapshot/s", source + "-back"));
             }
             case TOKENS -> by(user, token("/"));
+            case JOB_TOKENS ->
+                by(
+                        user,
+                        new Command.Account(
+                                new AccountChange.CreateToken(new byte[32], FilePath.ROOT, false, 600_000, "", true)));
             case QUOTAS -> new Command.As(tenant("/" + user), quota(newDirectory(user), 1, 1));
         };
     }

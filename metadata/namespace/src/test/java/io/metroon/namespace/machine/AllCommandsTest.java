@@ -16,6 +16,7 @@ import io.metroon.namespace.AccountChange;
 import io.metroon.namespace.AccountQuery;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Command.RenameMode;
+import io.metroon.namespace.Condition;
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.Guard;
@@ -103,7 +104,12 @@ class AllCommandsTest {
                 apply(new Command.RaiseLevel(FeatureLevel.NEWEST), null);
             }
             IdempotencyKey key = random.nextInt(4) == 0 ? Tester.key("k" + random.nextInt(40)) : null;
-            apply(by(pick(USERS), command()), key);
+            Caller caller = new Caller(pick(USERS), List.of());
+            apply(
+                    isNewest() && random.nextInt(12) == 0
+                            ? new Command.As(caller.actingFor("ada"), command())
+                            : by(caller.user(), command()),
+                    key);
             if (random.nextInt(stepsPerWrite) == 0) {
                 Command housekeeping = new Command.Reclaim(1 + random.nextInt(8), 0, random.nextBoolean());
                 assertThat(apply(housekeeping, null)).isInstanceOf(Reply.Done.class);
@@ -298,6 +304,10 @@ class AllCommandsTest {
         return all;
     }
 
+    private boolean isNewest() {
+        return tester.namespace.featureLevel() == FeatureLevel.NEWEST;
+    }
+
     private String existing() {
         return pick(entries).path().toString();
     }
@@ -326,7 +336,10 @@ class AllCommandsTest {
         return switch (random.nextInt(tester.namespace.featureLevel() < Feature.POSIX.level() ? 26 : 36)) {
             case 0, 1 -> take(existing(), name);
             case 2, 3, 4, 5 ->
-                snapshots.isEmpty() || entries.size() > ENTRIES_MAX ? deleteAll(existing()) : recovery(name);
+                snapshots.isEmpty() || entries.size() > ENTRIES_MAX
+                        ? new Command.Delete(
+                                path(existing()), true, false, Condition.NONE, isNewest() && random.nextBoolean())
+                        : recovery(name);
             case 6, 7 -> directory(free());
             case 8 -> content(random.nextBoolean() ? existing() : free(), name);
             case 9 -> tester.chunked(free(), 1 + random.nextInt(9));
@@ -421,7 +434,11 @@ class AllCommandsTest {
         return switch (random.nextInt(6)) {
             case 0 ->
                 new AccountChange.PutUser(
-                        "bob", random.nextBoolean(), pick(List.of(List.of(), List.of("dev", "ops"))), new byte[1]);
+                        "bob",
+                        random.nextBoolean(),
+                        pick(List.of(List.of(), List.of("dev", "ops"))),
+                        new byte[1],
+                        isNewest() ? pick(List.of(List.of("*"), List.of("@dev"), List.<String>of())) : null);
             case 1 -> new AccountChange.DeleteUser("bob");
             case 2 -> {
                 List<Token> tokens = ((Reply.Accounts) ask(new Query.Account(new AccountQuery.Visible()))).tokens();
@@ -429,7 +446,13 @@ class AllCommandsTest {
                         tokens.isEmpty() ? 1 : pick(tokens).number());
             }
             default ->
-                new AccountChange.CreateToken(new byte[32], path(existing()), false, 20_000L * random.nextInt(3), "");
+                new AccountChange.CreateToken(
+                        new byte[32],
+                        path(existing()),
+                        false,
+                        20_000L * random.nextInt(3),
+                        "",
+                        isNewest() && random.nextBoolean());
         };
     }
 
