@@ -1,7 +1,7 @@
 package io.metroon.gateway.http;
 
 import io.metroon.namespace.model.FilePath;
-import io.metroon.namespace.model.QuotaLimit;
+import io.metroon.namespace.model.Usage.QuotaLimit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -7,7 +7,7 @@ import io.metroon.gateway.http.Problem;
 import io.metroon.gateway.http.Response;
 import io.metroon.gateway.http.Response.Header;
 import io.metroon.namespace.model.ErrorCode;
-import io.metroon.namespace.model.QuotaLimit;
+import io.metroon.namespace.model.Usage.QuotaLimit;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

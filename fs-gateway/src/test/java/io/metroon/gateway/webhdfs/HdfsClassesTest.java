@@ -6,7 +6,7 @@ import io.metroon.gateway.http.HttpErrors;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.codec.ReplyCodec;
 import io.metroon.namespace.model.ErrorCode;
-import io.metroon.namespace.model.QuotaLimit;
+import io.metroon.namespace.model.Usage.QuotaLimit;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.CsvSource;

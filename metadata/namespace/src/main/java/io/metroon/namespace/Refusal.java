@@ -2,8 +2,8 @@ package io.metroon.namespace;
 
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
-import io.metroon.namespace.model.QuotaLimit;
 import io.metroon.namespace.model.RefusedException;
+import io.metroon.namespace.model.Usage.QuotaLimit;
 import org.jspecify.annotations.Nullable;
 
 /**

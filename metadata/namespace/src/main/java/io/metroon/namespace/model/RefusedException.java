@@ -1,5 +1,6 @@
 package io.metroon.namespace.model;
 
+import io.metroon.namespace.model.Usage.QuotaLimit;
 import org.jspecify.annotations.Nullable;
 
 /** Ends a command or query that the rules don't allow. It has no stack trace, since a refusal is no error of the program. */

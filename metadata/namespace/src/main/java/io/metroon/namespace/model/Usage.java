@@ -2,6 +2,7 @@ package io.metroon.namespace.model;
 
 import io.metroon.namespace.bytes.ByteReader;
 import io.metroon.namespace.bytes.ByteWriter;
+import java.util.Locale;
 
 /**
  * Exact counts of the entries and bytes in the namespace. A deleted subtree counts until it is reclaimed, and a file counts once
@@ -68,5 +69,16 @@ public record Usage(long files, long directories, long symlinks, long bytes) {
     /** These counts for users, with the greatest number in place of a sum above 63 bits. */
     public Usage capped() {
         return bytes < 0 ? new Usage(files, directories, symlinks, Long.MAX_VALUE) : this;
+    }
+
+    /** The limit of a quota that a change would exceed. Stored refusals have these names. */
+    public enum QuotaLimit {
+        ENTRIES,
+        BYTES;
+
+        /** As messages and clients have it. */
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
     }
 }
