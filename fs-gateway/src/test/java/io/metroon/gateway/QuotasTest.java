@@ -19,10 +19,12 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(VertxExtension.class)
 final class QuotasTest {
     private RunningGateway metroon;
+    private DirectoryContentStore store;
 
     @BeforeEach
     void start(Vertx vertx, @TempDir Path chunks) {
-        metroon = new RunningGateway(vertx, new DirectoryContentStore(chunks), 60_000);
+        store = new DirectoryContentStore(chunks);
+        metroon = new RunningGateway(vertx, store, 60_000);
         metroon.service.raiseLevel();
         metroon.send("MKCOL", "/dav/p");
         metroon.sendBytes("PUT", "/v1/content/p/a", new byte[100]);
@@ -93,5 +95,20 @@ final class QuotasTest {
         assertThat(found).containsExactly("/p/a", "/p/b", "/z");
         assertThat(metroon.send("GET", search + "&after=/p/a").json().findValuesAsText("path"))
                 .containsExactly("/z");
+    }
+
+    @Test
+    void aRefusedWriteInPlace_storesNothing_butARepetitionGetsItsFirstAnswer() {
+        byte[] bytes = new byte[100_000];
+        assertThat(metroon.sendBytes("PATCH", "/v1/content/p/a?append", bytes).problem())
+                .isEqualTo("507 EDQUOT");
+        assertThat(store.puts()).isZero();
+
+        metroon.sendJson("PUT", "/v1/quota/p", "{\"bytes\":150000}");
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThat(metroon.sendBytes("PATCH", "/v1/content/p/a?append", bytes, "Idempotency-Key", "k")
+                            .status())
+                    .isEqualTo(200);
+        }
     }
 }

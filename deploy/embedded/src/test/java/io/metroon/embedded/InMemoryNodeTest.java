@@ -8,6 +8,7 @@ import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.client.Snapshots;
+import io.metroon.content.Hashes;
 import io.metroon.namespace.model.Chunk;
 import java.util.Random;
 import org.junit.jupiter.api.RepeatedTest;
@@ -40,7 +41,7 @@ class InMemoryNodeTest {
         byte[] hash = new byte[Chunk.HASH_BYTES];
         assertThat(store.put(new Chunk(hash, 2, 1), new byte[2])).isCompleted();
         assertThat(store.put(new Chunk(hash, 2, 1), new byte[2])).isCompleted();
-        assertThat(store.put(new Chunk(hash, 2, 2), new byte[2])).isCompletedExceptionally();
+        assertThat(store.put(new Chunk(Hashes.of(hash), 2, 2), new byte[2])).isCompletedExceptionally();
     }
 
     @Test

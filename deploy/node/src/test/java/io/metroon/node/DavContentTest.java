@@ -191,7 +191,7 @@ class DavContentTest {
             System.arraycopy(part, 0, expected, place[0], part.length);
             assertThat(dav("GET", "/f").body()).as(range).isEqualTo(expected);
         }
-        awaitChunks(3);
+        awaitChunks(4);
     }
 
     @Test
@@ -282,13 +282,14 @@ class DavContentTest {
                 "Transfer-Encoding: chunked\r\n\r\n" + Integer.toHexString(sent.length) + "\r\n")) {
             try (Socket socket = connect()) {
                 say(socket, "PUT /dav/half HTTP/1.1\r\nHost: localhost\r\n" + framing, sent);
-                // To the third framing, these bytes are not the length of another chunk.
-                say(socket, "no length\r\n", new byte[0]);
+
                 Awaitility.await()
                         .atMost(60, TimeUnit.SECONDS)
                         .ignoreExceptions()
                         .until(() -> chunks().stream()
                                 .anyMatch(file -> !file.toString().contains("unfinished")));
+                // To the third framing, these bytes are not the length of another chunk.
+                say(socket, "no length\r\n", new byte[0]);
             }
             awaitChunks(0);
             assertThat(dav("HEAD", "/half").statusCode()).isEqualTo(404);

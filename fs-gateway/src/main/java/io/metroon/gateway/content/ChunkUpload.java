@@ -13,6 +13,7 @@ import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.UploadId;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -24,6 +25,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -38,8 +40,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Once {@link Phase#DONE}, nothing more is stored, staged or committed.
  * </ul>
  *
- * A failed upload leaks nothing: staged chunks expire in the namespace, and the store deletes chunks that no file uses.
- * Confined to one event loop.
+ * A failed upload leaks nothing: see {@link Uploads}. Confined to one event loop.
  */
 final class ChunkUpload {
     private enum Phase {
@@ -68,6 +69,7 @@ final class ChunkUpload {
     private final NamespaceService service;
     private final ContentConfig config;
     private final HeapBudget budget;
+    private final Uploads.Upload space;
     private final ContentWrite write;
     private final ReadStream<Buffer> body;
     private final Context context;
@@ -90,6 +92,7 @@ final class ChunkUpload {
             NamespaceService service,
             ContentConfig config,
             HeapBudget budget,
+            Uploads uploads,
             ContentWrite write,
             ReadStream<Buffer> body,
             Context context) {
@@ -99,6 +102,7 @@ final class ChunkUpload {
         this.write = write;
         this.body = body;
         this.context = context;
+        space = uploads.of(service, write, context);
         bytes = write.place() == null ? 0 : write.place().bytesBefore();
         buffer = newBuffer();
     }
@@ -197,17 +201,14 @@ final class ChunkUpload {
      */
     private Future<Void> refreshFirst() {
         Chunk first = chunks.get(0);
-        if (upload != null || first.deadlineMillis() == config.deadlineMillis()) {
+        if (upload != null || first.deadlineMillis() >= config.clockMillis().getAsLong() + config.chunkLifeMillis()) {
             return Future.succeededFuture();
         }
         byte[] whole = new byte[first.length()];
-        Chunk fresh = new Chunk(first.hash(), first.length(), config.deadlineMillis());
-        return readInto(first, whole, 0)
-                .compose(read -> here(config.store().put(fresh, whole)))
-                .map(stored -> {
-                    chunks.set(0, fresh);
-                    return null;
-                });
+        return readInto(first, whole, 0).compose(read -> put(whole)).map(fresh -> {
+            chunks.set(0, fresh);
+            return null;
+        });
     }
 
     private Future<Void> readInto(Chunk chunk, byte[] whole, int at) {
@@ -276,6 +277,7 @@ final class ChunkUpload {
         if (inline.length() > service.limits().contentBytesMax()) {
             chunked = true;
             waiting.add(inline);
+            space.begin();
             inline = Buffer.buffer();
         }
     }
@@ -346,21 +348,18 @@ final class ChunkUpload {
         // The composed future refers to the bytes and to its predecessor, so keeping it would keep the whole file.
         Promise<Void> done = Promise.promise();
         lastStored = done.future();
-        return context.owner()
-                .executeBlocking(() -> Hashes.of(content), false)
-                .compose(hash -> {
-                    Chunk chunk = new Chunk(hash, content.length, config.deadlineMillis());
-                    return put(chunk, content).compose(stored -> before).compose(inOrder -> {
-                        add(chunk);
-                        return stageIfDue();
-                    });
+        return put(content)
+                .compose(chunk -> before.map(chunk))
+                .compose(chunk -> {
+                    add(chunk);
+                    return stageIfDue();
                 })
                 .onComplete(done);
     }
 
-    private Future<Void> put(Chunk chunk, byte[] content) {
+    private Future<Chunk> put(byte[] content) {
         long began = System.nanoTime();
-        return here(config.store().put(chunk, content)).onComplete(done -> {
+        return space.store(content).onComplete(done -> {
             if (System.nanoTime() - began > SLOW_PUT_NANOS) {
                 budget.throttle();
             }
@@ -388,6 +387,7 @@ final class ChunkUpload {
                 throw HttpErrors.refused(refusal, staged.revision(), List.of());
             }
             upload = ((Reply.Staged) staged.reply()).upload();
+            space.staged(chunks);
             chunks.clear();
             return null;
         });
@@ -406,16 +406,33 @@ final class ChunkUpload {
         phase = Phase.DONE;
         ContentWrite.Keyed key = write.key();
         try {
-            new SizeWait(service, write, context)
+            new SizeWait(service, write, space::followsAnother, context)
                     .reached()
                     .compose(reached -> here(
                             service.execute(write.step(command), key == null ? null : key.of(keyed), write.timeout())))
                     .map(ChunkUpload::requireInTime)
                     .map(write::ofWriting)
+                    .andThen(this::ended)
                     .onComplete(answer);
         } catch (RuntimeException refused) {
+            abandon();
             answer.tryFail(refused);
         }
+    }
+
+    private void ended(AsyncResult<RevisionedReply> outcome) {
+        if (outcome.succeeded()
+                && !outcome.result().replayed()
+                && !(outcome.result().reply() instanceof Refusal)) {
+            space.end();
+        } else {
+            // Also if the outcome is unknown: whichever of the two commands comes first in the log decides.
+            abandon();
+        }
+    }
+
+    private void abandon() {
+        space.abandon(lastStored.transform(settled -> Future.succeededFuture(Optional.ofNullable(upload))));
     }
 
     private <T> Future<T> here(CompletionStage<T> stage) {
@@ -429,6 +446,11 @@ final class ChunkUpload {
         phase = Phase.DONE;
         buffer.close();
         waiting.clear();
-        answer.tryFail(cause);
+        abandon();
+        if (cause instanceof Uploads.Refused early) {
+            answer.tryComplete(early.answer);
+        } else {
+            answer.tryFail(cause);
+        }
     }
 }

@@ -102,7 +102,9 @@ final class ChunkedRead implements ContentRead {
             if (at == end) {
                 return written.map(false);
             }
-            Future<byte[]> next = pieces.read(at, window);
+            Future<byte[]> next = end - at > WINDOW_BYTES
+                    ? pieces.readAhead(at).compose(announced -> pieces.read(at, window))
+                    : pieces.read(at, window);
             // Holes wait for nothing, so they would keep the event loop for as long as the client reads.
             return (next.isComplete() ? nextTurn().compose(turn -> next) : next)
                     .compose(bytes -> written.map(gone -> send(bytes)));

@@ -1,7 +1,9 @@
 package io.metroon.gateway.content;
 
 import io.metroon.content.ContentStore;
+import io.metroon.namespace.model.Chunk;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * Where and how large content is stored.
@@ -12,7 +14,8 @@ import java.util.function.LongSupplier;
  * @param chunkLifeMillis how long a chunk is kept at least, by the log's clock, before a file or staged upload must
  *     name it; it may be kept twice as long
  * @param heapBytes memory for content, in bytes, once for uploads and once for downloads
- * @param deadlineFloor the earliest deadline that the namespace accepts
+ * @param known whether the namespace has a chunk of this name, in use or dead. Blocks
+ * @param bytesFree the room in the store. Blocks
  */
 public record ContentConfig(
         ContentStore store,
@@ -20,11 +23,12 @@ public record ContentConfig(
         long fileBytesMax,
         long chunkLifeMillis,
         long heapBytes,
-        LongSupplier deadlineFloor) {
-    /** For a namespace that never frees chunks early. */
+        Predicate<Chunk> known,
+        LongSupplier bytesFree) {
+    /** For a store that deletes nothing, and gives users no shares. */
     public ContentConfig(
             ContentStore store, LongSupplier clockMillis, long fileBytesMax, long chunkLifeMillis, long heapBytes) {
-        this(store, clockMillis, fileBytesMax, chunkLifeMillis, heapBytes, () -> 0);
+        this(store, clockMillis, fileBytesMax, chunkLifeMillis, heapBytes, chunk -> false, () -> Long.MAX_VALUE);
     }
 
     /** Default size of the largest file: 1 TiB. */
@@ -35,15 +39,21 @@ public record ContentConfig(
 
     /** Default memory: an eighth of the heap, at least two chunks. */
     public static long heapBytesByDefault() {
-        return Math.max(
-                2 * io.metroon.namespace.model.Chunk.BYTES_MAX,
-                Runtime.getRuntime().maxMemory() / 8);
+        return Math.max(2 * Chunk.BYTES_MAX, Runtime.getRuntime().maxMemory() / 8);
     }
 
     /**
-     * The deadline of a chunk stored now. It is the same for a whole span of time, so that equal bytes make one chunk.
+     * The name of a chunk that is stored now. Blocks.
+     *
+     * @param salt a random number of the upload. Equal bytes of one upload make one chunk, and those of two uploads make two: one upload may be
+     *     given up, or its file deleted, while the other is running
      */
-    long deadlineMillis() {
-        return Math.max(deadlineFloor.getAsLong(), (clockMillis.getAsLong() / chunkLifeMillis + 2) * chunkLifeMillis);
+    public Chunk name(byte[] hash, int length, long salt) {
+        long earliest = clockMillis.getAsLong() + chunkLifeMillis;
+        Chunk chunk = new Chunk(hash, length, earliest + Math.floorMod(salt - earliest, chunkLifeMillis));
+        while (known.test(chunk)) {
+            chunk = new Chunk(hash, length, chunk.deadlineMillis() + 1);
+        }
+        return chunk;
     }
 }

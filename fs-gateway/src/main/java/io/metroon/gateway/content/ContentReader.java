@@ -11,8 +11,10 @@ import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
+import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Piece;
 import io.metroon.namespace.model.Stat;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -25,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 /** Looks up the content of files. Thread-safe; called on an event loop, where its futures complete. */
 public final class ContentReader {
     private static final Duration EXTENT_TIMEOUT = Duration.ofSeconds(10);
+
+    /** A client that reads ahead asks for at least so much at a time. */
+    private static final int SEQUENTIAL_BYTES_MIN = 256 << 10;
 
     private final NamespaceService service;
     private final @Nullable ContentStore store;
@@ -69,11 +74,61 @@ public final class ContentReader {
                             Reply.Range range = (Reply.Range) answer.reply();
                             boolean complete = range.extent().end()
                                     >= Math.min(offset + length, range.stat().size());
+                            if (length >= SEQUENTIAL_BYTES_MIN) {
+                                readBeyond(path, range);
+                            }
                             return complete
-                                    ? Future.succeededFuture(of(range, answer.revision()))
+                                    ? Future.succeededFuture(of(path, range, answer.revision()))
                                     : read(path, new ReadMode.AtLeast(answer.revision()), timeout);
                         },
                         failure -> ofSpecialFile(path, failure, timeout));
+    }
+
+    /** A mount reads a file in many requests. The one that passes the middle of a fetched chunk has the next chunks fetched. */
+    private void readBeyond(FilePath path, Reply.Range range) {
+        ContentStore far = store;
+        if (far == null
+                || range.extent().end() >= range.stat().size()
+                || range.extent().pieces().stream()
+                        .noneMatch(piece -> piece instanceof Piece.Slice slice
+                                && slice.chunkOffset() <= slice.chunk().length() / 2
+                                && slice.chunkOffset() + slice.length()
+                                        > slice.chunk().length() / 2
+                                && far.isCached(slice.chunk()))) {
+            return;
+        }
+        Query next = new Query.GetRange(path, range.extent().end(), (long) ContentStore.AHEAD_MAX * Chunk.BYTES_MAX);
+        query(next, new ReadMode.Stale(), EXTENT_TIMEOUT)
+                .onSuccess(answer ->
+                        far.readAhead(Pieces.chunksOf(((Reply.Range) answer.reply()).extent().pieces().stream())
+                                .limit(ContentStore.AHEAD_MAX)
+                                .toList()));
+    }
+
+    private ContentRead of(FilePath path, Reply.Range range, long revision) {
+        return inPieces(range.stat(), revision, new Pieces.Source() {
+            @Override
+            public Future<Reply.Extent> extent(long offset, long length) {
+                return Future.succeededFuture(after(range.extent(), offset));
+            }
+
+            @Override
+            public Pieces.Source renewed() {
+                return (offset, length) -> query(
+                                new Query.GetRange(path, offset, length),
+                                new ReadMode.AtLeast(revision),
+                                EXTENT_TIMEOUT)
+                        .map(answer -> {
+                            Reply.Range now = (Reply.Range) answer.reply();
+                            if (now.stat().inode() != range.stat().inode()
+                                    || now.stat().contentVersion()
+                                            != range.stat().contentVersion()) {
+                                throw HttpErrors.unavailable(path + " has changed while it was read");
+                            }
+                            return now.extent();
+                        });
+            }
+        });
     }
 
     private Future<ContentRead> ofSpecialFile(FilePath path, Throwable failure, Duration timeout) {
@@ -108,8 +163,7 @@ public final class ContentReader {
         if (reply instanceof Reply.Content content) {
             return new InlineRead(content.stat(), revision, Buffer.buffer(content.bytes()));
         } else if (reply instanceof Reply.Range range) {
-            return inPieces(
-                    range.stat(), revision, (offset, length) -> Future.succeededFuture(after(range.extent(), offset)));
+            return of(range.stat().path(), range, revision);
         }
         Reply.Chunked file = (Reply.Chunked) reply;
         ReadMode here = new ReadMode.AtLeast(revision);
@@ -136,9 +190,21 @@ public final class ContentReader {
 
     private ContentRead inPieces(Stat stat, long revision, Pieces.Source source) {
         Context context = Vertx.currentContext();
-        Pieces.ChunkReader chunks = (chunk, offset, length) -> store == null
-                ? Future.failedFuture(HttpErrors.unsupported("this gateway has no store for large content"))
-                : Future.fromCompletionStage(store.read(chunk, offset, length), context);
+        Pieces.ChunkReader chunks = new Pieces.ChunkReader() {
+            @Override
+            public Future<byte[]> read(Chunk chunk, int offset, int length) {
+                return store == null
+                        ? Future.failedFuture(HttpErrors.unsupported("this gateway has no store for large content"))
+                        : Future.fromCompletionStage(store.read(chunk, offset, length), context);
+            }
+
+            @Override
+            public void readAhead(List<Chunk> next) {
+                if (store != null) {
+                    store.readAhead(next);
+                }
+            }
+        };
         return new ChunkedRead(stat, revision, source, chunks, budget, context);
     }
 }

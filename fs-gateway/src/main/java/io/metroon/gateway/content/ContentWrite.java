@@ -4,6 +4,7 @@ import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
 import io.metroon.namespace.Guard;
 import io.metroon.namespace.IdempotencyKey;
+import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.model.Attributes;
@@ -167,6 +168,14 @@ public record ContentWrite(
     public ContentWrite at(Place where) {
         return new ContentWrite(
                 path, attributes, condition, guard, timeout, key, begins, ends, together, client, announced, where);
+    }
+
+    /** The offset for a {@link Query.CheckUpload}. */
+    long checkedOffset() {
+        if (!together.isEmpty() || attributes.owner() != null || attributes.group() != null) {
+            return Query.CheckUpload.ELSEWHERE;
+        }
+        return place == null ? Query.CheckUpload.WHOLE : place.offset();
     }
 
     /** The command that writes bytes which the namespace keeps. */

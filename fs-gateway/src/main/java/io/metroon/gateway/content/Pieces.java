@@ -12,6 +12,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Walks through the pieces of one content, which it asks the namespace for as it goes, and makes bytes of them. Offsets must not
@@ -21,21 +24,30 @@ final class Pieces {
     /** Of the bytes that the namespace keeps itself, about this many are held at a time. */
     static final int INLINE_BYTES = 128 << 10;
 
-    private final Source source;
+    private Source source;
     private final ChunkReader chunks;
     private final long end;
     private List<Piece> known = List.of();
     private long knownEnd;
     private boolean muchInline;
+    private long announcedEnd;
 
     /** Tells the pieces of a part of the content. */
     interface Source {
         Future<Reply.Extent> extent(long offset, long length);
+
+        /** A source that tells where the same bytes are now. */
+        default Source renewed() {
+            return this;
+        }
     }
 
     /** Reads a part of a chunk, up to {@link ContentStore#READ_BYTES_MAX}. */
     interface ChunkReader {
         Future<byte[]> read(Chunk chunk, int offset, int length);
+
+        /** See {@link ContentStore#readAhead}. */
+        void readAhead(List<Chunk> next);
     }
 
     /** The slices that one chunk has at one place of the file. Small writes cut a chunk into many, which one read serves. */
@@ -84,6 +96,42 @@ final class Pieces {
 
     /** The bytes from an offset on, holes as zeros: at least one, and at most {@code lengthMax}. */
     Future<byte[]> read(long offset, int lengthMax) {
+        return readKnown(offset, lengthMax).recover(failure -> readMoved(offset, lengthMax, failure));
+    }
+
+    /** A slow reader may know chunks that were packed into others, and deleted since. */
+    private Future<byte[]> readMoved(long offset, int lengthMax, Throwable failure) {
+        Set<Chunk> tried = chunksOf(known.stream().takeWhile(piece -> piece.start() < offset + lengthMax))
+                .collect(Collectors.toSet());
+        source = source.renewed();
+        knownEnd = 0;
+        return advance(offset)
+                .transform(renewed -> renewed.failed()
+                                || chunksOf(known.stream())
+                                        .collect(Collectors.toSet())
+                                        .containsAll(tried)
+                        ? Future.failedFuture(failure)
+                        : readKnown(offset, lengthMax));
+    }
+
+    static Stream<Chunk> chunksOf(Stream<Piece> pieces) {
+        return pieces.filter(Piece.Slice.class::isInstance)
+                .map(piece -> ((Piece.Slice) piece).chunk())
+                .distinct();
+    }
+
+    /** Has the store fetch the chunks from an offset on. */
+    Future<Void> readAhead(long offset) {
+        return advance(offset).andThen(there -> {
+            if (offset >= announcedEnd && !known.isEmpty()) {
+                announcedEnd = known.get(0).end();
+                chunks.readAhead(
+                        chunksOf(known.stream()).limit(ContentStore.AHEAD_MAX).toList());
+            }
+        });
+    }
+
+    private Future<byte[]> readKnown(long offset, int lengthMax) {
         return advance(offset).compose(there -> {
             long to = Math.min(offset + Math.min(lengthMax, ContentStore.READ_BYTES_MAX), Math.min(knownEnd, end));
             List<Piece> parts = known.stream()

@@ -11,25 +11,31 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** Holds a stored part back until the parts before it are in the file. So a client can upload several at once, and readers see no gap. */
-record SizeWait(NamespaceService service, ContentWrite write, Context context) {
+record SizeWait(NamespaceService service, ContentWrite write, BooleanSupplier earlierPartRuns, Context context) {
     private static final long PAUSE_MILLIS_MAX = 10;
 
-    /** Fails with ECONDITION if the file is still too short after half of the write's time. Other refusals are left to the write. */
+    /** Fails with ECONDITION if the file is still too short after half of the write's time, unless this node is storing an earlier part. Other refusals are left to the write. */
     Future<Void> reached() {
         ContentWrite.Place place = write.place();
         if (place == null || place.sizeMin() == 0) {
             return Future.succeededFuture();
         }
         Promise<Void> reached = Promise.promise();
-        look(place.sizeMin(), System.nanoTime() + write.timeout().toNanos() / 2, 1, reached);
+        look(place.sizeMin(), deadline(), 1, reached);
         return reached.future();
+    }
+
+    private long deadline() {
+        return System.nanoTime() + write.timeout().toNanos() / 2;
     }
 
     /** The first look is linearizable: a node that lags may not know the handle, or show the size from before a truncation. */
     private void look(long size, long deadlineNanos, int round, Promise<Void> reached) {
         ReadMode mode = round == 1 ? new ReadMode.Linearizable() : new ReadMode.Stale();
+        boolean runs = earlierPartRuns.getAsBoolean();
         Query stat = new Query.GetStat(write.path(), true, false);
         Future.succeededFuture()
                 .compose(begun -> Future.fromCompletionStage(service.query(stat, mode, write.timeout()), context))
@@ -38,7 +44,7 @@ record SizeWait(NamespaceService service, ContentWrite write, Context context) {
                     if (!(answer.reply() instanceof Reply.Stated file)
                             || file.stat().size() >= size) {
                         reached.complete();
-                    } else if (System.nanoTime() - deadlineNanos >= 0) {
+                    } else if (!runs && System.nanoTime() - deadlineNanos >= 0) {
                         Refusal tooShort = new Refusal(
                                 ErrorCode.ECONDITION,
                                 write.path() + " has not reached " + size + " bytes",
@@ -48,7 +54,7 @@ record SizeWait(NamespaceService service, ContentWrite write, Context context) {
                         context.owner()
                                 .setTimer(
                                         Math.min(round, PAUSE_MILLIS_MAX),
-                                        timer -> look(size, deadlineNanos, round + 1, reached));
+                                        timer -> look(size, runs ? deadline() : deadlineNanos, round + 1, reached));
                     }
                 });
     }

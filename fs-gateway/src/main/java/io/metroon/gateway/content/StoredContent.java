@@ -16,6 +16,7 @@ public final class StoredContent implements ContentService {
     private final NamespaceService service;
     private final ContentConfig config;
     private final HeapBudget incoming;
+    private final Uploads uploads;
     private final ContentReader reader;
 
     public StoredContent(NamespaceService service, ContentConfig config) {
@@ -23,10 +24,17 @@ public final class StoredContent implements ContentService {
                 service,
                 config,
                 HeapBudget.withWaiters(config.heapBytes(), WAITING_UPLOAD_BYTES),
+                new Uploads(service, config),
                 new ContentReader(service, config.store(), new HeapBudget(config.heapBytes())));
     }
 
-    private StoredContent(NamespaceService service, ContentConfig config, HeapBudget incoming, ContentReader reader) {
+    private StoredContent(
+            NamespaceService service,
+            ContentConfig config,
+            HeapBudget incoming,
+            Uploads uploads,
+            ContentReader reader) {
+        this.uploads = uploads;
         this.service = service;
         this.config = config;
         this.incoming = incoming;
@@ -35,7 +43,7 @@ public final class StoredContent implements ContentService {
 
     @Override
     public ContentService through(NamespaceService view) {
-        return new StoredContent(view, config, incoming, reader.through(view));
+        return new StoredContent(view, config, incoming, uploads, reader.through(view));
     }
 
     @Override
@@ -45,7 +53,7 @@ public final class StoredContent implements ContentService {
 
     @Override
     public Future<RevisionedReply> write(ContentWrite write, ReadStream<Buffer> bytes) {
-        return new ChunkUpload(service, config, incoming, write, bytes, Vertx.currentContext()).start();
+        return new ChunkUpload(service, config, incoming, uploads, write, bytes, Vertx.currentContext()).start();
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.metroon.content;
 
 import io.metroon.namespace.model.Chunk;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -15,6 +17,9 @@ import java.util.concurrent.CompletionStage;
 public interface ContentStore extends AutoCloseable {
     /** The most bytes of one {@link #read}. */
     int READ_BYTES_MAX = 1 << 20;
+
+    /** The most chunks of one {@link #readAhead}. */
+    int AHEAD_MAX = 8;
 
     /**
      * Stores a chunk. When the stage completes, the chunk is durable and survives the loss of any minority of its
@@ -32,6 +37,23 @@ public interface ContentStore extends AutoCloseable {
      */
     CompletionStage<byte[]> read(Chunk chunk, int offset, int length);
 
+    /** Reads a whole chunk. Blocks. */
+    default byte[] readWhole(Chunk chunk) throws ContentStoreException {
+        ByteBuffer all = ByteBuffer.allocate(chunk.length());
+        while (all.hasRemaining()) {
+            all.put(Transfers.await(read(chunk, all.position(), Math.min(READ_BYTES_MAX, all.remaining()))));
+        }
+        return all.array();
+    }
+
+    /** Tells a store that is far away which chunks will be read next, in this order. Never blocks. */
+    default void readAhead(List<Chunk> chunks) {}
+
+    /** Whether such a store has fetched a chunk, or is fetching it. Never blocks. */
+    default boolean isCached(Chunk chunk) {
+        return false;
+    }
+
     /**
      * Compares the stored chunks with those in use: deletes garbage and restores missing copies. Covers only names with
      * the given first byte, so 256 calls cover all.
@@ -48,8 +70,8 @@ public interface ContentStore extends AutoCloseable {
     Scrub scrub(int firstByte, Holdings holdings, Pace pace) throws IOException;
 
     /** What the operator has to know about the store, a sentence each. Never blocks. */
-    default java.util.List<String> alarms() {
-        return java.util.List.of();
+    default List<String> alarms() {
+        return List.of();
     }
 
     /** Ends all requests in flight. */
@@ -62,7 +84,7 @@ public interface ContentStore extends AutoCloseable {
         boolean holds(Chunk chunk);
 
         /** At most {@code chunksMax} chunks in use after a given one, in order of hash and deadline. */
-        java.util.List<Chunk> held(Chunk after, int chunksMax);
+        List<Chunk> held(Chunk after, int chunksMax);
 
         /**
          * Whether a chunk is garbage and can be deleted: at one revision, it is unused and the log clock is past its

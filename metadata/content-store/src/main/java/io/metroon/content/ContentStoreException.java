@@ -36,4 +36,9 @@ public final class ContentStoreException extends IOException {
     public Kind kind() {
         return kind;
     }
+
+    /** Whether the store has answered, and has no sound copy. */
+    public boolean isLoss() {
+        return kind == Kind.MISSING || kind == Kind.DAMAGED;
+    }
 }

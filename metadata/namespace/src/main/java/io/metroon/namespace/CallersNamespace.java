@@ -67,4 +67,9 @@ record CallersNamespace(NamespaceService service, Caller caller) implements Name
     public NamespaceService as(Caller other) {
         throw new IllegalStateException("the requests of " + caller.user() + " have a caller");
     }
+
+    @Override
+    public String user() {
+        return caller.user();
+    }
 }

@@ -96,6 +96,11 @@ public record ChangeSummary(
         }
 
         @Override
+        public ChangeSummary handle(Command.Content command) {
+            return only("content");
+        }
+
+        @Override
         public ChangeSummary handle(Command.SetQuota set) {
             ChangeSummary summary = set.subject() instanceof Quota.Owner owner
                     ? only("set-quota").with(owner.group() ? "group" : "owner", owner.name())

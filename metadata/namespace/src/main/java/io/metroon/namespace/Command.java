@@ -3,6 +3,7 @@ package io.metroon.namespace;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.ContentChange;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.UploadId;
@@ -76,6 +77,8 @@ public sealed interface Command {
         R handle(Lease lease);
 
         R handle(SetQuota setQuota);
+
+        R handle(Content content);
     }
 
     /** What to do if the name exists. */
@@ -338,8 +341,6 @@ public sealed interface Command {
     record Reclaim(int entriesMax, long retentionMillis, boolean restores) implements Command {
         /** Default retention: as long as a cursor is valid. */
         public static final long RETENTION_MILLIS = 600_000;
-        /** As a retention: none, and the chunks don't wait for their deadline. Running uploads may have to start again. */
-        public static final long AT_ONCE = -1_000;
 
         /** Housekeeping with the default retention. */
         public Reclaim(int entriesMax) {
@@ -460,6 +461,7 @@ public sealed interface Command {
             if (command instanceof Guarded
                     || command instanceof As
                     || command instanceof Account
+                    || command instanceof Content
                     || command instanceof Reclaim
                     || command instanceof RaiseLevel) {
                 throw new IllegalArgumentException(
@@ -478,6 +480,14 @@ public sealed interface Command {
      * user or group for operators.
      */
     record SetQuota(Quota.Subject subject, Quota quota) implements Command {
+        @Override
+        public <R> R dispatch(Handler<R> handler) {
+            return handler.handle(this);
+        }
+    }
+
+    /** Changes where bytes are stored. Housekeeping, without a caller. */
+    record Content(ContentChange change) implements Command {
         @Override
         public <R> R dispatch(Handler<R> handler) {
             return handler.handle(this);
@@ -518,7 +528,10 @@ public sealed interface Command {
     record As(Caller caller, Command command) implements Command {
         /** Checks the command. */
         public As {
-            if (command instanceof As || command instanceof Reclaim || command instanceof RaiseLevel) {
+            if (command instanceof As
+                    || command instanceof Content
+                    || command instanceof Reclaim
+                    || command instanceof RaiseLevel) {
                 throw new IllegalArgumentException(
                         "a caller can't send a " + command.getClass().getSimpleName());
             }

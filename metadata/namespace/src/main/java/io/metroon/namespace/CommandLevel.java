@@ -179,6 +179,11 @@ final class CommandLevel implements Command.Handler<Integer> {
     }
 
     @Override
+    public Integer handle(Command.Content command) {
+        return Feature.DEAD_CHUNKS.level();
+    }
+
+    @Override
     public Integer handle(Command.SetQuota command) {
         return Feature.QUOTAS.level();
     }

@@ -69,8 +69,10 @@ public enum Feature {
     PROXY_USERS(12),
     /** A recursive delete can bypass the trash where that would fill the quota of a user or group. */
     FREEING_DELETES(12),
-    /** On a low disk, housekeeping makes the chunks of deleted content garbage before their deadline. */
-    EARLY_GARBAGE(12);
+    /** Content that changes in place is listed for packing. */
+    PACKING(12),
+    /** A chunk that loses its last reference never gets another, and waits in a list for its deletion. */
+    DEAD_CHUNKS(12);
 
     private final int level;
 

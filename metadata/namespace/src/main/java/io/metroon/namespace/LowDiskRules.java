@@ -188,6 +188,11 @@ public record LowDiskRules(ToLongFunction<FilePath> sizes) implements Command.Ha
     }
 
     @Override
+    public Boolean handle(Command.Content command) {
+        return true;
+    }
+
+    @Override
     public Boolean handle(Command.SetQuota command) {
         return true;
     }

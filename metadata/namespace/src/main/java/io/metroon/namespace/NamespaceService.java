@@ -79,4 +79,9 @@ public interface NamespaceService {
     default boolean awaitsFeatureLevel() {
         return false;
     }
+
+    /** The user whose view this is; empty for the system. */
+    default String user() {
+        return "";
+    }
 }

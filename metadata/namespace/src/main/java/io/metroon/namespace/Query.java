@@ -172,6 +172,25 @@ public sealed interface Query {
      */
     record CheckQuota(FilePath path, long size) implements Query, Operation.OnPath {}
 
+    /**
+     * Whether more bytes of an upload are worth storing: {@link Reply.Done}, or EACCES, EDQUOT, or ENOSPC above the caller's share of
+     * unfinished uploads. Other refusals are left to the write.
+     *
+     * @param offset as in {@link Command.Write}, or {@link #WHOLE}, or {@link #ELSEWHERE}
+     * @param length of the upload, as far as it is known
+     * @param key its idempotency key, or empty. A repetition is not refused, since the first attempt may have taken effect
+     * @param otherBytes what the caller's other unfinished uploads have stored
+     * @param crowds whether all of them together take more than a share of the free space
+     */
+    record CheckUpload(FilePath path, long offset, long length, String key, long otherBytes, boolean crowds)
+            implements Query, Operation.OnPath {
+        /** The upload replaces the content of the file, or creates it. */
+        public static final long WHOLE = -2;
+
+        /** The command does more than write this file, so the file's rights and quotas don't tell its outcome. */
+        public static final long ELSEWHERE = -3;
+    }
+
     /** By how much the file of a handle can grow within all its quotas, as the bytes of {@link Reply.Counted}. It recalls nothing. */
     record GetRoom(Anchor.Handle handle) implements Query {}
 

@@ -4,6 +4,7 @@ import io.metroon.namespace.Command;
 import io.metroon.namespace.codec.CommandCodec;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.ContentChange;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -40,6 +41,8 @@ record ArchivedEntry(long revision, long stampMillis, long digest, boolean execu
             return stage.chunks();
         } else if (command instanceof Command.Write write && write.data() instanceof Command.Data.Chunks data) {
             return data.chunks();
+        } else if (command instanceof Command.Content content && content.change() instanceof ContentChange.Pack pack) {
+            return List.of(pack.chunk());
         } else if (command instanceof Command.Batch batch) {
             return batch.items().stream()
                     .flatMap(

@@ -111,7 +111,10 @@ public final class NodeContent implements ContentMaintenance.NodeState {
                 config.content().fileBytesMax(),
                 config.content().chunkLifeMillis(),
                 ContentConfig.heapBytesByDefault(),
-                namespace::deadlineFloor);
+                namespace::knows,
+                () -> store instanceof EmbeddedContentStore
+                        ? config.data().toFile().getUsableSpace() - config.diskHeadroomBytes()
+                        : Long.MAX_VALUE);
     }
 
     /** The routes for other nodes. */
@@ -222,7 +225,7 @@ public final class NodeContent implements ContentMaintenance.NodeState {
                 && serving.status().room() != DiskSpace.AMPLE
                 && store instanceof EmbeddedContentStore
                 && config.archive() == null
-                && Feature.EARLY_GARBAGE.isIn(namespace.featureLevel());
+                && Feature.DEAD_CHUNKS.isIn(namespace.featureLevel());
     }
 
     /** Whether unused chunks could be deleted if the log clock advanced: without writes it stands still. */

@@ -21,7 +21,7 @@ class ArchivedEntryTest {
                         .filter(command -> holdsChunks(command, new HashSet<>()))
                         .map(Class::getSimpleName))
                 .containsExactlyInAnyOrder(
-                        "PutChunks", "StageChunks", "Write", "Batch", "Transaction", "Guarded", "As");
+                        "Content", "PutChunks", "StageChunks", "Write", "Batch", "Transaction", "Guarded", "As");
     }
 
     private static boolean holdsChunks(Type type, Set<Type> seen) {

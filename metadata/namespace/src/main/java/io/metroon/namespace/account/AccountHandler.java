@@ -71,6 +71,7 @@ public final class AccountHandler implements AccountChange.Handler<Reply> {
         Caller caller = command instanceof Command.As as ? as.caller() : null;
         boolean housekeeping = command instanceof Command.Reclaim
                 || command instanceof Command.RaiseLevel
+                || command instanceof Command.Content
                 || (command instanceof Command.Lease lease && lease.change() instanceof LeaseChange.Recall)
                 || (command instanceof Command.Trash of && of.change() instanceof TrashChange.MakeRoom);
         if (!any || housekeeping) {

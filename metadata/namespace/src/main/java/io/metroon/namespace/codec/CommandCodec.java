@@ -148,6 +148,7 @@ public final class CommandCodec {
             case WRITE -> OperationMessages.write(envelope.getWrite());
             case LEASE -> new Command.Lease(LeaseMessages.change(envelope.getLease()));
             case SET_QUOTA -> AccountMessages.setQuota(envelope.getSetQuota());
+            case CONTENT -> new Command.Content(ContentMessages.change(envelope.getContent()));
             case RAISE_LEVEL -> new Command.RaiseLevel(envelope.getRaiseLevel().getLevel());
             case COMMAND_NOT_SET -> throw new IllegalArgumentException("unknown kind of command");
         };
@@ -345,6 +346,11 @@ public final class CommandCodec {
         @Override
         public CommandEnvelope.Builder handle(Command.Link link) {
             return envelope.setLink(OperationMessages.link(link));
+        }
+
+        @Override
+        public CommandEnvelope.Builder handle(Command.Content command) {
+            return envelope.setContent(ContentMessages.change(command.change()));
         }
 
         @Override

@@ -348,7 +348,7 @@ final class OperationMessages {
         return new UploadId(message.getDeadlineMillis(), message.getNumber());
     }
 
-    private static ChunkMessage chunk(Chunk chunk) {
+    static ChunkMessage chunk(Chunk chunk) {
         return ChunkMessage.newBuilder()
                 .setHash(UnsafeByteOperations.unsafeWrap(chunk.hash()))
                 .setLength(chunk.length())
@@ -356,11 +356,12 @@ final class OperationMessages {
                 .build();
     }
 
+    static Chunk chunk(ChunkMessage message) {
+        return new Chunk(message.getHash().toByteArray(), message.getLength(), message.getDeadlineMillis());
+    }
+
     private static List<Chunk> chunks(List<ChunkMessage> messages) {
-        return messages.stream()
-                .map(message ->
-                        new Chunk(message.getHash().toByteArray(), message.getLength(), message.getDeadlineMillis()))
-                .toList();
+        return messages.stream().map(OperationMessages::chunk).toList();
     }
 
     static PathMessage path(FilePath path) {

@@ -136,6 +136,7 @@ public record Barrier(
                         Query.GetSuccessor.class,
                         Query.GetLocks.class,
                         Query.CheckQuota.class,
+                        Query.CheckUpload.class,
                         Query.GetSnapshots.class);
             }
             walk(tree, one.path(), true, sums ? Reach.ANSWERING_BELOW : Reach.NONE);

@@ -152,6 +152,11 @@ final class CommandReach implements Command.Handler<Reach> {
     }
 
     @Override
+    public Reach handle(Command.Content command) {
+        return Reach.NONE;
+    }
+
+    @Override
     public Reach handle(Command.SetQuota command) {
         return Reach.ANSWERING;
     }

@@ -1,5 +1,6 @@
 package io.metroon.namespace.extent;
 
+import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.model.UploadId;
 import io.metroon.namespace.store.RowKey;
@@ -39,11 +40,61 @@ public interface ExtentKey {
         }
     }
 
-    /** Deadlines below this one count as passed, whatever the log clock says. It never falls. */
-    record DeadlineFloor() implements RowKey {
+    /** A chunk that can get no reference any more → the revision in its {@link Waiting} key, or -1 once it is collected. */
+    record Dead(Chunk chunk) implements RowKey {
         @Override
         public Encoded encode() {
-            return Table.COUNTER.tagged('F');
+            return Table.SPACE.keyOf(new ByteWriter(41).int8('d').raw(chunk.key()));
+        }
+    }
+
+    /** A dead chunk that is not collected → the log time of its death, and its length. No state from the revision on has it. */
+    record Waiting(long revision, byte[] chunkKey) implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.SPACE.keyOf(
+                    new ByteWriter(49).int8('w').int64(revision).raw(chunkKey));
+        }
+    }
+
+    /** A collected chunk whose {@link Dead} row must stay until its deadline. */
+    record Collected(long deadlineMillis, byte[] chunkKey) implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.SPACE.keyOf(
+                    new ByteWriter(49).int8('c').int64(deadlineMillis).raw(chunkKey));
+        }
+    }
+
+    /** The length of all {@link Waiting} chunks. */
+    record WaitingBytes() implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.SPACE.tagged('W');
+        }
+    }
+
+    /** By how much the length of all chunks in use has grown since {@code Feature.DEAD_CHUNKS} began. */
+    record HeldGrowth() implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.SPACE.tagged('H');
+        }
+    }
+
+    /** A content that may be worth packing → from which offset up to which. */
+    record Unpacked(long content) implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.SPACE.tagged('p', content);
+        }
+    }
+
+    /** The cluster that uses a bucket, and its location. */
+    record Bucket() implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.SPACE.tagged('B');
         }
     }
 

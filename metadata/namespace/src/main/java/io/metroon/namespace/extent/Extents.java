@@ -1,10 +1,10 @@
 package io.metroon.namespace.extent;
 
-import io.metroon.namespace.Command;
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.bytes.ByteReader;
 import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.ContentChange;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.Piece;
 import io.metroon.namespace.model.RefusedException;
@@ -120,8 +120,40 @@ public final class Extents {
      */
     public Whole write(Whole content, long from, long to, List<Piece> pieces, long size) {
         long root = rows.contains(new ExtentKey.Node(content.number())) ? content.number() : asTree(content, size);
-        PieceNode.Child written = new PieceTree(rows, this, from, to).replace(root, pieces);
+        Unpacked before = rows.has(Feature.PACKING) ? Unpacked.find(rows, root) : null;
+        boolean othersHaveIt = before != null && isShared(root);
+        PieceTree tree = new PieceTree(rows, this, from, to);
+        PieceNode.Child written = tree.replace(root, pieces);
+        Unpacked after = before == null ? null : new Unpacked(written.number(), before.from(), before.to());
+        if (tree.leftDeadBytes()
+                || (written.dataBytes() > PackPlan.INLINE_BYTES_MAX
+                        && pieces.stream().anyMatch(Piece.Bytes.class::isInstance))) {
+            after = Unpacked.covering(written.number(), from, Math.min(to, size), before);
+        }
+        if (rows.has(Feature.PACKING) && after != null && !after.equals(before)) {
+            if (!othersHaveIt) {
+                rows.remove(new ExtentKey.Unpacked(root));
+            }
+            after.store(rows);
+        }
         return new Whole(written.number(), size, size - written.dataBytes());
+    }
+
+    /** See {@link Packing}. */
+    public void pack(ContentChange.Pack pack) {
+        new Packing(rows, this, pack).apply();
+    }
+
+    /** Ends an upload, if it still exists. Those of the chunks that nothing uses are dead. */
+    public void abandon(@Nullable UploadId upload, List<Chunk> chunks) {
+        if (upload != null && rows.remove(new ExtentKey.Upload(upload)) != null) {
+            rows.mark(new ExtentKey.Deleted(0, upload.number()));
+        }
+        for (Chunk chunk : chunks) {
+            if (!DeadChunks.isKnown(rows, chunk)) {
+                DeadChunks.add(rows, new DeadChunks.Waiting(chunk, 0, 0));
+            }
+        }
     }
 
     /** The root of a tree with at least the first bytes of a content in extents. */
@@ -181,10 +213,17 @@ public final class Extents {
 
     /** Counts one more reference to a chunk. */
     void take(Chunk chunk) {
+        take(chunk, 1);
+    }
+
+    void take(Chunk chunk, int references) {
         byte[] value = rows.get(new ExtentKey.References(chunk));
         if (value == null) {
             requireInTime(chunk);
-            count(chunk, 1);
+            count(chunk, references);
+            if (rows.has(Feature.DEAD_CHUNKS)) {
+                rows.add(new ExtentKey.HeldGrowth(), chunk.length());
+            }
             return;
         }
         ByteReader in = RowFormat.payload(value);
@@ -192,13 +231,13 @@ public final class Extents {
         if (in.int32() != chunk.length()) {
             throw new RefusedException(ErrorCode.EINVAL, "chunk " + chunk + " has another length");
         }
-        count(chunk, count + 1);
+        count(chunk, count + references);
     }
 
     // After the deadline the content store may have deleted the chunk.
     private void requireInTime(Chunk chunk) {
         if (chunk.deadlineMillis() < clockMillis
-                || (rows.has(Feature.EARLY_GARBAGE) && chunk.deadlineMillis() < deadlineFloor(rows))) {
+                || (rows.has(Feature.DEAD_CHUNKS) && rows.contains(new ExtentKey.Dead(chunk)))) {
             throw new RefusedException(ErrorCode.ESTALE, "the upload has expired at chunk " + chunk + "; start again");
         }
         if (chunk.deadlineMillis() > stampMillis + Chunk.LIFE_MILLIS_MAX) {
@@ -211,6 +250,10 @@ public final class Extents {
     private void count(Chunk chunk, long count) {
         if (count == 0) {
             rows.remove(new ExtentKey.References(chunk));
+            if (rows.has(Feature.DEAD_CHUNKS)) {
+                rows.add(new ExtentKey.HeldGrowth(), -chunk.length());
+                DeadChunks.add(rows, new DeadChunks.Waiting(chunk, rows.revision(), clockMillis));
+            }
         } else {
             ByteWriter value = RowFormat.begin(rows.revision(), 12).int64(count).int32(chunk.length());
             rows.put(new ExtentKey.References(chunk), value.toBytes());
@@ -238,6 +281,9 @@ public final class Extents {
         long others = rows.number(new ExtentKey.Sharers(number));
         if (others == 0) {
             rows.mark(new ExtentKey.Deleted(sinceMillis, number));
+            if (rows.has(Feature.PACKING)) {
+                rows.remove(new ExtentKey.Unpacked(number));
+            }
         } else {
             rows.putNumber(new ExtentKey.Sharers(number), others - 1);
         }
@@ -254,7 +300,7 @@ public final class Extents {
         }
         Row deleted = firstDeleted(rows, clockMillis - retentionMillis);
         while (left > 0 && deleted != null && !rows.isSpent()) {
-            left -= free(deleted, retentionMillis == Command.Reclaim.AT_ONCE);
+            left -= free(deleted);
             deleted = firstDeleted(rows, clockMillis - retentionMillis);
         }
         // The chunks that writes have dropped are freed only after the last span of their content.
@@ -287,11 +333,11 @@ public final class Extents {
         return true;
     }
 
-    private int free(Row deleted, boolean atOnce) {
+    private int free(Row deleted) {
         long number = deleted.lastKeyNumber();
         PieceNode node = PieceNode.find(rows, number);
         if (node != null) {
-            drop(number, node.chunks(), atOnce);
+            drop(number, node.chunks());
             // Their retention has passed with that of their parent.
             node.children().forEach(child -> release(child.number(), 0));
             rows.remove(new ExtentKey.Node(number));
@@ -309,27 +355,19 @@ public final class Extents {
             return 1;
         }
         List<Chunk> chunks = chunks(extent.value());
-        drop(number, chunks, atOnce);
+        drop(number, chunks);
         rows.remove(Table.EXTENT, extent.key());
         return chunks.size();
     }
 
-    private void drop(long number, List<Chunk> chunks, boolean atOnce) {
+    private void drop(long number, List<Chunk> chunks) {
         for (Chunk chunk : chunks) {
             byte[] value = rows.get(new ExtentKey.References(chunk));
             if (value == null) {
                 throw new IllegalStateException("chunk " + chunk + " of content " + number + " is missing");
             }
             count(chunk, RowFormat.payload(value).int64() - 1);
-            if (atOnce && chunk.deadlineMillis() >= Math.max(clockMillis, deadlineFloor(rows))) {
-                rows.putNumber(new ExtentKey.DeadlineFloor(), chunk.deadlineMillis() + 1);
-            }
         }
-    }
-
-    /** The earliest deadline that a new chunk may have, apart from the log clock. */
-    public static long deadlineFloor(View view) {
-        return view.number(new ExtentKey.DeadlineFloor());
     }
 
     /** Whether {@link #reclaim} has something to free at a time of the log clock. */

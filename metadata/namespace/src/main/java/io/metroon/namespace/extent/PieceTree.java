@@ -19,7 +19,7 @@ import java.util.function.Predicate;
  *
  * <p>The chunks and subtrees that a write drops go into a node of their own, which is released as a deleted content is. So running reads
  * find them for the retention, and cutting off a terabyte costs the command as little as cutting off a byte. Nodes are split and removed,
- * but not merged. For one write; apply thread only.
+ * and only {@link Packing} merges them. For one write; apply thread only.
  */
 final class PieceTree {
     /** Adjacent {@link Piece.Bytes} are joined up to this length, and longer ones are cut. */
@@ -36,6 +36,7 @@ final class PieceTree {
     private final long from;
     private final long to;
     private final PieceNode dropped = new PieceNode(new ArrayList<>(), new ArrayList<>());
+    private boolean cutsAChunk;
 
     /** A write of the bytes from one offset up to another. */
     PieceTree(Rows rows, Extents extents, long from, long to) {
@@ -60,6 +61,11 @@ final class PieceTree {
             extents.release(store(0, dropped));
         }
         return level.isEmpty() ? new Child(store(0, PieceNode.EMPTY), 0, 0, 0) : level.get(0);
+    }
+
+    /** Whether the write may have left a chunk with dead bytes. */
+    boolean leftDeadBytes() {
+        return cutsAChunk || !dropped.children().isEmpty();
     }
 
     /** Stores a span as a node with a number, or with a new one for 0, and gives up its share in the extents. */
@@ -133,6 +139,10 @@ final class PieceTree {
         for (Piece piece : old) {
             boolean head = piece.start() < from;
             boolean tail = piece.end() > to;
+            cutsAChunk |= piece instanceof Piece.Slice slice
+                    && piece.end() > from
+                    && piece.start() < to
+                    && (head || tail || slice.length() < slice.chunk().length());
             if (head) {
                 all.add(piece.within(0, from));
             }
@@ -158,7 +168,7 @@ final class PieceTree {
                 join(even, piece.within(at, at + step));
             }
         }
-        return split(number, even, some -> bytes(some) <= LEAF_BYTES_MAX, some -> new PieceNode(some, List.of()));
+        return split(number, even, PieceTree::fitsLeaf, some -> new PieceNode(some, List.of()));
     }
 
     private static void join(List<Piece> pieces, Piece next) {
@@ -179,6 +189,10 @@ final class PieceTree {
         } else {
             pieces.add(next);
         }
+    }
+
+    static boolean fitsLeaf(List<Piece> pieces) {
+        return bytes(pieces) <= LEAF_BYTES_MAX;
     }
 
     private static long bytes(List<Piece> pieces) {

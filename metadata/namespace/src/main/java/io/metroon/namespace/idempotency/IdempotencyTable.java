@@ -101,6 +101,18 @@ public final class IdempotencyTable {
         return execute(key, numbered.number(), rowKey, last, decide);
     }
 
+    /** Whether a request with this key may have been executed. Thread-safe. */
+    public static boolean mayBeUsed(View view, String user, String key) {
+        LaneKey numbered = LaneKey.parse(key);
+        if (numbered == null) {
+            return view.contains(new ReplyKey.Plain(user, key));
+        }
+        byte[] last = view.get(new ReplyKey.Lane(numbered.begun(), user, numbered.lane()));
+        return last == null
+                ? numbered.begun() <= view.number(new ReplyKey.Lost())
+                : KeyRow.number(last) >= numbered.number();
+    }
+
     /** Refuses a new lane in a session that may have lost this very lane. */
     private void requireSession(LaneKey numbered) {
         byte[] lost = rows.get(new ReplyKey.Lost());

@@ -238,6 +238,11 @@ final class CommandHandler implements Command.Handler<Reply> {
     }
 
     @Override
+    public Reply handle(Command.Content command) {
+        return new ContentHandler(tree, lockRules).handle(command.change());
+    }
+
+    @Override
     public Reply handle(Command.SetQuota command) {
         return new QuotaHandler(tree, sums).handle(command);
     }

@@ -14,6 +14,8 @@ import io.metroon.namespace.delegation.DelegationHandler;
 import io.metroon.namespace.dump.DamagedSnapshotException;
 import io.metroon.namespace.dump.SnapshotReader;
 import io.metroon.namespace.dump.SnapshotWriter;
+import io.metroon.namespace.extent.ChunkSpace;
+import io.metroon.namespace.extent.DeadChunks;
 import io.metroon.namespace.extent.ExtentKey;
 import io.metroon.namespace.extent.Extents;
 import io.metroon.namespace.idempotency.IdempotencyTable;
@@ -21,6 +23,7 @@ import io.metroon.namespace.lease.Leases;
 import io.metroon.namespace.lock.LockView;
 import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.ContentChange;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.model.Retained;
@@ -63,6 +66,7 @@ import java.util.Deque;
 import java.util.DoubleSummaryStatistics;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongPredicate;
@@ -436,18 +440,21 @@ public final class Namespace implements AutoCloseable {
     }
 
     /**
-     * Whether a chunk is garbage: unused, and the log clock is past its deadline, so no command can use it again. Once
-     * true, it stays true.
+     * Whether a chunk can be deleted: see {@link DeadChunks}. No later state uses it.
      */
     public boolean isGarbage(Chunk chunk) {
         NamespaceState now = state;
-        return Math.max(now.head().logClockMillis(), Extents.deadlineFloor(now.view())) > chunk.deadlineMillis()
-                && !now.view().contains(new ExtentKey.References(chunk));
+        return DeadChunks.isGarbage(now.view(), chunk, now.head().logClockMillis());
     }
 
-    /** The earliest deadline that a new chunk may have, apart from the log clock. */
-    public long deadlineFloor() {
-        return Extents.deadlineFloor(state.view());
+    /** Whether a chunk is in use, or dead and still listed. */
+    public boolean knows(Chunk chunk) {
+        return DeadChunks.isKnown(state.view(), chunk);
+    }
+
+    /** The bucket that the state of a snapshot names. */
+    public static Optional<ContentChange.UseBucket> bucketIn(InputStream snapshot) throws IOException {
+        return ChunkSpace.bucketIn(new SnapshotReader(snapshot).rows(Table.SPACE));
     }
 
     /**

@@ -150,8 +150,8 @@ record ReclaimHandler(
         }
     }
 
-    private void requireRetention(long retentionMillis) {
-        if (retentionMillis < 0 && !(retentionMillis == Command.Reclaim.AT_ONCE && tree.has(Feature.EARLY_GARBAGE))) {
+    private static void requireRetention(long retentionMillis) {
+        if (retentionMillis < 0) {
             throw Checks.invalid("the retention of replaced content must not be negative");
         }
     }

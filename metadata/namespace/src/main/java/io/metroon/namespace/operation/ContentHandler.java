@@ -3,10 +3,14 @@ package io.metroon.namespace.operation;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
 import io.metroon.namespace.Reply;
+import io.metroon.namespace.extent.ChunkSpace;
+import io.metroon.namespace.extent.DeadChunks;
 import io.metroon.namespace.extent.Extents;
+import io.metroon.namespace.extent.Unpacked;
 import io.metroon.namespace.lock.LockRules;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.ContentChange;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
@@ -62,6 +66,48 @@ public record ContentHandler(Tree tree, LockRules locks) {
             }
             write(path, draft, write.offset() == Command.Write.APPEND ? draft.size : write.offset(), write.data());
         });
+    }
+
+    public Reply handle(ContentChange change) {
+        if (change instanceof ContentChange.Abandon abandon) {
+            requireItems(abandon.chunks());
+            abandon.chunks().forEach(chunk -> requireChunks(List.of(chunk), 1));
+            tree.extents().abandon(abandon.upload(), abandon.chunks());
+        } else if (change instanceof ContentChange.Collect collect) {
+            requireItems(collect.chunks());
+            DeadChunks.collect(tree.rows(), collect.chunks(), tree.clockMillis());
+        } else if (change instanceof ContentChange.Pack pack) {
+            requireRuns(pack);
+            tree.extents().pack(pack);
+        } else if (change instanceof ContentChange.Packed packed) {
+            requireItems(packed.contents());
+            Unpacked.remove(tree.rows(), packed);
+        } else {
+            ChunkSpace.use(tree.rows(), (ContentChange.UseBucket) change);
+        }
+        return new Reply.Done();
+    }
+
+    private static void requireItems(List<?> items) {
+        if (items.size() > ContentChange.ITEMS_MAX) {
+            throw Checks.invalid("a change of content has at most " + ContentChange.ITEMS_MAX + " items");
+        }
+    }
+
+    private static void requireRuns(ContentChange.Pack pack) {
+        requireChunks(List.of(pack.chunk()), 1);
+        long end = 0;
+        long bytes = 0;
+        for (ContentChange.Run run : pack.runs()) {
+            if (run.start() < end || run.start() > Checks.SIZE_MAX || run.length() < 1) {
+                throw Checks.invalid("the runs of a chunk are in order, and don't overlap");
+            }
+            end = run.end();
+            bytes += run.length();
+        }
+        if (bytes != pack.chunk().length() || pack.runs().size() > ContentChange.Pack.RUNS_MAX) {
+            throw Checks.invalid("a chunk consists of its runs, at most " + ContentChange.Pack.RUNS_MAX);
+        }
     }
 
     private void requireData(Command.Write write) {

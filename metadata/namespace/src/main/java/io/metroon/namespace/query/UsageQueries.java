@@ -27,7 +27,8 @@ record UsageQueries(VisibleTree tree, Counters counters) {
                 || query instanceof Query.GetOwnerUsage
                 || query instanceof Query.GetQuotas
                 || query instanceof Query.GetRoom
-                || query instanceof Query.CheckQuota;
+                || query instanceof Query.CheckQuota
+                || query instanceof Query.CheckUpload;
     }
 
     Reply answer(Query query) {
@@ -42,6 +43,9 @@ record UsageQueries(VisibleTree tree, Counters counters) {
             if (summed) {
                 placeOf(check.path()).ifPresent(place -> standings.requireRoom(place, check.size()));
             }
+            return new Reply.Done();
+        } else if (query instanceof Query.CheckUpload upload) {
+            new UploadCheck(tree, upload).require(summed);
             return new Reply.Done();
         } else if (!summed) {
             throw new RefusedException(

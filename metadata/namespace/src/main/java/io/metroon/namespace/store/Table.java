@@ -65,7 +65,9 @@ public enum Table {
     PREIMAGE_INDEX(63, 33),
     PREIMAGE_VERSION(64, 34),
     /** {@code ExtentKey}. */
-    SPAN(65, 35);
+    SPAN(65, 35),
+    /** {@code ExtentKey}. */
+    SPACE(66, 36);
 
     /** Every snapshot has the tables up to this code. Later tables are left out while they are empty. */
     private static final int FIRST_VERSION_CODES = 8;

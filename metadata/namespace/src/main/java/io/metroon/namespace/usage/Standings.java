@@ -272,6 +272,11 @@ public record Standings(TreeView tree) {
                 : new RefusedException(ErrorCode.EDQUOT, "the quota of a directory " + excess);
     }
 
+    /** The quota of a user. */
+    public Quota quotaOf(String user) {
+        return sum(new UsageKey.OfOwner(false, user)).quota();
+    }
+
     /** Whether a directory has a quota of its own. */
     public boolean isLimited(long directory) {
         return sum(new UsageKey.OfDirectory(directory)).isLimited();

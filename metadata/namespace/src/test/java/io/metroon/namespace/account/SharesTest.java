@@ -398,7 +398,7 @@ class SharesTest {
     /** The line of the page that says how users share a table. A new table doesn't compile until it has one. */
     private static String lineOf(Table table) {
         return switch (table) {
-            case DENTRY, INODE, CONTENT, XATTR, LAYOUT, DETACHED, EXTENT, CHUNK, DOOMED, SHARED, PIECE, SPAN ->
+            case DENTRY, INODE, CONTENT, XATTR, LAYOUT, DETACHED, EXTENT, CHUNK, DOOMED, SHARED, PIECE, SPAN, SPACE ->
                 "entries and content";
             case KEY, EXPIRY -> "idempotency keys and lanes of sessions";
             case UPLOAD -> "unfinished uploads";

@@ -24,6 +24,7 @@ import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.ContentChange;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
@@ -111,6 +112,15 @@ class CommandCodecTest {
                 new Command.Reclaim(9, 3, false),
                 new Command.RaiseLevel(2),
                 new Command.StageChunks(null, List.of(chunk)),
+                new Command.Content(new ContentChange.Abandon(upload, List.of(chunk))),
+                new Command.Content(new ContentChange.Collect(List.of(chunk))),
+                new Command.Content(new ContentChange.Pack(
+                        3,
+                        4,
+                        List.of(new ContentChange.Run(5, 6, null, 0), new ContentChange.Run(11, 2, chunk, 7)),
+                        chunk)),
+                new Command.Content(new ContentChange.Packed(List.of(3L), 4)),
+                new Command.Content(new ContentChange.UseBucket("c", "s3://b", true)),
                 new Command.StageChunks(upload, List.of(chunk, chunk)),
                 new Command.PutChunks(path("/a"), null, List.of(chunk), ATTRIBUTES, CONDITION),
                 new Command.PutChunks(path("/a"), upload, List.of(), ATTRIBUTES, CONDITION),
@@ -229,6 +239,7 @@ class CommandCodecTest {
                 .filter(command -> !(command instanceof Command.As
                         || command instanceof Command.Account
                         || command instanceof Command.Trash
+                        || command instanceof Command.Content
                         || command instanceof Command.Snapshot))
                 .forEach(command -> hash.update(CommandCodec.encode(command, key("k"), 1_700_000_000_000L)));
 

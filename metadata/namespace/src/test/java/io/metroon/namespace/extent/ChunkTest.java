@@ -11,11 +11,14 @@ import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
 import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.Query;
+import io.metroon.namespace.Quota;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.machine.Tester;
 import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.ContentChange;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.Piece;
@@ -275,14 +278,17 @@ class ChunkTest {
     }
 
     @Test
-    void onALowDisk_deletedChunksAreGarbageAtOnce_andNeverComeBack() {
+    void deadChunks_areGarbageOnceCollected_andNeverComeBack() {
         tester.must(put("/f", null, chunk(1)), put("/kept", null, chunk(2)), delete("/f"));
-        tester.must(new Command.Reclaim(100, Command.Reclaim.AT_ONCE, false));
+        tester.must(new Command.Reclaim(100, 0, false));
+        assertThat(tester.namespace.isGarbage(chunk(1))).isFalse();
+        assertThat(tester.refused(put("/f", null, chunk(1))).code()).isEqualTo(ErrorCode.ESTALE);
+        assertThat(tester.collect()).containsExactly(chunk(1));
 
         assertThat(tester.namespace.isGarbage(chunk(1))).isTrue();
         assertThat(tester.namespace.isGarbage(chunk(2))).isFalse();
         assertThat(tester.refused(put("/f", null, chunk(1))).code()).isEqualTo(ErrorCode.ESTALE);
-        Chunk anew = chunk(1, 1_001, tester.namespace.deadlineFloor());
+        Chunk anew = chunk(1, 1_001, DEADLINE + 1);
         assertThat(tester.namespace.isGarbage(anew)).isFalse();
         tester.must(put("/f", null, anew, chunk(2)));
     }
@@ -296,6 +302,7 @@ class ChunkTest {
         assertThat(tester.namespace.isGarbage(chunk(2))).isTrue();
         tester.must(delete("/f"));
         pass(RETENTION + 60_000);
+        tester.collect();
         assertThat(tester.namespace.isGarbage(chunk(1))).isTrue();
     }
 
@@ -306,6 +313,7 @@ class ChunkTest {
         tester.must(delete("/f"));
         tester.stampMillis += RETENTION;
         tester.reclaim();
+        tester.collect();
         Tester never = new Tester();
         never.must(Tester.file("/f"), delete("/f"));
 
@@ -348,5 +356,44 @@ class ChunkTest {
                 List.of("", "x", chunk(7).name().toUpperCase(java.util.Locale.ROOT), chunk(7).name() + "0")) {
             assertThatThrownBy(() -> Chunk.named(name, 1)).isInstanceOf(IllegalArgumentException.class);
         }
+    }
+
+    @Test
+    void anAbandonedUpload_isDeadAtOnce_butNotTheChunksOfFiles() {
+        tester.must(put("/f", null, chunk(1)));
+        UploadId upload = stage(null, chunk(2));
+
+        tester.must(new Command.Content(new ContentChange.Abandon(upload, List.of(chunk(1), chunk(3)))));
+        tester.must(new Command.Content(new ContentChange.Collect(List.of(chunk(1)))), new Command.Reclaim(100));
+
+        assertThat(tester.collect()).containsExactly(chunk(3), chunk(2));
+        assertThat(tester.namespace.isGarbage(chunk(1))).isFalse();
+        assertThat(tester.refused(put("/g", upload)).code()).isEqualTo(ErrorCode.ESTALE);
+        assertThat(tester.refused(put("/g", null, chunk(3))).code()).isEqualTo(ErrorCode.ESTALE);
+    }
+
+    @Test
+    void anUpload_isCheckedForRights_andForTheShareOfItsUser() {
+        tester.must(
+                Tester.chmod("/", 0777),
+                Tester.file("/closed"),
+                new Command.SetQuota(new Quota.Owner(false, "ada"), new Quota(Quota.UNLIMITED, 1L << 30)));
+
+        assertThat(tester.refused(upload("ada", "/closed", 0, false)).code()).isEqualTo(ErrorCode.EACCES);
+        assertThat(tester.refused(upload("ada", "/f", (1L << 30) + 1, false)).code())
+                .isEqualTo(ErrorCode.ENOSPC);
+        assertThat(tester.refused(upload("bob", "/f", 0, true)).code()).isEqualTo(ErrorCode.ENOSPC);
+        assertThat(List.of(
+                        upload("ada", "/f", 1L << 30, false),
+                        upload("bob", "/f", 1L << 40, false),
+                        upload("root", "/f", 0, true)))
+                .map(tester::ask)
+                .containsOnly(new Reply.Done());
+    }
+
+    private static Query upload(String user, String file, long otherBytes, boolean crowds) {
+        return new Query.As(
+                new Caller(user, List.of()),
+                new Query.CheckUpload(path(file), Query.CheckUpload.WHOLE, 1 << 20, "", otherBytes, crowds));
     }
 }

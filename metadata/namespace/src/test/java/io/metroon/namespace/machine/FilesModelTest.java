@@ -7,6 +7,7 @@ import io.metroon.namespace.Quota;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.SnapshotChange;
+import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Lease;
@@ -80,6 +81,10 @@ class FilesModelTest {
         tester.must(Tester.deleteAll("/a"), Tester.deleteAll("/b"), Tester.emptyTrash());
         for (int times = 0; times < 5; times++) {
             tester.pass(Lease.LAPSED_MILLIS);
+        }
+        tester.pass(Chunk.LIFE_MILLIS_MAX);
+        while (tester.bytesIn(Table.SPACE) > 0) {
+            assertThat(tester.collect()).isNotEmpty();
         }
         assertThat(tester.namespace.usage()).isEqualTo(Usage.ROOT_ONLY);
         assertThat(Stream.of(Table.values()).filter(table -> table.replicated() && tester.bytesIn(table) > 0))

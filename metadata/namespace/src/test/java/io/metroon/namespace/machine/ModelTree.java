@@ -904,4 +904,9 @@ public final class ModelTree implements Command.Handler<String> {
             EntryType type, long size, int mode, String owner, long mtime, long version, long content) {
         return type + " " + size + " " + mode + " " + owner + " " + mtime + " v" + version + " c" + content;
     }
+
+    @Override
+    public String handle(Command.Content content) {
+        throw new IllegalStateException("see PackingTest");
+    }
 }

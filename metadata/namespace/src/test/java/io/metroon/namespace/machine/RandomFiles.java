@@ -149,7 +149,8 @@ public record RandomFiles(RandomGenerator random, ModelFiles model, boolean sole
     }
 
     private Command.Data data(long clockMillis) {
-        long deadline = (clockMillis / 1_000_000 + 500) * 1_000_000;
+        // The name of a dead chunk is refused, so those of each moment differ.
+        long deadline = clockMillis + 86_400_000;
         return switch (random.nextInt(4)) {
             case 0 -> new Command.Data.Hole(random.nextInt(80));
             case 1 ->

@@ -21,9 +21,11 @@ import io.metroon.namespace.TrashChange;
 import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.codec.CommandCodec;
 import io.metroon.namespace.delegation.DelegatedException;
+import io.metroon.namespace.extent.DeadChunks;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.ContentChange;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Limits;
@@ -38,6 +40,7 @@ import io.metroon.namespace.store.Table;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -241,7 +244,10 @@ public final class Tester {
 
     /** Writes a file of one chunk, whose length tells it from others. */
     public Command chunked(String path, int length) {
-        byte[] hash = Arrays.copyOf(ByteWriter.key(length), Chunk.HASH_BYTES);
+        byte[] hash = ByteBuffer.allocate(Chunk.HASH_BYTES)
+                .putLong(length)
+                .putLong(namespace.revision())
+                .array();
         return new Command.PutChunks(
                 path(path),
                 null,
@@ -378,5 +384,15 @@ public final class Tester {
     public List<String> names(String path) {
         Reply.Listed listed = (Reply.Listed) ask(new Query.GetPage(path(path), 10_000, null, null));
         return listed.entries().stream().map(entry -> entry.name().toString()).toList();
+    }
+
+    /** Collects the oldest dead chunks, as a leader does, and returns them. */
+    public List<Chunk> collect() {
+        List<Chunk> dead = DeadChunks.waiting(namespace.state().view())
+                .limit(ContentChange.ITEMS_MAX)
+                .map(DeadChunks.Waiting::chunk)
+                .toList();
+        must(new Command.Content(new ContentChange.Collect(dead)));
+        return dead;
     }
 }

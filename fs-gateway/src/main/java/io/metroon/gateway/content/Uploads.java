@@ -1,0 +1,179 @@
+package io.metroon.gateway.content;
+
+import io.metroon.content.Hashes;
+import io.metroon.namespace.Command;
+import io.metroon.namespace.Feature;
+import io.metroon.namespace.NamespaceService;
+import io.metroon.namespace.Query;
+import io.metroon.namespace.ReadMode;
+import io.metroon.namespace.Refusal;
+import io.metroon.namespace.RevisionedReply;
+import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.ContentChange;
+import io.metroon.namespace.model.UploadId;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The space that the running uploads of this node take in the store. Each asks the namespace before it stores a chunk, so that a write
+ * which will be refused stores nothing, and gives up its chunks if it fails. Thread-safe.
+ */
+final class Uploads {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /** As for the other shares of users. */
+    private static final int HELD_FOR_EACH_FREE = 3;
+
+    private final NamespaceService system;
+    private final ContentConfig config;
+    private final Set<Upload> running = ConcurrentHashMap.newKeySet();
+
+    Uploads(NamespaceService system, ContentConfig config) {
+        this.system = system;
+        this.config = config;
+    }
+
+    Upload of(NamespaceService caller, ContentWrite write, Context context) {
+        return new Upload(caller, write, context);
+    }
+
+    /** The namespace's refusal of an upload that has not ended. */
+    static final class Refused extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        final transient RevisionedReply answer;
+
+        Refused(RevisionedReply answer) {
+            super(null, null, false, false);
+            this.answer = answer;
+        }
+    }
+
+    /** Confined to one event loop; other uploads read only its user, its write and its bytes. */
+    final class Upload {
+        private final NamespaceService service;
+        private final ContentWrite write;
+        private final Context context;
+        private final int salt = ThreadLocalRandom.current().nextInt();
+        private final AtomicLong bytes = new AtomicLong();
+        /** The puts of chunks that no command has named yet. They must not refer to their bytes. */
+        private final Map<Chunk, Future<Void>> unstaged = new HashMap<>();
+
+        private boolean ended;
+
+        private record Named(Chunk chunk, long bytesFree) {}
+
+        private Upload(NamespaceService service, ContentWrite write, Context context) {
+            this.service = service;
+            this.write = write;
+            this.context = context;
+        }
+
+        /** Called when the content turns out to need chunks. */
+        void begin() {
+            if (!ended) {
+                running.add(this);
+            }
+        }
+
+        /** Stores bytes as a chunk, or fails with {@link Refused}. */
+        Future<Chunk> store(byte[] content) {
+            begin();
+            return context.owner()
+                    .executeBlocking(
+                            () -> new Named(
+                                    config.name(Hashes.of(content), content.length, salt),
+                                    config.bytesFree().getAsLong()),
+                            false)
+                    .compose(named -> admit(named)
+                            .compose(admitted -> put(named.chunk(), content))
+                            .map(named.chunk()));
+        }
+
+        private Future<Void> put(Chunk chunk, byte[] content) {
+            return ended
+                    ? Future.failedFuture("the upload has ended")
+                    : unstaged.computeIfAbsent(
+                            chunk,
+                            first -> Future.fromCompletionStage(config.store().put(chunk, content), context));
+        }
+
+        /** This node's state is enough to let a chunk pass, but not to refuse it. */
+        private Future<Void> admit(Named named) {
+            long own = bytes.addAndGet(named.chunk().length());
+            long others = running.stream()
+                    .filter(other -> other != this && other.service.user().equals(service.user()))
+                    .mapToLong(other -> other.bytes.get())
+                    .sum();
+            Query check = new Query.CheckUpload(
+                    write.path(),
+                    write.checkedOffset(),
+                    Math.max(own, write.announced()),
+                    write.key() == null ? "" : write.key().of(new byte[0]).key(),
+                    others,
+                    (own + others) / HELD_FOR_EACH_FREE > named.bytesFree());
+            return ask(check, new ReadMode.Stale())
+                    .recover(failure -> failure instanceof Refused
+                            ? ask(check, new ReadMode.Linearizable())
+                            : Future.succeededFuture());
+        }
+
+        private Future<Void> ask(Query check, ReadMode mode) {
+            return Future.fromCompletionStage(service.query(check, mode, TIMEOUT), context)
+                    .compose(answer -> answer.reply() instanceof Refusal
+                            ? Future.failedFuture(new Refused(answer))
+                            : Future.succeededFuture());
+        }
+
+        /** Whether this node is still storing an earlier part of the same file. */
+        boolean followsAnother() {
+            ContentWrite.Place own = write.place();
+            return own != null
+                    && running.stream()
+                            .map(other -> other.write)
+                            .anyMatch(other -> other.place() != null
+                                    && other.place().offset() < own.offset()
+                                    && other.path().equals(write.path()));
+        }
+
+        void staged(List<Chunk> chunks) {
+            chunks.forEach(unstaged::remove);
+        }
+
+        /** The chunks are in a file. */
+        void end() {
+            ended = true;
+            running.remove(this);
+        }
+
+        /**
+         * Has the chunks deleted soon. If that fails, they go after their deadline.
+         *
+         * @param staged completes when no more chunks are being staged
+         */
+        void abandon(Future<Optional<UploadId>> staged) {
+            end();
+            // A put that ended after the deletion would leave its chunk behind.
+            Future.join(List.copyOf(unstaged.values()))
+                    .transform(stored -> staged)
+                    .onSuccess(upload -> {
+                        if (Feature.DEAD_CHUNKS.isIn(system.featureLevel())
+                                && (upload.isPresent() || !unstaged.isEmpty())) {
+                            ContentChange change =
+                                    new ContentChange.Abandon(upload.orElse(null), List.copyOf(unstaged.keySet()));
+                            CompletionStage<?> unused = system.execute(new Command.Content(change), null, TIMEOUT);
+                        }
+                    });
+        }
+    }
+}

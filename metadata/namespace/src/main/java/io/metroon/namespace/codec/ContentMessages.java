@@ -1,0 +1,85 @@
+package io.metroon.namespace.codec;
+
+import io.metroon.namespace.Command;
+import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.ContentChange;
+import io.metroon.namespace.model.ContentChange.Run;
+import io.metroon.namespace.wire.ContentChangeMessage;
+import io.metroon.namespace.wire.PackMessage;
+import io.metroon.namespace.wire.PackedMessage;
+import io.metroon.namespace.wire.RunMessage;
+import io.metroon.namespace.wire.UseBucketMessage;
+import java.util.List;
+
+/** A {@link ContentChange} as a message, and back. */
+final class ContentMessages {
+    private ContentMessages() {}
+
+    static ContentChangeMessage.Builder change(ContentChange change) {
+        ContentChangeMessage.Builder message = ContentChangeMessage.newBuilder();
+        if (change instanceof ContentChange.Abandon abandon) {
+            return message.setAbandon(
+                    OperationMessages.stageChunks(new Command.StageChunks(abandon.upload(), abandon.chunks())));
+        } else if (change instanceof ContentChange.Collect collect) {
+            return message.setCollect(OperationMessages.stageChunks(new Command.StageChunks(null, collect.chunks())));
+        } else if (change instanceof ContentChange.Pack pack) {
+            return message.setPack(PackMessage.newBuilder()
+                    .setContent(pack.content())
+                    .setRevision(pack.revision())
+                    .addAllRuns(pack.runs().stream().map(ContentMessages::run).toList())
+                    .setChunk(OperationMessages.chunk(pack.chunk())));
+        } else if (change instanceof ContentChange.Packed packed) {
+            return message.setPacked(
+                    PackedMessage.newBuilder().addAllContents(packed.contents()).setRevision(packed.revision()));
+        }
+        ContentChange.UseBucket use = (ContentChange.UseBucket) change;
+        return message.setUseBucket(UseBucketMessage.newBuilder()
+                .setCluster(use.cluster())
+                .setLocation(use.location())
+                .setReplaces(use.replaces()));
+    }
+
+    static ContentChange change(ContentChangeMessage message) {
+        return switch (message.getChangeCase()) {
+            case ABANDON -> {
+                Command.StageChunks upload = OperationMessages.stageChunks(message.getAbandon());
+                yield new ContentChange.Abandon(upload.upload(), upload.chunks());
+            }
+            case COLLECT ->
+                new ContentChange.Collect(
+                        OperationMessages.stageChunks(message.getCollect()).chunks());
+            case PACK -> {
+                PackMessage pack = message.getPack();
+                List<Run> runs =
+                        pack.getRunsList().stream().map(ContentMessages::run).toList();
+                yield new ContentChange.Pack(
+                        pack.getContent(), pack.getRevision(), runs, OperationMessages.chunk(pack.getChunk()));
+            }
+            case PACKED ->
+                new ContentChange.Packed(
+                        List.copyOf(message.getPacked().getContentsList()),
+                        message.getPacked().getRevision());
+            case USE_BUCKET -> {
+                UseBucketMessage use = message.getUseBucket();
+                yield new ContentChange.UseBucket(use.getCluster(), use.getLocation(), use.getReplaces());
+            }
+            case CHANGE_NOT_SET -> throw new IllegalArgumentException("unknown change of content");
+        };
+    }
+
+    private static RunMessage run(Run run) {
+        RunMessage.Builder message = RunMessage.newBuilder()
+                .setStart(run.start())
+                .setLength(run.length())
+                .setChunkOffset(run.chunkOffset());
+        if (run.chunk() != null) {
+            message.setChunk(OperationMessages.chunk(run.chunk()));
+        }
+        return message.build();
+    }
+
+    private static Run run(RunMessage message) {
+        Chunk chunk = message.hasChunk() ? OperationMessages.chunk(message.getChunk()) : null;
+        return new Run(message.getStart(), message.getLength(), chunk, message.getChunkOffset());
+    }
+}

@@ -1,0 +1,94 @@
+package io.metroon.namespace.extent;
+
+import io.metroon.namespace.bytes.ByteReader;
+import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.ContentChange;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.RefusedException;
+import io.metroon.namespace.run.Row;
+import io.metroon.namespace.store.RowFormat;
+import io.metroon.namespace.store.Rows;
+import io.metroon.namespace.store.Table;
+import io.metroon.namespace.store.View;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/** Where the chunks of one state are, and how many bytes they have. As thread-safe as its view. */
+public record ChunkSpace(View view) {
+    private static final int ROWS_MAX = 10_000;
+
+    /** The bucket of the cluster that wrote this state, or of the one that it was restored from. */
+    public Optional<ContentChange.UseBucket> bucket() {
+        return Optional.ofNullable(view.get(new ExtentKey.Bucket())).map(ChunkSpace::bucket);
+    }
+
+    private static ContentChange.UseBucket bucket(byte[] value) {
+        ByteReader in = RowFormat.payload(value);
+        return new ContentChange.UseBucket(in.string(), in.string(), false);
+    }
+
+    /** The same among the rows of {@link Table#SPACE}. */
+    public static Optional<ContentChange.UseBucket> bucketIn(Iterator<Row> rows) {
+        // Its key is the lowest.
+        return Optional.ofNullable(rows.hasNext() ? rows.next() : null)
+                .filter(row -> Arrays.equals(row.key(), new ExtentKey.Bucket().bytes()))
+                .map(row -> bucket(row.value()));
+    }
+
+    /** Sets the bucket. Of two moves at once, only the first may begin. */
+    public static void use(Rows rows, ContentChange.UseBucket next) {
+        ContentChange.UseBucket now = new ChunkSpace(rows).bucket().orElse(next);
+        if (now.cluster().equals(next.cluster())
+                && !next.replaces()
+                && !now.location().equals(next.location())) {
+            throw new RefusedException(ErrorCode.EEXIST, "the content is in " + now.location() + " already");
+        }
+        rows.putPayload(
+                new ExtentKey.Bucket(),
+                new ByteWriter(128)
+                        .string(next.cluster())
+                        .string(next.location())
+                        .toBytes());
+    }
+
+    /** The chunks in use. */
+    public Stream<Chunk> held() {
+        return view.scan(Table.CHUNK.keyOf(), 0).stream().map(Extents::heldChunk);
+    }
+
+    /** Their length, less what it was when {@code Feature.DEAD_CHUNKS} began. */
+    public long heldGrowth() {
+        return view.number(new ExtentKey.HeldGrowth());
+    }
+
+    public long waitingBytes() {
+        return view.number(new ExtentKey.WaitingBytes());
+    }
+
+    /** The bytes of deleted and overwritten content that stays for its readers. Counts the oldest {@value #ROWS_MAX} parts. */
+    public long lingeringBytes() {
+        return view.scan(Table.DOOMED.keyOf(), 0).stream()
+                .flatMapToLong(row -> parts(row.lastKeyNumber()))
+                .limit(ROWS_MAX)
+                .sum();
+    }
+
+    private LongStream parts(long number) {
+        PieceNode node = PieceNode.find(view, number);
+        if (node == null) {
+            return view.scan(new ExtentKey.Extent(number, 0), Long.BYTES).stream()
+                    .flatMap(row -> Extents.chunks(row.value()).stream())
+                    .mapToLong(this::ifSole);
+        }
+        return LongStream.of(node.chunks().stream().mapToLong(this::ifSole).sum()
+                + node.children().stream().mapToLong(PieceNode.Child::dataBytes).sum());
+    }
+
+    private long ifSole(Chunk chunk) {
+        return view.number(new ExtentKey.References(chunk)) == 1 ? chunk.length() : 0;
+    }
+}

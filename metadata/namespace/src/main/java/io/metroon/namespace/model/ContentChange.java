@@ -1,0 +1,49 @@
+package io.metroon.namespace.model;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A change of where bytes are stored. It changes no file, and only nodes send it. */
+public sealed interface ContentChange {
+    /** The most chunks or contents of one change. */
+    int ITEMS_MAX = 512;
+
+    /** Gives up an upload, with the chunks that it has stored and not staged. Those that are in use stay. */
+    record Abandon(@Nullable UploadId upload, List<Chunk> chunks) implements ContentChange {}
+
+    /** Takes dead chunks off the waiting list, which lets every node delete them. */
+    record Collect(List<Chunk> chunks) implements ContentChange {}
+
+    /**
+     * Lets pieces of a content refer to a new chunk with the same bytes. Pieces that were written since are left alone.
+     *
+     * @param revision at which the bytes were read
+     * @param runs in the order of their offsets; the chunk is their concatenation
+     */
+    record Pack(long content, long revision, List<Run> runs, Chunk chunk) implements ContentChange {
+        public static final int RUNS_MAX = 2_048;
+    }
+
+    /**
+     * Consecutive bytes of a content, and where they are.
+     *
+     * @param chunk absent for bytes in the namespace
+     */
+    record Run(long start, int length, @Nullable Chunk chunk, int chunkOffset) {
+        public long end() {
+            return start + length;
+        }
+    }
+
+    /** These contents need no more packing, unless they were written after the revision. */
+    record Packed(List<Long> contents, long revision) implements ContentChange {}
+
+    /**
+     * From now on a cluster stores chunks in a bucket.
+     *
+     * @param cluster its identity. A cluster that is restored from this state has another, and doesn't use the bucket by itself
+     * @param location a URL without secrets
+     * @param replaces whether this is a new address of the same objects. Otherwise a cluster that has another bucket refuses: EEXIST
+     */
+    record UseBucket(String cluster, String location, boolean replaces) implements ContentChange {}
+}
