@@ -20,6 +20,7 @@ import io.metroon.namespace.model.LockState;
 import io.metroon.namespace.model.PackedXattrs;
 import io.metroon.namespace.model.Piece;
 import io.metroon.namespace.model.Stat;
+import io.metroon.namespace.model.object.ObjectEntry;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.List;
 import java.util.Map;
@@ -166,6 +167,8 @@ public final class HeapSize {
             return toBeRead(range.stat()) + of(range.extent());
         } else if (reply instanceof Reply.Found page) {
             return sum(page.entries(), entry -> of(entry) + of(entry.path())) + sum(page.denied(), HeapSize::of);
+        } else if (reply instanceof Reply.ObjectPage page) {
+            return sum(page.entries(), ObjectEntry::heapBytes);
         } else if (reply instanceof Reply.Standings page) {
             return sum(
                     page.standings(),
@@ -292,6 +295,8 @@ public final class HeapSize {
             return names(rename.from()) + names(rename.to());
         } else if (operation instanceof Command.Copy copy) {
             return names(copy.from()) + names(copy.to());
+        } else if (operation instanceof Command.OnObjects objects) {
+            return names(objects.change().path());
         } else if (operation instanceof Command.Link link) {
             return names(link.from()) + names(link.to());
         } else if (operation instanceof Command.Write write) {

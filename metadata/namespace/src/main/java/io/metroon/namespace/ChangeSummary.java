@@ -2,6 +2,7 @@ package io.metroon.namespace;
 
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.object.ObjectChange;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -242,6 +243,17 @@ public record ChangeSummary(
         @Override
         public ChangeSummary handle(SnapshotChange.Restore restore) {
             return between("restore", restore.source(), restore.target());
+        }
+
+        @Override
+        public ChangeSummary handle(Command.OnObjects command) {
+            ObjectChange change = command.change();
+            if (change instanceof ObjectChange.Copy copy) {
+                return between("copy", copy.source().path(), copy.path());
+            } else if (change instanceof ObjectChange.Begin) {
+                return on("begin-upload", change.path());
+            }
+            return on(change.removes() ? "delete" : "write", change.path());
         }
 
         @Override

@@ -7,6 +7,7 @@ import io.metroon.namespace.model.ContentChange;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.UploadId;
+import io.metroon.namespace.model.object.ObjectChange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +68,8 @@ public sealed interface Command {
         R handle(Snapshot snapshot);
 
         R handle(Trash trash);
+
+        R handle(OnObjects onObjects);
 
         R handle(As as);
 
@@ -496,6 +499,14 @@ public sealed interface Command {
 
     /** Changes users and tokens. */
     record Account(AccountChange change) implements Command {
+        @Override
+        public <R> R dispatch(Handler<R> handler) {
+            return handler.handle(this);
+        }
+    }
+
+    /** Changes the tree as S3 does. */
+    record OnObjects(ObjectChange change) implements Command, Operation {
         @Override
         public <R> R dispatch(Handler<R> handler) {
             return handler.handle(this);

@@ -126,6 +126,11 @@ final class CommandLevel implements Command.Handler<Integer> {
     }
 
     @Override
+    public Integer handle(Command.OnObjects command) {
+        return Feature.OBJECTS.level();
+    }
+
+    @Override
     public Integer handle(Command.Trash command) {
         Kinds.requireAmong(
                 command.change(),

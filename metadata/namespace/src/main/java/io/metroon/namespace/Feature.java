@@ -45,6 +45,8 @@ public enum Feature {
     SILENT_HOLDERS(12),
     /** A token for a directory can't change the quota of that directory, or end a lock above it. */
     TOKEN_LIMITS(12),
+    /** There are S3's objects and multipart uploads. */
+    OBJECTS(12),
     /** A change of a file with several names reads no paths, and preserves the file's rows once. Sums count towards the budget. */
     BOUNDED_LINKS(12),
     /** Every duty of housekeeping ends with the budget of its entry, and none spends that before its first change. */

@@ -137,6 +137,11 @@ public record LowDiskRules(ToLongFunction<FilePath> sizes) implements Command.Ha
     }
 
     @Override
+    public Boolean handle(Command.OnObjects command) {
+        return command.change().removes();
+    }
+
+    @Override
     public Boolean handle(Command.Trash command) {
         if (command.change() instanceof TrashChange.Undelete) {
             return false;

@@ -16,6 +16,7 @@ public sealed interface Operation
                 Command.Link,
                 Command.Write,
                 Command.Lease,
+                Command.OnObjects,
                 Query.GetRange,
                 Query.GetConflict,
                 Query.GetWriter,

@@ -17,6 +17,7 @@ import io.metroon.namespace.model.TrashLimits;
 import io.metroon.namespace.model.UploadId;
 import io.metroon.namespace.model.Usage;
 import io.metroon.namespace.model.User;
+import io.metroon.namespace.model.object.ObjectEntry;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,7 @@ public sealed interface Reply
                 Reply.Counted,
                 Reply.Standings,
                 Reply.Found,
+                Reply.ObjectPage,
                 Reply.Chunked,
                 Reply.Extent,
                 Reply.Range,
@@ -125,6 +127,13 @@ public sealed interface Reply
      * @param end the offset at which this reply ends
      */
     record Extent(List<Piece> pieces, long end) implements Reply {}
+
+    /**
+     * A page of keys or uploads. It may have fewer entries than the limit, even none, without being the last.
+     *
+     * @param next the key after which the next page begins; absent on the last
+     */
+    record ObjectPage(List<ObjectEntry> entries, @Nullable String next) implements Reply {}
 
     /** A file's attributes and a part of its content, at one revision. */
     record Range(Stat stat, Extent extent) implements Reply {}

@@ -32,7 +32,7 @@ public final class Samples {
             Map.class,
             Map.of(),
             FilePath.class,
-            Tester.path("/a"),
+            Tester.path("/a/a"),
             Name.class,
             Name.of("a"));
 

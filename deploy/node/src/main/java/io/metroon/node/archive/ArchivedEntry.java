@@ -5,6 +5,7 @@ import io.metroon.namespace.codec.CommandCodec;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.model.ContentChange;
+import io.metroon.namespace.model.object.ObjectChange;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -48,6 +49,8 @@ record ArchivedEntry(long revision, long stampMillis, long digest, boolean execu
                     .flatMap(
                             one -> one.operation() instanceof Command change ? chunks(change).stream() : Stream.empty())
                     .toList();
+        } else if (command instanceof Command.OnObjects on && on.change() instanceof ObjectChange.Put put) {
+            return put.chunks();
         } else if (command instanceof Command.As as) {
             return chunks(as.command());
         } else if (command instanceof Command.Guarded guarded) {

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.machine.Tester;
 import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.object.ObjectChange;
+import io.metroon.namespace.model.object.ObjectInfo;
+import io.metroon.namespace.model.object.ObjectKey;
+import io.metroon.namespace.model.object.ObjectMatch;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.HashSet;
@@ -21,7 +25,15 @@ class ArchivedEntryTest {
                         .filter(command -> holdsChunks(command, new HashSet<>()))
                         .map(Class::getSimpleName))
                 .containsExactlyInAnyOrder(
-                        "Content", "PutChunks", "StageChunks", "Write", "Batch", "Transaction", "Guarded", "As");
+                        "Content",
+                        "PutChunks",
+                        "StageChunks",
+                        "Write",
+                        "OnObjects",
+                        "Batch",
+                        "Transaction",
+                        "Guarded",
+                        "As");
     }
 
     private static boolean holdsChunks(Type type, Set<Type> seen) {
@@ -46,6 +58,13 @@ class ArchivedEntryTest {
 
         for (Command command : List.of(
                 write,
+                new Command.OnObjects(new ObjectChange.Put(
+                        ObjectKey.of(Tester.path("/b"), "f"),
+                        new byte[0],
+                        null,
+                        chunks,
+                        ObjectInfo.NONE,
+                        ObjectMatch.NONE)),
                 new Command.Transaction(List.of(write)),
                 new Command.Batch(List.of(new Command.Keyed(write, null))))) {
             assertThat(ArchivedEntry.chunks(command)).isEqualTo(chunks);

@@ -16,6 +16,7 @@ import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.RefusedException;
+import io.metroon.namespace.model.object.ObjectQuery;
 import io.metroon.namespace.snapshot.VisibleTree;
 import io.metroon.namespace.store.View;
 import io.metroon.namespace.tree.Checks;
@@ -106,6 +107,9 @@ public record Barrier(
             }
         } else if (query instanceof Query.GetStat stat) {
             walk(tree, stat.path(), stat.follow(), Reach.NONE);
+        } else if (query instanceof Query.OnObjects objects) {
+            boolean deep = objects.about() instanceof ObjectQuery.Keys keys && !keys.delimited();
+            walk(tree, objects.about().path(), false, deep ? Reach.BELOW : Reach.NONE);
         } else if (query instanceof Query.Find find && find.cursor() == null) {
             walk(tree, find.path(), false, Reach.BELOW);
         } else if (query instanceof Query.GetDifferences diff && diff.cursor() == null) {

@@ -6,6 +6,7 @@ import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.TrashChange;
 import io.metroon.namespace.delegation.Barrier.Reach;
+import io.metroon.namespace.model.object.ObjectChange;
 
 /** The delegations that a command concerns below its own paths. Each command in a wrapper gets a {@link Barrier} of its own. */
 final class CommandReach implements Command.Handler<Reach> {
@@ -106,6 +107,11 @@ final class CommandReach implements Command.Handler<Reach> {
         }
         Kinds.requireAmong(change, SnapshotChange.Rollback.class, SnapshotChange.Restore.class);
         return Reach.WHOLE;
+    }
+
+    @Override
+    public Reach handle(Command.OnObjects command) {
+        return command.change() instanceof ObjectChange.OfKey ? Reach.NONE : Reach.WHOLE;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.metroon.namespace.machine;
 
+import io.metroon.namespace.AccountChange;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.FeatureLevel;
@@ -21,6 +22,8 @@ import io.metroon.namespace.lock.LockTable;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.RefusedException;
+import io.metroon.namespace.object.ImplicitParents;
+import io.metroon.namespace.object.ObjectHandler;
 import io.metroon.namespace.operation.ContentHandler;
 import io.metroon.namespace.operation.CopyHandler;
 import io.metroon.namespace.operation.CreateHandler;
@@ -60,6 +63,7 @@ final class CommandHandler implements Command.Handler<Reply> {
     private final AccountHandler accounts;
     private final SnapshotHandler snapshots;
     private final TrashHandler trash;
+
     private final RestoreHandler restores;
     private final CopyOnWrite copyOnWrite;
     private final LeaseHandler leases;
@@ -80,6 +84,7 @@ final class CommandHandler implements Command.Handler<Reply> {
         snapshots = new SnapshotHandler(tree, copyOnWrite);
         restores = new RestoreHandler(tree, snapshots, copyOnWrite, lockRules, new QuotaHandler(tree, sums));
         trash = new TrashHandler(tree, lockRules, sums);
+
         lock = new LockHandler(tree, locks, new CreateHandler(tree, lockRules)::makeFile);
         leases = new LeaseHandler(tree, lockRules, delegations);
         reclaim = new ReclaimHandler(
@@ -184,7 +189,15 @@ final class CommandHandler implements Command.Handler<Reply> {
 
     @Override
     public Reply handle(Command.Delete command) {
-        return new DeleteHandler(tree, lockRules, copyOnWrite, trash, reclaim::freeNow).handle(command);
+        return deletes().handle(command);
+    }
+
+    private DeleteHandler deletes() {
+        return new DeleteHandler(tree, lockRules, copyOnWrite, trash, reclaim::freeNow);
+    }
+
+    private ObjectHandler objects() {
+        return new ObjectHandler(tree, lockRules, deletes());
     }
 
     @Override
@@ -199,7 +212,9 @@ final class CommandHandler implements Command.Handler<Reply> {
 
     @Override
     public Reply handle(Command.Reclaim command) {
-        return reclaim.handle(command);
+        return reclaim.handle(
+                command,
+                () -> objects().uploads().expire(abort -> delegations.execute(new Command.OnObjects(abort), this)));
     }
 
     @Override
@@ -306,7 +321,11 @@ final class CommandHandler implements Command.Handler<Reply> {
 
     @Override
     public Reply handle(Command.Account command) {
-        return command.change().dispatch(accounts);
+        Reply reply = command.change().dispatch(accounts);
+        if (tree.has(Feature.OBJECTS) && command.change() instanceof AccountChange.CreateToken token) {
+            new ImplicitParents(tree).keep(token.path());
+        }
+        return reply;
     }
 
     @Override
@@ -324,6 +343,11 @@ final class CommandHandler implements Command.Handler<Reply> {
         return change instanceof SnapshotChange.Rollback rollback
                 ? restores.handle(rollback)
                 : restores.handle((SnapshotChange.Restore) change);
+    }
+
+    @Override
+    public Reply handle(Command.OnObjects command) {
+        return objects().handle(command.change());
     }
 
     @Override

@@ -28,6 +28,7 @@ import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.model.Retained;
 import io.metroon.namespace.model.Usage;
+import io.metroon.namespace.object.Uploads;
 import io.metroon.namespace.query.Queries;
 import io.metroon.namespace.query.QueryBatch;
 import io.metroon.namespace.restore.Restores;
@@ -405,6 +406,7 @@ public final class Namespace implements AutoCloseable {
         Restores restores = Restores.of(view);
         return ReclaimHandler.firstDetached(restores).isPresent()
                 || IdempotencyTable.hasExpired(view, nowMillis)
+                || Uploads.isAnyExpired(view, nowMillis)
                 || LockView.firstExpired(view, nowMillis) != null
                 || new Leases(view).hasWork(nowMillis)
                 || Standings.isCounting(view)

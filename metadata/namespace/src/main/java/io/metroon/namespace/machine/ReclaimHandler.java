@@ -48,13 +48,14 @@ record ReclaimHandler(
     /** Names that are read before the first is freed. With the longest symlinks they take a fifth of the budget. */
     private static final int LISTED_MAX = 1_000;
 
-    Reply handle(Command.Reclaim reclaim) {
+    Reply handle(Command.Reclaim reclaim, Runnable expireUploads) {
         requireReclaimBound(reclaim.entriesMax());
         requireRetention(reclaim.retentionMillis());
         if (snapshots.takeDue()) {
             return new Reply.Done();
         }
         trash.expire();
+        expireUploads.run();
         sums.countSome(COUNTED_PER_ENTRY * reclaim.entriesMax());
         if (tree.has(Feature.POSIX)) {
             leases.expire(reclaim.entriesMax());

@@ -76,6 +76,7 @@ record Replays(Tree tree) {
                 Reply.Counted.class,
                 Reply.Standings.class,
                 Reply.Found.class,
+                Reply.ObjectPage.class,
                 Reply.Extent.class,
                 Reply.Leases.class,
                 Reply.Conflict.class,

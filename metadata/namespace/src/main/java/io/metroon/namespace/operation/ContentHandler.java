@@ -154,7 +154,7 @@ public record ContentHandler(Tree tree, LockRules locks) {
         }
     }
 
-    private static void requireChunks(List<Chunk> chunks, int atLeast) {
+    public static void requireChunks(List<Chunk> chunks, int atLeast) {
         if (chunks.size() < atLeast || chunks.size() > Extents.CHUNKS_MAX) {
             throw Checks.invalid("a command names " + atLeast + " to " + Extents.CHUNKS_MAX + " chunks");
         }

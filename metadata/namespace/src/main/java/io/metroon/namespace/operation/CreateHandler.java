@@ -87,7 +87,8 @@ public record CreateHandler(Tree tree, LockRules locks) {
         return new Reply.Stated(tree.stat(to.path(), tree.linkNameless(to, file)), true);
     }
 
-    private LookupResult makeParent(LookupResult place) {
+    /** Creates a missing directory of a path that is being walked. */
+    public LookupResult makeParent(LookupResult place) {
         Inode made =
                 tree.during(Tree.Cause.PARENT, () -> make(place, EntryType.DIRECTORY, Attributes.NONE, draft -> {}));
         return place.with(made.dentry());
@@ -99,7 +100,7 @@ public record CreateHandler(Tree tree, LockRules locks) {
     }
 
     /** Creates an entry under a free name; {@code fill} sets its content or target. */
-    Inode make(LookupResult place, EntryType type, Attributes wanted, Consumer<Inode.Draft> fill) {
+    public Inode make(LookupResult place, EntryType type, Attributes wanted, Consumer<Inode.Draft> fill) {
         Attributes given = new OwnerRules(tree).ofNew(place, type, wanted);
         locks.requireNamesUnlocked(place.path(), place.directory());
         Inode.Draft draft = tree.create(type);

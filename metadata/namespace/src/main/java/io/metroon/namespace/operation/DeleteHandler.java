@@ -26,6 +26,14 @@ public record DeleteHandler(
         Tree tree, LockRules locks, CopyOnWrite snapshots, TrashHandler trash, LongConsumer freeNow) {
 
     public Reply handle(Command.Delete delete) {
+        return remove(delete, false);
+    }
+
+    public void pastTheTrash(Command.Delete delete) {
+        remove(delete, true);
+    }
+
+    private Reply remove(Command.Delete delete, boolean pastTheTrash) {
         LookupResult place = tree.open(delete.path(), false);
         Checks.requireName(place);
         Inode inode = tree.inode(Checks.requireDentry(place));
@@ -44,7 +52,7 @@ public record DeleteHandler(
         locks.requireRemovable(place, inode);
         locks.drop(inode);
         boolean frees = delete.freesQuota() && inode.isDirectory() && countsInTrash(inode);
-        Tree.Fate fate = frees ? tree.fateOf(inode) : trash.accept(delete.path(), inode);
+        Tree.Fate fate = frees || pastTheTrash ? tree.fateOf(inode) : trash.accept(delete.path(), inode);
         tree.unlink(place, inode, fate);
         if (frees && fate == Tree.Fate.DETACHED) {
             freeNow.accept(inode.number());

@@ -19,6 +19,7 @@ import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.model.Stat.ContentState;
 import io.metroon.namespace.model.Token;
+import io.metroon.namespace.object.ObjectReader;
 import io.metroon.namespace.restore.Restores;
 import io.metroon.namespace.snapshot.Schedules;
 import io.metroon.namespace.snapshot.SnapshotCost;
@@ -77,6 +78,8 @@ public record QueryHandler(VisibleTree tree, long revision, long clockMillis) {
             return handle(check);
         } else if (query instanceof Query.GetSuccessor successor) {
             return handle(successor);
+        } else if (query instanceof Query.OnObjects objects) {
+            return new ObjectReader(tree).answer(objects.about());
         } else if (query instanceof Query.GetLocks locks) {
             return handle(locks);
         } else if (query instanceof Query.GetSnapshots snapshots) {

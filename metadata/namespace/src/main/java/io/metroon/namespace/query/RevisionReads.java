@@ -155,6 +155,7 @@ final class RevisionReads {
                 Query.GetLocks.class,
                 Query.CheckAccess.class,
                 Query.GetSuccessor.class,
+                Query.OnObjects.class,
                 Query.Find.class);
         return false;
     }

@@ -67,7 +67,9 @@ public enum Table {
     /** {@code ExtentKey}. */
     SPAN(65, 35),
     /** {@code ExtentKey}. */
-    SPACE(66, 36);
+    SPACE(66, 36),
+    /** {@code Uploads}. */
+    MULTIPART(70, 40);
 
     /** Every snapshot has the tables up to this code. Later tables are left out while they are empty. */
     private static final int FIRST_VERSION_CODES = 8;

@@ -243,7 +243,8 @@ public final class PathWalk {
 
     private LookupResult followLink(LookupResult link) {
         if (++linksFollowed > linksMax) {
-            throw refused(ErrorCode.ELOOP, "more than " + linksMax + " symlinks on the way");
+            throw refused(
+                    ErrorCode.ELOOP, linksMax == 0 ? "is a symlink" : "more than " + linksMax + " symlinks on the way");
         }
         byte[] text = Checks.requireTarget(tree.inode(Checks.requireDentry(link)));
         boolean absolute = text[0] == '/';

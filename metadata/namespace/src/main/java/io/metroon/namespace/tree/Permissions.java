@@ -169,7 +169,7 @@ public record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
     }
 
     /** Whether the caller is a member of a group, or a superuser. */
-    boolean isMember(String group) {
+    public boolean isMember(String group) {
         return caller == null || caller.isIn(group) || isSuperuser();
     }
 

@@ -196,8 +196,21 @@ public final class Tree extends TreeView {
 
     /** The same in another view of this tree; {@code missing} may create missing parents. */
     public PathWalk.Found open(TreeView shown, FilePath path, boolean follow, UnaryOperator<LookupResult> missing) {
-        PathWalk.BeforeLookup copyUp = (directory, name) -> overlay().copyUp(this, directory, name);
-        return new PathWalk(shown, path, limits.linksFollowedMax(), copyUp, missing).walk(follow, guard);
+        return walk(shown, path, limits.linksFollowedMax(), missing).walk(follow, guard);
+    }
+
+    /** The same for a path that must not lead through a symlink: ELOOP. */
+    public PathWalk.Found openLiteral(TreeView shown, FilePath path, UnaryOperator<LookupResult> missing) {
+        return walk(shown, path, 0, missing).walk(false, guard);
+    }
+
+    public LookupResult openLiteral(FilePath path) {
+        return openLiteral(this, path, UnaryOperator.identity()).place();
+    }
+
+    private PathWalk walk(TreeView shown, FilePath path, int linksMax, UnaryOperator<LookupResult> missing) {
+        return new PathWalk(
+                shown, path, linksMax, (directory, name) -> overlay().copyUp(this, directory, name), missing);
     }
 
     /** Sets so many inode numbers aside, and returns the first. */

@@ -189,7 +189,7 @@ public record Standings(TreeView tree) {
     }
 
     /** Null for a directory that is deleted, or deeper than a path can name. */
-    private @Nullable FilePath pathOf(long directory) {
+    public @Nullable FilePath pathOf(long directory) {
         Deque<Name> names = new ArrayDeque<>();
         int bytes = 0;
         for (long at = directory; at != TreeView.ROOT; ) {

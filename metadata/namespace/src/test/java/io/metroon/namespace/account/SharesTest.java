@@ -401,6 +401,7 @@ class SharesTest {
             case DENTRY, INODE, CONTENT, XATTR, LAYOUT, DETACHED, EXTENT, CHUNK, DOOMED, SHARED, PIECE, SPAN, SPACE ->
                 "entries and content";
             case KEY, EXPIRY -> "idempotency keys and lanes of sessions";
+            case MULTIPART -> "entries and content";
             case UPLOAD -> "unfinished uploads";
             case META -> "sum of all sizes";
             case LOCK -> Pool.LOCKS.noun;

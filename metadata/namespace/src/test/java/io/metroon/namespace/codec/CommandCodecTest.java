@@ -17,6 +17,7 @@ import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Quota;
 import io.metroon.namespace.Refusal;
+import io.metroon.namespace.Samples;
 import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.TrashChange;
 import io.metroon.namespace.machine.Tester;
@@ -200,6 +201,11 @@ class CommandCodecTest {
                 operations.stream().map(operation -> new Command.Batch(List.of(new Command.Keyed(operation, null)))));
     }
 
+    static Stream<Command> objectCommands() {
+        return Samples.of(Command.OnObjects.class).stream()
+                .flatMap(one -> Stream.of(one, new Command.Batch(List.of(new Command.Keyed(one, null)))));
+    }
+
     /** A member with the second release would refuse it, and the others would execute it. */
     @ParameterizedTest
     @MethodSource("posixCommands")
@@ -208,7 +214,7 @@ class CommandCodecTest {
     }
 
     @ParameterizedTest
-    @MethodSource({"commands", "posixCommands"})
+    @MethodSource({"commands", "objectCommands", "posixCommands"})
     void decodedCommand_equalsTheEncodedOne(Command command) {
         byte[] bytes = CommandCodec.encode(command, key("k"));
         CommandCodec.Request request = CommandCodec.decode(bytes);
@@ -222,11 +228,12 @@ class CommandCodecTest {
 
     @Test
     void everyKind_isAmongTheExamples() {
-        Stream<Object> operations = Stream.concat(commands(), posixCommands())
+        Stream<Object> operations = Stream.concat(objectCommands(), Stream.concat(commands(), posixCommands()))
                 .filter(Command.Batch.class::isInstance)
                 .flatMap(batch -> ((Command.Batch) batch).items().stream().map(Command.Keyed::operation));
 
-        assertThat(Stream.concat(commands(), posixCommands()).map(Object::getClass))
+        assertThat(Stream.concat(objectCommands(), Stream.concat(commands(), posixCommands()))
+                        .map(Object::getClass))
                 .contains(Command.class.getPermittedSubclasses());
         assertThat(operations.map(Object::getClass)).contains(Operation.class.getPermittedSubclasses());
     }

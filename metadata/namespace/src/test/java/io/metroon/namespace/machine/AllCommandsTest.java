@@ -39,6 +39,11 @@ import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.model.Token;
+import io.metroon.namespace.model.object.ObjectChange;
+import io.metroon.namespace.model.object.ObjectInfo;
+import io.metroon.namespace.model.object.ObjectKey;
+import io.metroon.namespace.model.object.ObjectMatch;
+import io.metroon.namespace.model.object.ObjectQuery;
 import io.metroon.namespace.store.MemoryRunFiles;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.testing.Effort;
@@ -75,6 +80,7 @@ class AllCommandsTest {
 
     private final Tester replica = new Tester(LIMITS);
     private Tester tester = new Tester(LIMITS);
+    private boolean hasObjects = true;
     private Random random = new Random(0);
     private RandomCommands commands = new RandomCommands(random);
     private List<Stat> entries = List.of();
@@ -89,6 +95,8 @@ class AllCommandsTest {
     void nothingThrows_andAReloadedReplicaAgrees(long seed) throws IOException {
         random = new Random(seed);
         commands = new RandomCommands(random, "/d");
+        // Other draws would take those seeds elsewhere.
+        hasObjects = LongStream.of(COPY_UP_AFTER_A_RELOAD).noneMatch(known -> known == seed);
         int raisedAt = random.nextBoolean() ? 0 : random.nextInt(STEPS);
         int stepsPerWrite = 2 + random.nextInt(30);
         tester =
@@ -365,7 +373,27 @@ class AllCommandsTest {
                                 ? new Quota.Directory(path(existing()))
                                 : new Quota.Owner(random.nextBoolean(), pick(USERS)),
                         random.nextInt(3) == 0 ? Quota.NONE : new Quota(random.nextInt(80), random.nextInt(900_000)));
-            default -> posix();
+            default -> hasObjects && random.nextInt(3) == 0 ? new Command.OnObjects(objectChange()) : posix();
+        };
+    }
+
+    private ObjectKey key(FilePath path) {
+        return new ObjectKey(path.names().size() < 2 ? path("/d/n1/n2") : path, 1, random.nextInt(5) == 0);
+    }
+
+    private ObjectChange objectChange() {
+        ObjectKey key = key(path(pick(List.of(existing(), free(), free() + "/n0"))));
+        return switch (random.nextInt(8)) {
+            case 0, 1 ->
+                new ObjectChange.Put(
+                        key, new byte[random.nextInt(2)], null, List.of(), ObjectInfo.NONE, ObjectMatch.NONE);
+            case 2, 3 -> new ObjectChange.Copy(key, key(anywhere()), ObjectMatch.NONE, null, ObjectMatch.NONE);
+            case 4 -> new ObjectChange.Begin(key, "0".repeat(32), Map.of());
+            case 5 ->
+                random.nextBoolean()
+                        ? new ObjectChange.Abort(path(existing()))
+                        : new ObjectChange.DeleteBucket(path(existing()));
+            default -> new ObjectChange.Delete(key(path(existing())), ObjectMatch.NONE);
         };
     }
 
@@ -475,6 +503,13 @@ class AllCommandsTest {
                         new Query.GetOwnerUsage(true, null, null),
                         new Query.GetQuotas(null),
                         new Query.CheckQuota(anywhere(), 500_000)));
+            case 11 ->
+                !hasObjects
+                        ? (Query) read()
+                        : new Query.OnObjects(pick(List.of(
+                                new ObjectQuery.Get(key(anywhere()), true),
+                                new ObjectQuery.Keys(anywhere(), "", false, "", 20),
+                                new ObjectQuery.Uploads(anywhere(), "n1/", "", "", 5))));
             case 0 -> new Query.GetLocks(anywhere());
             case 1 -> new Query.GetDifferences(directory, snapshot.name(), null, 1 + random.nextInt(20), null);
             case 2 -> new Query.GetSnapshotCost(directory, snapshot.name());

@@ -573,6 +573,11 @@ public final class ModelTree implements Command.Handler<String> {
     }
 
     @Override
+    public String handle(Command.OnObjects onObjects) {
+        throw new IllegalStateException("see ObjectsTest for objects");
+    }
+
+    @Override
     public String handle(Command.SetQuota setQuota) {
         throw new IllegalStateException("see QuotaTest for quotas");
     }

@@ -1,0 +1,116 @@
+package io.metroon.namespace.codec;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.metroon.namespace.Command;
+import io.metroon.namespace.model.object.ObjectChange;
+import io.metroon.namespace.model.object.ObjectInfo;
+import io.metroon.namespace.model.object.ObjectKey;
+import io.metroon.namespace.model.object.ObjectMatch;
+import io.metroon.namespace.wire.CopyObjectMessage;
+import io.metroon.namespace.wire.ObjectKeyMessage;
+import io.metroon.namespace.wire.ObjectMatchMessage;
+import io.metroon.namespace.wire.ObjectMessage;
+import io.metroon.namespace.wire.PutObjectMessage;
+import java.util.List;
+
+/** Converts changes of objects to protobuf messages and back. */
+final class ObjectMessages {
+    private ObjectMessages() {}
+
+    static ObjectMessage change(ObjectChange change) {
+        ObjectMessage.Builder message = ObjectMessage.newBuilder();
+        if (change instanceof ObjectChange.OfKey one) {
+            message.setKey(key(one.key()));
+        }
+        if (change instanceof ObjectChange.Put put) {
+            message.setInfo(info(put.info()))
+                    .setPut(PutObjectMessage.newBuilder()
+                            .setBytes(UnsafeByteOperations.unsafeWrap(put.bytes()))
+                            .setChunks(
+                                    OperationMessages.stageChunks(new Command.StageChunks(put.staged(), put.chunks())))
+                            .setMatch(match(put.match())));
+        } else if (change instanceof ObjectChange.Copy copy) {
+            message.setCopy(CopyObjectMessage.newBuilder()
+                    .setSource(key(copy.source()))
+                    .setOfSource(match(copy.ofSource()))
+                    .setMatch(match(copy.match())));
+            if (copy.headers() != null) {
+                message.setInfo(info(ObjectInfo.NONE.with(copy.headers())));
+            }
+        } else if (change instanceof ObjectChange.Delete delete) {
+            message.setDelete(match(delete.match()));
+        } else if (change instanceof ObjectChange.Begin begin) {
+            message.setBegin(begin.drawn()).setInfo(info(ObjectInfo.NONE.with(begin.headers())));
+        } else if (change instanceof ObjectChange.Abort abort) {
+            message.setAbort(OperationMessages.path(abort.path()));
+        } else {
+            message.setDeleteBucket(OperationMessages.path(((ObjectChange.DeleteBucket) change).path()));
+        }
+        return message.build();
+    }
+
+    static ObjectChange change(ObjectMessage message) {
+        ObjectInfo info =
+                message.hasInfo() ? ObjectInfo.decode(message.getInfo().toByteArray(), 0) : ObjectInfo.NONE;
+        return switch (message.getChangeCase()) {
+            case PUT -> {
+                PutObjectMessage put = message.getPut();
+                Command.StageChunks last = OperationMessages.stageChunks(put.getChunks());
+                yield new ObjectChange.Put(
+                        key(message.getKey()),
+                        put.getBytes().toByteArray(),
+                        last.upload(),
+                        last.chunks(),
+                        info,
+                        match(put.getMatch()));
+            }
+            case COPY ->
+                new ObjectChange.Copy(
+                        key(message.getKey()),
+                        key(message.getCopy().getSource()),
+                        match(message.getCopy().getOfSource()),
+                        message.hasInfo() ? info.headers() : null,
+                        match(message.getCopy().getMatch()));
+            case DELETE -> new ObjectChange.Delete(key(message.getKey()), match(message.getDelete()));
+            case BEGIN -> new ObjectChange.Begin(key(message.getKey()), message.getBegin(), info.headers());
+            case ABORT -> new ObjectChange.Abort(OperationMessages.path(message.getAbort()));
+            case DELETE_BUCKET -> new ObjectChange.DeleteBucket(OperationMessages.path(message.getDeleteBucket()));
+            case CHANGE_NOT_SET -> throw new IllegalArgumentException("unknown change of objects");
+        };
+    }
+
+    private static ByteString info(ObjectInfo info) {
+        return UnsafeByteOperations.unsafeWrap(info.encode(0));
+    }
+
+    private static ObjectKeyMessage key(ObjectKey key) {
+        return ObjectKeyMessage.newBuilder()
+                .setPath(OperationMessages.path(key.path()))
+                .setBucketDepth(key.bucketDepth())
+                .setDirectory(key.directory())
+                .build();
+    }
+
+    private static ObjectKey key(ObjectKeyMessage message) {
+        return new ObjectKey(
+                OperationMessages.path(message.getPath()), message.getBucketDepth(), message.getDirectory());
+    }
+
+    private static ObjectMatchMessage match(ObjectMatch match) {
+        return ObjectMatchMessage.newBuilder()
+                .addAllIfMatch(match.ifMatch())
+                .addAllIfNoneMatch(match.ifNoneMatch())
+                .setUnmodifiedSince(match.unmodifiedSince())
+                .setModifiedSince(match.modifiedSince())
+                .build();
+    }
+
+    private static ObjectMatch match(ObjectMatchMessage message) {
+        return new ObjectMatch(
+                List.copyOf(message.getIfMatchList()),
+                List.copyOf(message.getIfNoneMatchList()),
+                message.getUnmodifiedSince(),
+                message.getModifiedSince());
+    }
+}

@@ -1,0 +1,101 @@
+package io.metroon.namespace.model.object;
+
+import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.UploadId;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A change of objects. None follows a symlink: ELOOP. A missing bucket is ENOENT with a path no longer than the bucket's. */
+public sealed interface ObjectChange {
+    /** What is changed. */
+    FilePath path();
+
+    /** Whether it only removes entries. */
+    boolean removes();
+
+    /** A change of one key. */
+    sealed interface OfKey extends ObjectChange {
+        ObjectKey key();
+
+        @Override
+        default FilePath path() {
+            return key().path();
+        }
+    }
+
+    /**
+     * Puts a new file in the key's place, and makes its missing parents. If the info names an upload, that is removed.
+     *
+     * @param bytes the content, unless that is in chunks
+     * @param staged the first chunks, if they were staged
+     */
+    record Put(
+            ObjectKey key,
+            byte[] bytes,
+            @Nullable UploadId staged,
+            List<Chunk> chunks,
+            ObjectInfo info,
+            ObjectMatch match)
+            implements OfKey {
+        @Override
+        public boolean removes() {
+            return false;
+        }
+    }
+
+    /**
+     * The same with the content of another object, whose chunks are shared.
+     *
+     * @param headers absent for those of the source
+     */
+    record Copy(
+            ObjectKey key,
+            ObjectKey source,
+            ObjectMatch ofSource,
+            @Nullable Map<String, String> headers,
+            ObjectMatch match)
+            implements OfKey {
+        @Override
+        public boolean removes() {
+            return false;
+        }
+    }
+
+    /** Removes an object if it exists, and the parents that a put has made and that are empty then. */
+    record Delete(ObjectKey key, ObjectMatch match) implements OfKey {
+        @Override
+        public boolean removes() {
+            return true;
+        }
+    }
+
+    /**
+     * Makes the directory of a multipart upload, which is the reply. Its parts are the objects of that directory.
+     *
+     * @param drawn 32 hexadecimal digits of the upload's id
+     */
+    record Begin(ObjectKey key, String drawn, Map<String, String> headers) implements OfKey {
+        @Override
+        public boolean removes() {
+            return false;
+        }
+    }
+
+    /** Removes the directory of an upload, past the trash. */
+    record Abort(FilePath path) implements ObjectChange {
+        @Override
+        public boolean removes() {
+            return true;
+        }
+    }
+
+    /** Removes a bucket that has nothing but uploads. */
+    record DeleteBucket(FilePath path) implements ObjectChange {
+        @Override
+        public boolean removes() {
+            return true;
+        }
+    }
+}
