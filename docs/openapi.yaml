@@ -1327,6 +1327,41 @@ paths:
           description: Revoked
         default:
           $ref: "#/components/responses/Problem"
+  /v1/s3/keys:
+    post:
+      operationId: createS3Key
+      tags: [operations]
+      summary: Create a key for S3's clients
+      description: |
+        A key is a token that works only for S3. In a cluster without users it can have no limits, and ends with the first user.
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/TokenRequest"}
+      responses:
+        "201":
+          description: The key, whose secret is shown only now
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/S3Key"}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/s3/keys/{id}:
+    parameters:
+      - name: id
+        in: path
+        required: true
+        description: The access key id, or the number of its token
+        schema: {type: string}
+    delete:
+      operationId: revokeS3Key
+      tags: [operations]
+      summary: End a key for S3
+      responses:
+        "204":
+          description: Revoked
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/cluster:
     get:
       operationId: cluster
@@ -1910,6 +1945,15 @@ components:
       properties:
         id: {type: integer}
         token: {type: string}
+    S3Key:
+      type: object
+      required: [accessKeyId, secretAccessKey, endpoint]
+      additionalProperties: false
+      properties:
+        id: {type: integer, description: The number of its token; absent in a cluster without users}
+        accessKeyId: {type: string}
+        secretAccessKey: {type: string}
+        endpoint: {type: string, description: The URL for S3 of the node that answers}
     Snapshot:
       type: object
       additionalProperties: false

@@ -10,7 +10,7 @@ ENV METROON_ENDPOINTS=https://localhost:8420 METROON_CA=/etc/metroon/ca.crt
 
 USER 10001:10001
 VOLUME /var/lib/metroon
-EXPOSE 8420 8520
+EXPOSE 8420 8520 9000
 
 ENTRYPOINT ["metroon"]
 CMD ["node"]

@@ -6,6 +6,8 @@ x-node: &node
   # With on-failure, a node would stay down after a reboot.
   restart: unless-stopped
   stop_grace_period: 35s
+  environment:
+    METROON_S3_PORT: "9000"
   read_only: true
   tmpfs:
     - /tmp
@@ -21,6 +23,7 @@ services:
     <<: *node
     ports:
       - "127.0.0.1:8420:8420"
+      - "127.0.0.1:9000:9000"
     volumes:
       - ./metroon/node-1:/etc/metroon:ro
       - files-1:/var/lib/metroon
@@ -28,6 +31,7 @@ services:
     <<: *node
     ports:
       - "127.0.0.1:8421:8420"
+      - "127.0.0.1:9001:9000"
     volumes:
       - ./metroon/node-2:/etc/metroon:ro
       - files-2:/var/lib/metroon
@@ -35,6 +39,7 @@ services:
     <<: *node
     ports:
       - "127.0.0.1:8422:8420"
+      - "127.0.0.1:9002:9000"
     volumes:
       - ./metroon/node-3:/etc/metroon:ro
       - files-3:/var/lib/metroon

@@ -47,6 +47,9 @@ diskHeadroomMib: 256
 #   tls: {certificate: /etc/metroon/files.crt, key: /etc/metroon/files.key}  # for clients, instead of the node's own
 #   identityProvider: {issuer: https://id.example.org, audience: metroon}  # whose tokens log users in; see docs/operations/single-sign-on.md
 
+# S3, on a port of its own. The directories in root are the buckets. See docs/s3.md.
+# s3: {port: 9000, root: /, domains: [s3.example.org]}
+
 # Where the leader archives the log, for "metroon restore --at": a directory that all nodes share, or an s3:// URL. The same on
 # every node. See docs/operations/backup.md.
 # archive: {location: /mnt/backups/metroon, flushSeconds: 5, baseHours: 24, keepHours: 168}

@@ -9,6 +9,10 @@ nodes: 3
 # How a node with an empty volume starts: "init" in a new cluster, "add" as another member, "replace" after its volume was lost.
 start: init
 
+# The port for S3's clients, such as 9000; 0 for none.
+s3:
+  port: 0
+
 storage:
   size: 20Gi
   className: ""  # default: that of the cluster

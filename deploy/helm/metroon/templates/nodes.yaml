@@ -64,13 +64,17 @@ spec:
           {{- include "metroon.container" . | nindent 10 }}
       containers:
         - name: node
-          args: [node]
+          args: [node{{ with .Values.s3.port }}, --set, s3.port={{ . }}{{ end }}]
           {{- include "metroon.container" . | nindent 10 }}
           ports:
             - name: https
               containerPort: 8420
             - name: peers
               containerPort: 8520
+            {{- with .Values.s3.port }}
+            - name: s3
+              containerPort: {{ . }}
+            {{- end }}
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
           startupProbe:

@@ -11,6 +11,10 @@ spec:
   ports:
     - name: https
       port: 8420
+    {{- with .Values.s3.port }}
+    - name: s3
+      port: {{ . }}
+    {{- end }}
 ---
 # Gives each node a name, by which the others find it before it is ready.
 apiVersion: v1

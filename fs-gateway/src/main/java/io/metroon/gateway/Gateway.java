@@ -10,13 +10,18 @@ import io.metroon.gateway.content.ContentService;
 import io.metroon.gateway.content.InlineContent;
 import io.metroon.gateway.content.StoredContent;
 import io.metroon.gateway.facade.Facade;
+import io.metroon.gateway.facade.Gate;
 import io.metroon.gateway.facade.NodeInfo;
 import io.metroon.gateway.http.Bounds;
 import io.metroon.gateway.page.PageFacade;
 import io.metroon.gateway.rest.RestFacade;
+import io.metroon.gateway.s3.RetryingNamespace;
+import io.metroon.gateway.s3.S3Config;
+import io.metroon.gateway.s3.S3Gate;
 import io.metroon.gateway.server.BrowserRules;
 import io.metroon.gateway.server.Dispatcher;
 import io.metroon.gateway.server.GatewayConfig;
+import io.metroon.gateway.server.HttpGate;
 import io.metroon.gateway.server.HttpMetrics;
 import io.metroon.gateway.server.HttpServerVerticle;
 import io.metroon.gateway.server.ProxyRules;
@@ -27,9 +32,10 @@ import io.metroon.namespace.NamespaceService;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.ServerSSLOptions;
-import io.vertx.ext.web.Router;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -37,16 +43,19 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The HTTP server of one node: all façades on one port, over one {@link NamespaceService}. Thread-safe.
+ * The HTTP server of one node: all façades on one port and S3 on another, over one {@link NamespaceService}. Thread-safe.
  */
 public final class Gateway {
     private final Vertx vertx;
     private final GatewayConfig config;
-    private final Dispatcher dispatcher;
+
     private final RestFacade rest;
-    private final Router router;
+    private final List<Supplier<HttpServerVerticle>> ports = new ArrayList<>();
     private final AtomicBoolean draining = new AtomicBoolean();
     private final List<String> deployments = Collections.synchronizedList(new ArrayList<>());
     private final List<HttpServerVerticle> servers = Collections.synchronizedList(new ArrayList<>());
@@ -68,7 +77,7 @@ public final class Gateway {
             NodeInfo node,
             PrometheusMeterRegistry registry,
             List<Facade> more) {
-        this(vertx, config, service, new InlineContent(service), node, registry, more);
+        this(vertx, config, service, new InlineContent(service), node, registry, more, null);
     }
 
     /**
@@ -85,7 +94,20 @@ public final class Gateway {
             NodeInfo node,
             PrometheusMeterRegistry registry,
             List<Facade> more) {
-        this(vertx, config, service, new StoredContent(service, contents), node, registry, more);
+        this(vertx, config, service, contents, node, registry, more, null);
+    }
+
+    /** The same, which serves S3 too unless {@code s3} is null. */
+    public Gateway(
+            Vertx vertx,
+            GatewayConfig config,
+            NamespaceService service,
+            ContentConfig contents,
+            NodeInfo node,
+            PrometheusMeterRegistry registry,
+            List<Facade> more,
+            @Nullable S3Config s3) {
+        this(vertx, config, service, new StoredContent(service, contents), node, registry, more, s3);
     }
 
     private Gateway(
@@ -95,7 +117,8 @@ public final class Gateway {
             ContentService contents,
             NodeInfo node,
             PrometheusMeterRegistry registry,
-            List<Facade> more) {
+            List<Facade> more,
+            @Nullable S3Config s3) {
         this.vertx = vertx;
         this.config = config;
         Bounds bounds = config.bounds();
@@ -106,9 +129,7 @@ public final class Gateway {
                 bounds.shares().requestsMax(),
                 RequestMemory.Budgets.of(Runtime.getRuntime().maxMemory(), bounds));
         FairQueue queue = new FairQueue(bounds.shares().servedMax());
-        BrowserRules browserRules = new BrowserRules(config, node);
-        ResponseWriter writer = new ResponseWriter(
-                vertx, bounds, service, node.nodeId(), browserRules, new HttpMetrics(registry, admission, queue));
+        HttpMetrics metrics = new HttpMetrics(registry, admission, queue);
         Passwords passwords = new Passwords();
         Authenticator authenticator = new Authenticator(
                 service,
@@ -117,23 +138,42 @@ public final class Gateway {
                 config.access().certified(),
                 config.access().needsUsers() && !isLoopback(GatewayConfig.listening(config.host())),
                 bounds.timeout());
-        this.dispatcher = new Dispatcher(
-                service,
-                contents,
+        BiFunction<Gate, NamespaceService, Dispatcher> dispatchers = (gate, seen) -> new Dispatcher(
+                seen,
+                contents.through(seen),
                 bounds,
-                browserRules,
+                gate,
                 new ProxyRules(config.origins()),
-                authenticator,
                 admission,
                 queue,
-                writer);
-        rest = new RestFacade(config.version(), node, registry, passwords, draining::get, bounds);
+                new ResponseWriter(vertx, bounds, service, node.nodeId(), gate, metrics));
+        rest = new RestFacade(
+                config.version(),
+                node,
+                registry,
+                passwords,
+                draining::get,
+                bounds,
+                s3 == null ? null : s3.keys(),
+                this::s3Port);
         DavFacade dav = new DavFacade(node);
         PageFacade page = new PageFacade(node);
         List<Facade> facades =
                 new ArrayList<>(List.of(rest, dav, dav.serverRoot(page::index), page, new WebHdfsFacade(node)));
         facades.addAll(more);
-        this.router = dispatcher.router(vertx, facades);
+        Dispatcher main = dispatchers.apply(new HttpGate(new BrowserRules(config, node), authenticator), service);
+        addPort(config.port(), true, main.router(vertx, facades), main);
+        if (s3 != null) {
+            S3Gate gate = new S3Gate(s3, authenticator, service);
+            Dispatcher objects = dispatchers.apply(gate, new RetryingNamespace(service));
+            // As AWS, without HTTP/2: clients sign headers that it doesn't have.
+            addPort(s3.port(), false, objects.all(gate), objects);
+        }
+    }
+
+    private void addPort(int port, boolean http2, Handler<HttpServerRequest> handler, Dispatcher dispatcher) {
+        int shared = portForAll(port);
+        ports.add(() -> new HttpServerVerticle(config, shared, http2, handler, dispatcher));
     }
 
     /**
@@ -147,18 +187,29 @@ public final class Gateway {
             throw new IllegalStateException("can't bind " + config.host()
                     + ": without TLS only loopback addresses are allowed, such as 127.0.0.1");
         }
-        int port = portForAll();
+        Future<?> listening = Future.succeededFuture();
+        for (Supplier<HttpServerVerticle> port : ports) {
+            listening = listening.compose(earlier -> listen(port));
+        }
+        return listening.map(all -> servers.get(0).actualPort());
+    }
+
+    /** The port for S3; 0 unless the gateway listens there. */
+    public int s3Port() {
+        return servers.size() > config.eventLoops()
+                ? servers.get(config.eventLoops()).actualPort()
+                : 0;
+    }
+
+    private Future<?> listen(Supplier<HttpServerVerticle> port) {
         return vertx.deployVerticle(
                         () -> {
-                            HttpServerVerticle server = new HttpServerVerticle(config, port, router, dispatcher);
+                            HttpServerVerticle server = port.get();
                             servers.add(server);
                             return server;
                         },
                         new DeploymentOptions().setInstances(config.eventLoops()))
-                .map(deployment -> {
-                    deployments.add(deployment);
-                    return servers.get(0).actualPort();
-                });
+                .map(deployments::add);
     }
 
     /** Uses other certificates for new connections; fails, and changes nothing, if they are unusable. */
@@ -170,8 +221,8 @@ public final class Gateway {
     }
 
     /** Vert.x binds servers with the same negative port to the same free port; a random number keeps gateways apart. */
-    private int portForAll() {
-        return config.port() == 0 ? -ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE) : config.port();
+    private static int portForAll(int port) {
+        return port == 0 ? -ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE) : port;
     }
 
     private static boolean isLoopback(String host) {

@@ -11,7 +11,7 @@
  *   <li>{@code server}: the way of a request from the socket to its façade and back
  * </ol>
  *
- * <p>The façades {@code rest}, {@code webdav}, {@code webhdfs} and {@code page} translate their protocols into commands and queries.
+ * <p>The façades {@code rest}, {@code webdav}, {@code webhdfs}, {@code s3} and {@code page} translate their protocols into commands and queries.
  * They depend neither on each other nor on {@code server}.
  */
 @NullMarked

@@ -42,7 +42,7 @@ final class ArchitectureTest {
 
     @Test
     void facades_dontDependOnEachOther() {
-        slices().matching("io.metroon.gateway.(page|rest|webdav|webhdfs)..")
+        slices().matching("io.metroon.gateway.(page|rest|s3|webdav|webhdfs)..")
                 .should()
                 .notDependOnEachOther()
                 .check(PRODUCTION);
@@ -74,6 +74,7 @@ final class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAnyPackage(
                         "io.metroon.gateway.rest..",
+                        "io.metroon.gateway.s3..",
                         "io.metroon.gateway.webdav..",
                         "io.metroon.gateway.webhdfs..",
                         "io.metroon.gateway.violations.rest.."));

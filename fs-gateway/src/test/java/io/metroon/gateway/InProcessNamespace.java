@@ -44,6 +44,7 @@ public final class InProcessNamespace implements NamespaceService, AutoCloseable
     private final AtomicReference<@Nullable Command> interloper = new AtomicReference<>();
     private volatile boolean waiting;
     private final AtomicInteger commands = new AtomicInteger();
+    private final AtomicInteger answersToLose = new AtomicInteger();
     private final AtomicInteger queries = new AtomicInteger();
 
     InProcessNamespace(LongSupplier clockMillis) {
@@ -53,6 +54,11 @@ public final class InProcessNamespace implements NamespaceService, AutoCloseable
     /** All further requests fail in this way; null ends it. */
     public void fail(ServiceException.@Nullable Kind kind) {
         outage.set(kind);
+    }
+
+    /** So many commands take effect, and have an unknown outcome. */
+    public void loseAnswers(int count) {
+        answersToLose.set(count);
     }
 
     /** Executes another client's command right before the next one. */
@@ -111,7 +117,11 @@ public final class InProcessNamespace implements NamespaceService, AutoCloseable
             if (earlier != null) {
                 apply(CommandCodec.encode(earlier, null));
             }
-            return apply(bytes);
+            RevisionedReply answer = apply(bytes);
+            if (answersToLose.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
+                throw new ServiceException(ServiceException.Kind.OUTCOME_UNKNOWN, "told to lose the answer");
+            }
+            return answer;
         });
     }
 

@@ -1,9 +1,13 @@
 package io.metroon.gateway;
 
 import io.metroon.content.ContentStore;
+import io.metroon.gateway.auth.AccessKeys;
+import io.metroon.gateway.auth.BearerToken;
 import io.metroon.gateway.content.ContentConfig;
 import io.metroon.gateway.facade.Facade;
+import io.metroon.gateway.s3.S3Config;
 import io.metroon.gateway.server.GatewayConfig;
+import io.metroon.namespace.model.FilePath;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.vertx.core.Vertx;
@@ -18,8 +22,10 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLContext;
 
@@ -63,7 +69,19 @@ public final class RunningGateway implements AutoCloseable {
                 CONTENT_HEAP_BYTES);
         GatewayConfig config = GatewayConfig.loopback("0.1.0-test", 0);
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-        gateway = new Gateway(vertx, config, service, contents, new OneNode(), registry, List.of());
+        gateway = new Gateway(
+                vertx,
+                config,
+                service,
+                contents,
+                new OneNode(),
+                registry,
+                List.of(),
+                new S3Config(
+                        0,
+                        FilePath.ROOT,
+                        Set.of("localhost"),
+                        new AccessKeys(text -> HexFormat.of().formatHex(BearerToken.hash(text)))));
         port = gateway.start().await();
     }
 

@@ -2,6 +2,7 @@ package io.metroon.cli;
 
 import io.metroon.cli.account.GroupVerb;
 import io.metroon.cli.account.QuotaVerb;
+import io.metroon.cli.account.S3Verb;
 import io.metroon.cli.account.TokenVerb;
 import io.metroon.cli.account.UserVerb;
 import io.metroon.cli.bench.Bench;
@@ -121,6 +122,7 @@ final class Metroon implements Runnable {
         commands.put("user", UserVerb.class);
         commands.put("group", GroupVerb.class);
         commands.put("token", TokenVerb.class);
+        commands.put("s3", S3Verb.class);
         commands.put("backup", BackupVerb.class);
         commands.put("status", StatusVerb.class);
         commands.put("members", MembersVerb.class);

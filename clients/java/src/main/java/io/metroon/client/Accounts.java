@@ -3,6 +3,7 @@ package io.metroon.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ public final class Accounts {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String USERS = "/v1/users";
     private static final String TOKENS = "/v1/tokens";
+    private static final String S3_KEYS = "/v1/s3/keys";
 
     private final ClientOperations operations;
 
@@ -76,6 +78,19 @@ public final class Accounts {
      * @param superuser whether permissions don't apply; always in a cluster without users
      */
     public record Caller(Optional<User> user, boolean superuser) {}
+
+    /**
+     * A new key for S3.
+     *
+     * @param token the id of the token that it is; empty in a cluster without users
+     * @param endpoint the URL for S3 of the node that made it
+     */
+    public record S3Key(Optional<Long> token, String accessKeyId, String secretAccessKey, String endpoint) {
+        @Override
+        public String toString() {
+            return "key " + accessKeyId;
+        }
+    }
 
     Accounts(ClientOperations operations) {
         this.operations = operations;
@@ -212,11 +227,31 @@ public final class Accounts {
     }
 
     private NewToken createToken(TokenRequest request, ObjectNode body) {
+        JsonNode made = create(TOKENS, request, body);
+        return new NewToken(made.path("id").asLong(), made.path("token").asText());
+    }
+
+    /** Creates a key for S3's clients. In a cluster without users it can have no limits, and ends with the first user. */
+    public S3Key createS3Key(TokenRequest request) {
+        JsonNode made = create(S3_KEYS, request, JSON.createObjectNode());
+        return new S3Key(
+                Optional.ofNullable(made.get("id")).map(JsonNode::asLong),
+                made.path("accessKeyId").asText(),
+                made.path("secretAccessKey").asText(),
+                made.path("endpoint").asText());
+    }
+
+    /** Ends a key for S3. */
+    public void revokeS3Key(String accessKeyId) {
+        JsonNode unused = operations.json(
+                "DELETE", S3_KEYS + '/' + URLEncoder.encode(accessKeyId, StandardCharsets.UTF_8), HttpCall.NO_BODY);
+    }
+
+    private JsonNode create(String target, TokenRequest request, ObjectNode body) {
         body.put("readOnly", request.readOnly()).put("label", request.label());
         body.put("pathBytes", request.path().encoded());
         request.life().ifPresent(life -> body.put("seconds", life.toSeconds()));
-        JsonNode made = operations.json("POST", TOKENS, bytes(body));
-        return new NewToken(made.path("id").asLong(), made.path("token").asText());
+        return operations.json("POST", target, bytes(body));
     }
 
     /** Ends a token, and those that were created with it. */

@@ -180,9 +180,11 @@ public final class LocalCluster {
         for (ClusterFile.Node node : planned.nodes()) {
             requireFreePorts(node);
         }
+        new LocalS3(directory).check(request, planned);
         ClusterFile cluster = planned.complete() ? planned : found(planned);
         cluster.write(directory.path());
         new LocalArchive(directory).keep(request, cluster);
+        new LocalS3(directory).keep(request);
         if (request.tls()) {
             encrypt(cluster);
         }
@@ -290,7 +292,8 @@ public final class LocalCluster {
         NodeConfig wanted = new LocalArchive(directory)
                 .addTo(kept.map(fresh::withSettingsOf).orElse(fresh));
         Optional<TlsFiles> tls = new LocalCertificates(directory).of(node);
-        NodeConfig certified = tls.map(wanted::with).orElse(wanted);
+        NodeConfig certified =
+                new LocalS3(directory).addTo(tls.map(wanted::with).orElse(wanted));
         if (kept.filter(certified::equals).isEmpty()) {
             NodeConfigFile.write(home.config(), certified);
         }
@@ -347,13 +350,15 @@ public final class LocalCluster {
                 .filter(OptionalInt::isPresent)
                 .findFirst()
                 .orElse(OptionalInt.empty());
+        Map<Integer, Address> s3 = new LocalS3(directory).addresses(cluster);
         List<RunningCluster.Node> nodes = cluster.nodes().stream()
                 .filter(node -> node.running().isPresent())
                 .map(node -> new RunningCluster.Node(
                         node.id(),
                         node.http(),
                         leader.isPresent() && leader.getAsInt() == node.id(),
-                        node.running().map(ProcessIdentity::pid).orElse(0L)))
+                        node.running().map(ProcessIdentity::pid).orElse(0L),
+                        Optional.ofNullable(s3.get(node.id()))))
                 .toList();
         return new RunningCluster(
                 directory, engine(cluster, membership), nodes, membership.loss(directory), alarms(cluster));

@@ -22,6 +22,7 @@ public record RunningCluster(
      * @param http where clients reach it
      * @param leader whether it leads
      * @param pid of its process
+     * @param s3 where S3's clients reach it, if they do
      */
-    public record Node(int id, Address http, boolean leader, long pid) {}
+    public record Node(int id, Address http, boolean leader, long pid, Optional<Address> s3) {}
 }

@@ -13,13 +13,15 @@ import org.jspecify.annotations.Nullable;
  * @param engine consensus engine
  * @param tls whether to use TLS, with an authority of the cluster's own
  * @param archive where to archive the log: an absolute directory or a URL
+ * @param s3Port of the first node; 0 for no S3
  */
 public record UpRequest(
         @Nullable Integer nodes,
         @Nullable Integer httpPort,
         @Nullable String engine,
         boolean tls,
-        @Nullable String archive) {
+        @Nullable String archive,
+        @Nullable Integer s3Port) {
     static final int NODES = 3;
     static final int HTTP_PORT = 8420;
     static final int PEER_PORT_OFFSET = 100;
@@ -32,7 +34,7 @@ public record UpRequest(
 
     /** Without asking for TLS or an archive. */
     public UpRequest(@Nullable Integer nodes, @Nullable Integer httpPort, @Nullable String engine) {
-        this(nodes, httpPort, engine, false, null);
+        this(nodes, httpPort, engine, false, null, null);
     }
 
     /**
@@ -47,6 +49,9 @@ public record UpRequest(
         if (httpPort != null && (httpPort < 1 || httpPort + PEER_PORT_OFFSET + NODES_MAX > 65_535)) {
             throw LocalClusterException.usage(
                     "--http-port takes 1 to " + (65_535 - PEER_PORT_OFFSET - NODES_MAX) + ", not " + httpPort);
+        }
+        if (s3Port != null && (s3Port < 0 || s3Port + NODES_MAX > 65_535)) {
+            throw LocalClusterException.usage("--s3-port takes 0 to " + (65_535 - NODES_MAX) + ", not " + s3Port);
         }
         if (engine != null && !ENGINES.containsKey(engine)) {
             throw LocalClusterException.usage("--engine takes paxos or raft, not " + engine);

@@ -7,6 +7,7 @@ import io.metroon.consensus.epoch.Member;
 import io.metroon.gateway.Gateway;
 import io.metroon.gateway.auth.IdentityProvider;
 import io.metroon.gateway.facade.Facade;
+import io.metroon.gateway.s3.S3Config;
 import io.metroon.gateway.server.GatewayConfig;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.machine.Namespace;
@@ -131,6 +132,7 @@ final class NodeComponents {
         certificates = config.isHttps() ? NodeCertificates.of(vertx, config) : null;
         PeerKeys keys =
                 new PeerKeys(config.node(), meta.identity().cluster().toString(), secret(directory), certificates);
+        S3Config s3 = NodeS3.of(config, keys.secret(), certificates == null ? Set.of() : certificates.hosts());
         PeerGuard guard = new PeerGuard(keys, System::nanoTime);
         network = new TcpPeerNetwork(
                 vertx,
@@ -203,7 +205,8 @@ final class NodeComponents {
                 content.forGateway(),
                 view,
                 registry,
-                facades);
+                facades,
+                s3);
     }
 
     private static @Nullable IdentityProvider identityProvider(Vertx vertx, NodeConfig config) {

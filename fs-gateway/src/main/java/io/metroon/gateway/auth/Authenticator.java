@@ -265,7 +265,29 @@ public final class Authenticator {
 
     private Future<Stored> stored(Login login, ReadMode mode, Context context) {
         BearerToken token = login.token();
-        AccountQuery about = new AccountQuery.Credentials(login.user(), token == null ? 0 : token.number());
+        return stored(new AccountQuery.Credentials(login.user(), token == null ? 0 : token.number()), mode, context);
+    }
+
+    /** The valid token with a number, for a protocol that checks the secret itself. Completes on this event loop. */
+    public Future<Optional<Token>> token(long number) {
+        Context context = Vertx.currentContext();
+        AccountQuery about = new AccountQuery.Credentials("", number);
+        return stored(about, LOCAL, context)
+                .compose(here -> here.token() != null || number == 0
+                        ? Future.succeededFuture(here)
+                        : stored(about, LINEARIZABLE, context))
+                .map(found -> Optional.ofNullable(found.token()));
+    }
+
+    /** Records a wrong login of such a protocol, unless the client has had too many. */
+    public void refused(String user, String client) {
+        if (service.hasUsers() && failures.hasFewTokens(client)) {
+            failures.addToken(client);
+            AuditLog.refusedLogin(user, client);
+        }
+    }
+
+    private Future<Stored> stored(AccountQuery about, ReadMode mode, Context context) {
         int place = Math.floorMod(about.hashCode(), LOOKUPS);
         long now = System.nanoTime();
         Lookup last = mode.equals(LOCAL) ? lookups.get(place) : null;

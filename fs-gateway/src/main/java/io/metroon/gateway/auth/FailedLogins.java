@@ -92,9 +92,13 @@ final class FailedLogins {
 
     /** Refuses a token from an address that has sent too many wrong ones: 429. */
     void requireFewTokens(String client) {
-        if (failures(new Key("", network(client))) >= FAILURES_MAX) {
+        if (!hasFewTokens(client)) {
             throw HttpErrors.tooManyFailures();
         }
+    }
+
+    boolean hasFewTokens(String client) {
+        return failures(new Key("", network(client))) < FAILURES_MAX;
     }
 
     /** Counts a wrong token. */

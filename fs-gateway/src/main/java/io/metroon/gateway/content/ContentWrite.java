@@ -13,6 +13,11 @@ import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.model.UploadId;
+import io.metroon.namespace.model.object.ObjectChange;
+import io.metroon.namespace.model.object.ObjectInfo;
+import io.metroon.namespace.model.object.ObjectKey;
+import io.metroon.namespace.model.object.ObjectMatch;
+import io.metroon.namespace.model.object.ObjectQuery;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @param client address of the client, for its share of the heap budget; empty for none
  * @param announced how many bytes the client says it sends; 0 if it doesn't
  * @param place where a part goes; absent for the whole content
+ * @param object present if the content becomes an object, whose rules replace those of path, attributes and condition
  */
 public record ContentWrite(
         FilePath path,
@@ -48,7 +54,8 @@ public record ContentWrite(
         List<Command> together,
         String client,
         long announced,
-        @Nullable Place place) {
+        @Nullable Place place,
+        @Nullable AsObject object) {
 
     /** Copies the lists. */
     public ContentWrite {
@@ -87,6 +94,13 @@ public record ContentWrite(
         }
     }
 
+    /** The rest of an {@link ObjectChange.Put}. The info is asked for when all bytes have arrived. */
+    public record AsObject(ObjectKey key, Supplier<ObjectInfo> info, ObjectMatch match) {
+        Command put(byte[] bytes, @Nullable UploadId upload, List<Chunk> chunks) {
+            return new Command.OnObjects(new ObjectChange.Put(key, bytes, upload, chunks, info.get(), match));
+        }
+    }
+
     /** Makes the idempotency key of a write. */
     @FunctionalInterface
     public interface Keyed {
@@ -112,67 +126,177 @@ public record ContentWrite(
                 List.of(),
                 "",
                 0,
+                null,
                 null);
     }
 
     /** The same write, sent by this client with this announced length. */
     public ContentWrite from(String sender, long length) {
         return new ContentWrite(
-                path, attributes, condition, guard, timeout, key, begins, ends, together, sender, length, place);
+                path,
+                attributes,
+                condition,
+                guard,
+                timeout,
+                key,
+                begins,
+                ends,
+                together,
+                sender,
+                length,
+                place,
+                object);
     }
 
     /** The same write, which also sets attributes. */
     public ContentWrite with(Attributes set) {
         return new ContentWrite(
-                path, set, condition, guard, timeout, key, begins, ends, together, client, announced, place);
+                path, set, condition, guard, timeout, key, begins, ends, together, client, announced, place, object);
     }
 
     /** The same write with an idempotency key. */
     public ContentWrite keyed(@Nullable Keyed once) {
         return new ContentWrite(
-                path, attributes, condition, guard, timeout, once, begins, ends, together, client, announced, place);
+                path,
+                attributes,
+                condition,
+                guard,
+                timeout,
+                once,
+                begins,
+                ends,
+                together,
+                client,
+                announced,
+                place,
+                object);
     }
 
     /** The same write with more locks and another condition. */
     public ContentWrite under(Guard more) {
         Guard both = more.with(guard.tokens());
         return new ContentWrite(
-                path, attributes, condition, both, timeout, key, begins, ends, together, client, announced, place);
+                path,
+                attributes,
+                condition,
+                both,
+                timeout,
+                key,
+                begins,
+                ends,
+                together,
+                client,
+                announced,
+                place,
+                object);
     }
 
     /** The same write, with these parts before the bytes sent. */
     public ContentWrite beginningWith(List<Part> parts) {
         return new ContentWrite(
-                path, attributes, condition, guard, timeout, key, parts, ends, together, client, announced, place);
+                path,
+                attributes,
+                condition,
+                guard,
+                timeout,
+                key,
+                parts,
+                ends,
+                together,
+                client,
+                announced,
+                place,
+                object);
     }
 
     /** The same write, with these parts after the bytes sent. */
     public ContentWrite endingWith(List<Part> parts) {
         return new ContentWrite(
-                path, attributes, condition, guard, timeout, key, begins, parts, together, client, announced, place);
+                path,
+                attributes,
+                condition,
+                guard,
+                timeout,
+                key,
+                begins,
+                parts,
+                together,
+                client,
+                announced,
+                place,
+                object);
     }
 
     /** The same write under another precondition. */
     public ContentWrite on(Condition other) {
         return new ContentWrite(
-                path, attributes, other, guard, timeout, key, begins, ends, together, client, announced, place);
+                path, attributes, other, guard, timeout, key, begins, ends, together, client, announced, place, object);
     }
 
     /** The same write, in one step with these commands. */
     public ContentWrite togetherWith(List<Command> commands) {
         return new ContentWrite(
-                path, attributes, condition, guard, timeout, key, begins, ends, commands, client, announced, place);
+                path,
+                attributes,
+                condition,
+                guard,
+                timeout,
+                key,
+                begins,
+                ends,
+                commands,
+                client,
+                announced,
+                place,
+                object);
     }
 
     /** The same write of a part, which changes the file in place. */
     public ContentWrite at(Place where) {
         return new ContentWrite(
-                path, attributes, condition, guard, timeout, key, begins, ends, together, client, announced, where);
+                path,
+                attributes,
+                condition,
+                guard,
+                timeout,
+                key,
+                begins,
+                ends,
+                together,
+                client,
+                announced,
+                where,
+                object);
+    }
+
+    /** The same write of an object. */
+    public ContentWrite asObject(AsObject put) {
+        return new ContentWrite(
+                path,
+                attributes,
+                condition,
+                guard,
+                timeout,
+                key,
+                begins,
+                ends,
+                together,
+                client,
+                announced,
+                place,
+                put);
+    }
+
+    /** The query that refuses a whole file of the announced length if the write would. */
+    public Query check() {
+        return object == null
+                ? new Query.CheckQuota(path, announced)
+                : new Query.OnObjects(new ObjectQuery.CheckPut(object.key(), announced));
     }
 
     /** The offset for a {@link Query.CheckUpload}. */
     long checkedOffset() {
-        if (!together.isEmpty() || attributes.owner() != null || attributes.group() != null) {
+        if (object != null || !together.isEmpty() || attributes.owner() != null || attributes.group() != null) {
             return Query.CheckUpload.ELSEWHERE;
         }
         return place == null ? Query.CheckUpload.WHOLE : place.offset();
@@ -180,6 +304,9 @@ public record ContentWrite(
 
     /** The command that writes bytes which the namespace keeps. */
     Command of(byte[] bytes) {
+        if (object != null) {
+            return object.put(bytes, null, List.of());
+        }
         return place == null
                 ? new Command.PutContent(path, bytes, attributes, condition)
                 : inPlace(place, new Command.Data.Bytes(bytes));
@@ -187,6 +314,9 @@ public record ContentWrite(
 
     /** The command that writes an upload. */
     Command of(@Nullable UploadId upload, List<Chunk> chunks) {
+        if (object != null) {
+            return object.put(new byte[0], upload, chunks);
+        }
         return place == null
                 ? new Command.PutChunks(path, upload, chunks, attributes, condition)
                 : inPlace(place, new Command.Data.Chunks(upload, chunks));

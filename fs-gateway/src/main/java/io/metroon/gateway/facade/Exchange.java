@@ -490,11 +490,13 @@ public final class Exchange {
                 || !write.ends().isEmpty()) {
             return Future.succeededFuture();
         }
-        Query check = new Query.CheckQuota(write.path(), write.announced());
-        Function<ReadMode, Future<@Nullable RevisionedReply>> refusal = mode -> here(service.query(
-                        check, mode, timeout()))
-                .map(answer ->
-                        answer.reply() instanceof Refusal full && full.code() == ErrorCode.EDQUOT ? answer : null);
+        Query check = write.check();
+        Function<ReadMode, Future<@Nullable RevisionedReply>> refusal =
+                mode -> here(service.query(check, mode, timeout()))
+                        .map(answer -> answer.reply() instanceof Refusal full
+                                        && (write.object() != null || full.code() == ErrorCode.EDQUOT)
+                                ? answer
+                                : null);
         return refusal.apply(new ReadMode.Stale())
                 .compose(refused ->
                         refused == null ? Future.succeededFuture() : refusal.apply(new ReadMode.Linearizable()));

@@ -31,6 +31,7 @@ public final class Resource {
     private final Map<HttpMethod, Endpoint> endpoints = new LinkedHashMap<>();
     private boolean urgent;
     private boolean search;
+    private Set<HttpMethod> ofGate = Set.of();
     private Set<HttpMethod> pastReads = Set.of();
     private @Nullable Admission admission;
     private BiFunction<HttpServerRequest, Problem, Optional<Response>> refusal = (request, problem) -> Optional.empty();
@@ -82,6 +83,12 @@ public final class Resource {
     /** Adds a method of a protocol with its own media types, which aren't negotiated. */
     public Resource serves(HttpMethod method, Action action) {
         endpoints.put(method, new Endpoint(action, null, false));
+        return this;
+    }
+
+    /** Adds methods whose action the {@link Gate} of the port chooses. */
+    public Resource answeredByGate(Set<HttpMethod> methods) {
+        ofGate = methods;
         return this;
     }
 
@@ -194,7 +201,7 @@ public final class Resource {
 
     /** Whether a method has an action. */
     public boolean has(HttpMethod method) {
-        return endpoints.containsKey(method);
+        return endpoints.containsKey(method) || ofGate.contains(method);
     }
 
     /** The value of {@code Allow}. */

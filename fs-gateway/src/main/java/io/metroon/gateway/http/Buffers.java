@@ -3,6 +3,7 @@ package io.metroon.gateway.http;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.buffer.BufferInternal;
+import java.nio.ByteBuffer;
 
 /** Buffers over existing arrays. {@link Buffer#buffer(byte[])} copies, which large content can't afford at every step. */
 public final class Buffers {
@@ -21,5 +22,10 @@ public final class Buffers {
     /** The same for several arrays, one after the other. */
     public static Buffer join(byte[]... parts) {
         return BufferInternal.buffer(Unpooled.wrappedBuffer(parts));
+    }
+
+    /** The bytes of a buffer, without a copy. Don't change them. */
+    public static ByteBuffer view(Buffer bytes) {
+        return ((BufferInternal) bytes).getByteBuf().nioBuffer();
     }
 }

@@ -10,7 +10,7 @@ public final class ProblemException extends RuntimeException {
     private final long revision;
 
     /** A problem without a revision. */
-    ProblemException(Problem problem) {
+    public ProblemException(Problem problem) {
         this(problem, Response.NEWEST);
     }
 

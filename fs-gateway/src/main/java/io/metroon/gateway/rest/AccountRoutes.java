@@ -3,6 +3,7 @@ package io.metroon.gateway.rest;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.metroon.gateway.auth.Access;
+import io.metroon.gateway.auth.AccessKeys;
 import io.metroon.gateway.auth.BearerToken;
 import io.metroon.gateway.auth.NoPassword;
 import io.metroon.gateway.auth.Passwords;
@@ -32,24 +33,31 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code /v1/users} and {@code /v1/tokens}. Who may change what is decided where the change is applied. No response has a
+ * {@code /v1/users}, {@code /v1/tokens} and {@code /v1/s3/keys}. Who may change what is decided where the change is applied. No response has a
  * secret, but the one to a new token.
  */
 final class AccountRoutes {
     private static final String USERS = "/v1/users";
     private static final String TOKENS = "/v1/tokens";
+    private static final String S3_KEYS = "/v1/s3/keys";
     private static final Set<String> USER_MEMBERS = Set.of("name", "groups", "password", "actsFor");
     private static final Set<String> CHANGE_MEMBERS = Set.of("groups", "password", "actsFor");
     private static final Set<String> TOKEN_MEMBERS = Set.of("path", "pathBytes", "readOnly", "seconds", "label", "job");
     private static final long SECONDS_MAX = 100L * 366 * 86_400;
 
     private final Passwords passwords;
+    private final @Nullable AccessKeys s3Keys;
+    private final IntSupplier s3Port;
 
-    AccountRoutes(Passwords passwords) {
+    AccountRoutes(Passwords passwords, @Nullable AccessKeys s3Keys, IntSupplier s3Port) {
+        this.s3Keys = s3Keys;
+        this.s3Port = s3Port;
         this.passwords = passwords;
     }
 
@@ -62,6 +70,9 @@ final class AccountRoutes {
                 Resource.under(Access.USERS, USERS)
                         .changes(HttpMethod.PATCH, Json.MEDIA_TYPE, this::changeUser)
                         .changes(HttpMethod.DELETE, Json.MEDIA_TYPE, AccountRoutes::removeUser),
+                Resource.at(Access.USERS, S3_KEYS).changes(HttpMethod.POST, Json.MEDIA_TYPE, this::createS3Key),
+                Resource.under(Access.USERS, S3_KEYS)
+                        .changes(HttpMethod.DELETE, Json.MEDIA_TYPE, AccountRoutes::revokeS3Key),
                 Resource.at(Access.USERS, TOKENS)
                         .reads(HttpMethod.GET, Json.MEDIA_TYPE, AccountRoutes::tokens)
                         .changes(HttpMethod.POST, Json.MEDIA_TYPE, AccountRoutes::createToken),
@@ -266,22 +277,74 @@ final class AccountRoutes {
 
     private static Future<Response> createToken(Exchange call) {
         return body(call, TOKEN_MEMBERS).compose(body -> {
-            boolean limited = body.has("path") || body.has("pathBytes");
-            Long seconds = body.count("seconds");
-            if (seconds != null && (seconds == 0 || seconds > SECONDS_MAX)) {
-                throw HttpErrors.invalid("member \"seconds\" must be 1 to " + SECONDS_MAX);
-            }
-            String label = body.text("label");
             String secret = BearerToken.newSecret();
-            AccountChange change = new AccountChange.CreateToken(
-                    BearerToken.hash(secret),
-                    limited ? body.path("path") : FilePath.ROOT,
-                    body.flag("readOnly"),
-                    seconds == null ? 0 : seconds * 1_000,
-                    label == null ? "" : label,
-                    body.flag("job") && Feature.PROXY_USERS.isIn(call.service().featureLevel()));
-            return call.execute(change).map(answer -> created(answer, secret));
+            return call.execute(token(call, body, secret, Objects.requireNonNullElse(body.text("label"), "")))
+                    .map(answer -> created(answer, secret));
         });
+    }
+
+    private static AccountChange.CreateToken token(Exchange call, StrictJsonObject body, String secret, String label) {
+        boolean limited = body.has("path") || body.has("pathBytes");
+        Long seconds = body.count("seconds");
+        if (seconds != null && (seconds == 0 || seconds > SECONDS_MAX)) {
+            throw HttpErrors.invalid("member \"seconds\" must be 1 to " + SECONDS_MAX);
+        }
+        return new AccountChange.CreateToken(
+                BearerToken.hash(secret),
+                limited ? body.path("path") : FilePath.ROOT,
+                body.flag("readOnly"),
+                seconds == null ? 0 : seconds * 1_000,
+                label,
+                body.flag("job") && call.has(Feature.PROXY_USERS));
+    }
+
+    /** The secret of the token itself is dropped, so the key works only for S3. */
+    private Future<Response> createS3Key(Exchange call) {
+        AccessKeys keys = s3Keys;
+        if (keys == null) {
+            throw HttpErrors.unsupported(
+                    "this node serves no S3: set s3.port in node.yaml, or use metroon up --s3-port");
+        }
+        return body(call, TOKEN_MEMBERS).compose(body -> {
+            AccountChange.CreateToken token = token(
+                    call,
+                    body,
+                    BearerToken.newSecret(),
+                    ("s3 " + Objects.requireNonNullElse(body.text("label"), "")).strip());
+            if (!call.user().isEmpty()) {
+                return call.execute(token).map(answer -> {
+                    RestResponses.accepted(answer);
+                    return s3Key(call, keys, AccessKeys.id(answer.revision()), token.hash())
+                            .at(answer);
+                });
+            }
+            if (!token.path().isRoot() || token.readOnly() || token.lifeMillis() != 0) {
+                throw HttpErrors.invalid(
+                        "a key with limits belongs to a user, and there is none yet: metroon user add root");
+            }
+            return Future.succeededFuture(s3Key(call, keys, AccessKeys.newIdWithoutUsers(), new byte[0]));
+        });
+    }
+
+    private Response s3Key(Exchange call, AccessKeys keys, String id, byte[] hash) {
+        return RestResponses.object(Response.CREATED, json -> {
+            if (AccessKeys.token(id) != 0) {
+                json.writeNumberField("id", AccessKeys.token(id));
+            }
+            json.writeStringField("accessKeyId", id);
+            json.writeStringField("secretAccessKey", keys.secret(id, hash));
+            json.writeStringField(
+                    "endpoint", call.url().replaceFirst("(:\\d+)?" + S3_KEYS + ".*", ":" + s3Port.getAsInt()));
+        });
+    }
+
+    private static Future<Response> revokeS3Key(Exchange call) {
+        String id = name(call);
+        if (AccessKeys.isWithoutUsers(id)) {
+            throw HttpErrors.invalid(
+                    "the keys of a cluster without users end together, with its first user: metroon user add root");
+        }
+        return revoke(call, AccessKeys.token(id) == 0 ? id : Long.toString(AccessKeys.token(id)));
     }
 
     private static Response created(RevisionedReply answer, String secret) {
@@ -296,7 +359,10 @@ final class AccountRoutes {
     }
 
     private static Future<Response> revokeToken(Exchange call) {
-        String id = name(call);
+        return revoke(call, name(call));
+    }
+
+    private static Future<Response> revoke(Exchange call, String id) {
         if (!id.matches("\\d{1,18}")) {
             throw HttpErrors.invalid("\"" + id + "\" is not the id of a token");
         }

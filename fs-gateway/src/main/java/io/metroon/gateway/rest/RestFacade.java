@@ -1,5 +1,6 @@
 package io.metroon.gateway.rest;
 
+import io.metroon.gateway.auth.AccessKeys;
 import io.metroon.gateway.auth.Passwords;
 import io.metroon.gateway.facade.Facade;
 import io.metroon.gateway.facade.NodeInfo;
@@ -9,6 +10,8 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** The REST façade, described in {@code docs/openapi.yaml}. Thread-safe. */
 public final class RestFacade implements Facade {
@@ -23,6 +26,7 @@ public final class RestFacade implements Facade {
      * @param passwords hashes those of users
      * @param draining whether the gateway is shutting down, and so not ready
      * @param bounds limits for those who watch paths
+     * @param s3Keys absent if this node serves no S3
      */
     public RestFacade(
             String version,
@@ -30,7 +34,9 @@ public final class RestFacade implements Facade {
             PrometheusMeterRegistry registry,
             Passwords passwords,
             BooleanSupplier draining,
-            Bounds bounds) {
+            Bounds bounds,
+            @Nullable AccessKeys s3Keys,
+            IntSupplier s3Port) {
         streams = new ChangeStreams(bounds, registry);
         resources.add(new FileRoutes().resource());
         resources.add(new ContentRoutes().resource());
@@ -43,7 +49,7 @@ public final class RestFacade implements Facade {
         resources.add(new LockRoutes().resource());
         resources.addAll(new SnapshotRoutes().resources());
         resources.addAll(new TrashRoutes().resources());
-        resources.addAll(new AccountRoutes(passwords).resources());
+        resources.addAll(new AccountRoutes(passwords, s3Keys, s3Port).resources());
         resources.add(new VersionRoute(version).resource());
         resources.addAll(new HealthRoutes(registry, draining).resources());
     }

@@ -5,10 +5,11 @@ import io.metroon.gateway.admission.FairQueue;
 import io.metroon.gateway.admission.RevisionWaits;
 import io.metroon.gateway.auth.Access;
 import io.metroon.gateway.auth.AuditLog;
-import io.metroon.gateway.auth.Authenticator;
 import io.metroon.gateway.content.ContentService;
+import io.metroon.gateway.facade.Action;
 import io.metroon.gateway.facade.Exchange;
 import io.metroon.gateway.facade.Facade;
+import io.metroon.gateway.facade.Gate;
 import io.metroon.gateway.facade.PastNamespace;
 import io.metroon.gateway.facade.RequestBody;
 import io.metroon.gateway.facade.Resource;
@@ -25,6 +26,7 @@ import io.metroon.namespace.NamespaceService;
 import io.metroon.namespace.model.Caller;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Route;
@@ -44,9 +46,9 @@ public final class Dispatcher {
     private final NamespaceService service;
     private final ContentService contents;
     private final Bounds bounds;
-    private final BrowserRules browserRules;
+    private final Gate gate;
     private final ProxyRules proxyRules;
-    private final Authenticator authenticator;
+
     private final Admission admission;
     private final FairQueue queue;
     private final RevisionWaits revisionWaits;
@@ -56,18 +58,17 @@ public final class Dispatcher {
             NamespaceService service,
             ContentService contents,
             Bounds bounds,
-            BrowserRules browserRules,
+            Gate gate,
             ProxyRules proxyRules,
-            Authenticator authenticator,
             Admission admission,
             FairQueue queue,
             ResponseWriter writer) {
         this.service = service;
         this.contents = contents;
         this.bounds = bounds;
-        this.browserRules = browserRules;
+        this.gate = gate;
         this.proxyRules = proxyRules;
-        this.authenticator = authenticator;
+
         this.admission = admission;
         this.queue = queue;
         revisionWaits = new RevisionWaits(service, bounds.shares());
@@ -83,7 +84,7 @@ public final class Dispatcher {
             }
         }
         Facade plain = List::of;
-        router.route().handler(routing -> dispatch(routing, plain, NOWHERE));
+        router.route().handler(routing -> dispatch(routing.request(), plain, NOWHERE));
         for (int status : new int[] {HttpErrors.MALFORMED, HttpErrors.ABSENT, HttpErrors.BROKEN}) {
             router.errorHandler(status, routing -> refuse(routing, HttpErrors.ofRouter(status, routing.failure())));
         }
@@ -92,10 +93,10 @@ public final class Dispatcher {
 
     private void routes(Router router, Facade facade, Resource resource) {
         Route exact = router.route(resource.path()).useNormalizedPath(false);
-        exact.handler(routing -> dispatch(routing, facade, resource));
+        exact.handler(routing -> dispatch(routing.request(), facade, resource));
         if (resource.isSubtree()) {
             Route below = router.route(resource.path() + "/*").useNormalizedPath(false);
-            below.handler(routing -> dispatch(routing, facade, resource));
+            below.handler(routing -> dispatch(routing.request(), facade, resource));
         }
     }
 
@@ -109,9 +110,14 @@ public final class Dispatcher {
         writer.write(routing.request(), NOWHERE, ProblemJson.response(problem), System.nanoTime());
     }
 
-    private void dispatch(RoutingContext routing, Facade facade, Resource resource) {
+    /** Serves all requests of a port by the only resource of a façade. */
+    public Handler<HttpServerRequest> all(Facade facade) {
+        Resource only = facade.resources().get(0);
+        return request -> dispatch(request, facade, only);
+    }
+
+    private void dispatch(HttpServerRequest request, Facade facade, Resource resource) {
         long beganNanos = System.nanoTime();
-        HttpServerRequest request = routing.request();
         Sender sender = proxyRules.senderOf(request);
         Admission.Permit permit = resource.admissionOr(admission).permitFor(sender.client());
         try {
@@ -171,44 +177,40 @@ public final class Dispatcher {
                 permit.acquire();
             }
             RequestBody.requireKnownTransferCoding(request);
-            browserRules.requireOurHost(request);
-            browserRules.requireNoForeignPage(request, sender);
+            Future<Gate.Admitted> admitted = gate.admit(request, sender, resource);
             if (resource == NOWHERE) {
                 throw HttpErrors.noSuchResource();
             }
             Context context = Vertx.currentContext();
             Duration timeout = facade.timeout(bounds.timeout());
-            Future<Exchange> begun = authenticator
-                    .identify(request, sender, resource.access())
-                    .compose(caller -> {
-                        caller.ifPresent(known -> permit.passTo(known.user()));
-                        Exchange exchange = exchange(request, sender, permit, resource, caller, timeout);
-                        return reached(exchange, request, context)
-                                .compose(reached -> {
-                                    Future<Void> turn = enqueue(ticket, resource, exchange);
-                                    if (!turn.isComplete() && resource.access() != Access.PEER) {
-                                        permit.memory().holdMore(RequestBody.pausedBytes(request));
-                                    }
-                                    return turn;
-                                })
-                                .map(exchange);
-                    });
-            return begun.isComplete()
-                    ? begun.compose(exchange -> perform(resource, exchange))
-                    : later(request, resource, begun);
+            Future<Exchange> begun = admitted.map(Gate.Admitted::caller).compose(caller -> {
+                caller.ifPresent(known -> permit.passTo(known.user()));
+                Exchange exchange = exchange(request, sender, permit, resource, caller, timeout);
+                return reached(exchange, request, context)
+                        .compose(reached -> {
+                            Future<Void> turn = enqueue(ticket, resource, exchange);
+                            if (!turn.isComplete() && resource.access() != Access.PEER) {
+                                permit.memory().holdMore(RequestBody.pausedBytes(request));
+                            }
+                            return turn;
+                        })
+                        .map(exchange);
+            });
+            Action action = exchange -> perform(admitted.result().action(), resource, exchange);
+            return begun.isComplete() ? begun.compose(action::answer) : later(request, action, begun);
         } catch (RuntimeException refused) {
             return Future.failedFuture(refused);
         }
     }
 
     /** Pauses the body until the request can be performed. */
-    private Future<Response> later(HttpServerRequest request, Resource resource, Future<Exchange> begun) {
+    private static Future<Response> later(HttpServerRequest request, Action action, Future<Exchange> begun) {
         RequestBody.pause(request);
         return begun.compose(exchange -> {
             // Before the action, which pauses the body again if it reads it later. No byte
             // arrives until this task has ended.
             RequestBody.resume(request);
-            return perform(resource, exchange);
+            return action.answer(exchange);
         });
     }
 
@@ -224,8 +226,8 @@ public final class Dispatcher {
         return resource.isSearch() ? ticket.enqueueSearch(name) : ticket.enqueue(name);
     }
 
-    private Future<Response> perform(Resource resource, Exchange exchange) {
-        Future<Response> response = resource.answer(exchange);
+    private Future<Response> perform(Action action, Resource resource, Exchange exchange) {
+        Future<Response> response = action.answer(exchange);
         return resource.access() == Access.OPERATOR && AuditLog.isOn() && service.hasUsers()
                 ? response.onComplete(
                         result -> AuditLog.operated(exchange.sent(resource.path() + exchange.tail()), result))

@@ -2,12 +2,13 @@ package io.metroon.gateway.server;
 
 import io.metroon.gateway.http.Bounds;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.ServerSSLOptions;
-import io.vertx.ext.web.Router;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -18,13 +19,16 @@ public final class HttpServerVerticle extends VerticleBase {
 
     private final GatewayConfig config;
     private final int port;
-    private final Router router;
+    private final boolean http2;
+    private final Handler<HttpServerRequest> router;
     private final Dispatcher dispatcher;
     private @Nullable HttpServer server;
 
-    public HttpServerVerticle(GatewayConfig config, int port, Router router, Dispatcher dispatcher) {
+    public HttpServerVerticle(
+            GatewayConfig config, int port, boolean http2, Handler<HttpServerRequest> router, Dispatcher dispatcher) {
         this.config = config;
         this.port = port;
+        this.http2 = http2;
         this.router = router;
         this.dispatcher = dispatcher;
     }
@@ -47,7 +51,7 @@ public final class HttpServerVerticle extends VerticleBase {
                         .setMaxHeaderListSize((long) bounds.requestLineBytesMax() + bounds.headerBytesMax())
                         .setMaxConcurrentStreams(HttpServerOptions.DEFAULT_INITIAL_SETTINGS_MAX_CONCURRENT_STREAMS))
                 .setMaxChunkSize(BODY_PIECE_BYTES)
-                .setHttp2ClearTextEnabled(true)
+                .setHttp2ClearTextEnabled(http2)
                 // There are no WebSockets, and their extensions would look at each request.
                 .setPerFrameWebSocketCompressionSupported(false)
                 .setPerMessageWebSocketCompressionSupported(false)
@@ -58,7 +62,7 @@ public final class HttpServerVerticle extends VerticleBase {
         if (tls != null) {
             // ALPN lets clients choose HTTP/2.
             options.setSsl(true)
-                    .setUseAlpn(true)
+                    .setUseAlpn(http2)
                     .setKeyCertOptions(tls.getKeyCertOptions())
                     .setTrustOptions(tls.getTrustOptions())
                     .setClientAuth(tls.getClientAuth());
@@ -69,7 +73,9 @@ public final class HttpServerVerticle extends VerticleBase {
 
     /** Uses other certificates for new connections. */
     public Future<?> renew(ServerSSLOptions tls) {
-        return server == null ? Future.succeededFuture() : server.updateSSLOptions(tls);
+        return server == null
+                ? Future.succeededFuture()
+                : server.updateSSLOptions(http2 ? tls : tls.copy().setUseAlpn(false));
     }
 
     /** The port, or 0 before it listens. */

@@ -1,5 +1,6 @@
 package io.metroon.gateway.server;
 
+import io.metroon.gateway.facade.Gate;
 import io.metroon.gateway.facade.RequestBody;
 import io.metroon.gateway.facade.Resource;
 import io.metroon.gateway.http.BodyOutput;
@@ -7,7 +8,6 @@ import io.metroon.gateway.http.Bounds;
 import io.metroon.gateway.http.HeaderNames;
 import io.metroon.gateway.http.HttpDate;
 import io.metroon.gateway.http.ProblemException;
-import io.metroon.gateway.http.ProblemJson;
 import io.metroon.gateway.http.RequestHeaders;
 import io.metroon.gateway.http.Response;
 import io.metroon.gateway.http.Response.Endless;
@@ -24,6 +24,7 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
+import java.util.List;
 
 /** Sends a {@link Response}, with the headers that all responses have. Thread-safe. */
 public final class ResponseWriter {
@@ -35,21 +36,16 @@ public final class ResponseWriter {
     private final Bounds bounds;
     private final NamespaceService service;
     private final String nodeId;
-    private final BrowserRules browserRules;
+    private final Gate gate;
     private final HttpMetrics metrics;
 
     public ResponseWriter(
-            Vertx vertx,
-            Bounds bounds,
-            NamespaceService service,
-            String nodeId,
-            BrowserRules browserRules,
-            HttpMetrics metrics) {
+            Vertx vertx, Bounds bounds, NamespaceService service, String nodeId, Gate gate, HttpMetrics metrics) {
         this.vertx = vertx;
         this.bounds = bounds;
         this.service = service;
         this.nodeId = nodeId;
-        this.browserRules = browserRules;
+        this.gate = gate;
         this.metrics = metrics;
     }
 
@@ -67,7 +63,7 @@ public final class ResponseWriter {
         }
         return writePayload(out, response, request.method().equals(HttpMethod.HEAD))
                 .recover(failure -> failure instanceof ProblemException refused && !out.headWritten() && !out.closed()
-                        ? writeInstead(request, resource, ProblemJson.response(refused.problem()), unread)
+                        ? writeInstead(request, resource, resource.error(request, refused.problem(), List::of), unread)
                         : Future.failedFuture(failure))
                 .onComplete(written -> {
                     if (!endless) {
@@ -99,12 +95,11 @@ public final class ResponseWriter {
         headers.set(HeaderNames.EPOCH, Long.toString(service.epoch()));
         headers.set(HeaderNames.NODE, nodeId);
         headers.set(HttpHeaders.DATE, HttpDate.now());
-        // Caches must revalidate: one that guesses a lifetime from Last-Modified would show old content.
-        headers.set(HttpHeaders.CACHE_CONTROL, "no-cache");
+
         for (Header header : response.headers()) {
             headers.set(header.name(), header.value());
         }
-        browserRules.addSharing(request, resource, headers);
+        gate.addHeaders(request, resource, headers);
         // Only responses to reads are cached.
         if (RequestHeaders.SAFE_METHODS.contains(request.method()) && resource.isNegotiated(request.method())) {
             headers.add(HttpHeaders.VARY, HttpHeaders.ACCEPT);

@@ -28,7 +28,9 @@ class DeploymentFilesTest {
         run(NPM + "; cp -r \"$DEPLOY/helm/metroon\" chart; helm lint --strict chart");
         String template = "helm template metroon chart --kube-version 1.31.0 --set ";
         for (String values : new String[] {
-            "start=init", "start=replace,env.METROON_DISK_HEADROOM_MIB=1024", "start=add,nodes=4,storage.className=fast"
+            "start=init,s3.port=9000",
+            "start=replace,env.METROON_DISK_HEADROOM_MIB=1024",
+            "start=add,nodes=4,storage.className=fast"
         }) {
             assertThat(run(template + values + " | node schemas.mjs").lines())
                     .contains("StatefulSet", "Service", "PodDisruptionBudget");

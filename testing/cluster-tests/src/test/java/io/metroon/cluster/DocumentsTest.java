@@ -87,6 +87,9 @@ class DocumentsTest {
 
     private void runAll(Document document, Set<When> which) throws Exception {
         assumeTrue(hasCurl(), "needs curl");
+        if (document.file().endsWith("s3.md")) {
+            Program.require("aws");
+        }
         try (ReadersHome home = new ReadersHome(
                 temporary.resolve("home-of-" + document.file().toString().replace('/', '-')))) {
             for (Block block : document.blocks()) {

@@ -1,5 +1,6 @@
 package io.metroon.cluster;
 
+import io.metroon.testing.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ final class ReadersHome implements AutoCloseable {
 
     private final Path home;
     private final Path checkout;
+    private final int s3Port = Ports.freeBlock(NODES);
     private final TestCluster cluster;
 
     ReadersHome(Path home) throws IOException {
@@ -57,6 +59,8 @@ final class ReadersHome implements AutoCloseable {
         Path err = home.resolve("err");
         ProcessBuilder shell = new ProcessBuilder(List.of("sh", "-euc", here(commands)));
         shell.environment().put("HOME", home.toString());
+        shell.environment().keySet().removeIf(name -> name.startsWith("AWS_"));
+        shell.environment().put("AWS_EC2_METADATA_DISABLED", "true");
         shell.environment().putIfAbsent("METROON_JAVA_OPTS", Launcher.NODE_OPTIONS);
         Process process = shell.directory(checkout.toFile())
                 .redirectOutput(out.toFile())
@@ -73,7 +77,8 @@ final class ReadersHome implements AutoCloseable {
     }
 
     private String here(String text) {
-        String translated = text.replace("/tmp/", home.resolve("tmp") + "/");
+        String translated =
+                text.replace("--s3-port 9000", "--s3-port " + s3Port).replace("/tmp/", home.resolve("tmp") + "/");
         for (int node = 0; node < NODES_MAX; node++) {
             translated = translated.replace("127.0.0.1:" + (PORT + node), "127.0.0.1:" + (cluster.port() + node));
         }

@@ -1,20 +1,15 @@
 package io.metroon.cli.account;
 
 import io.metroon.cli.console.ClusterOptions;
-import io.metroon.cli.console.Durations;
 import io.metroon.cli.console.Output;
 import io.metroon.client.Accounts;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import java.util.Locale;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code token}. */
 @Command(
@@ -36,8 +31,6 @@ public final class TokenVerb {
             description =
                     "Print a new token, which is shown only now. It can do what its user can, within these limits.")
     static final class Create implements Runnable {
-        @Spec
-        private CommandSpec spec;
 
         @Mixin
         private ClusterOptions cluster;
@@ -45,22 +38,12 @@ public final class TokenVerb {
         @Mixin
         private Output print;
 
-        @Option(names = "--path", paramLabel = "PATH", description = "Only this directory and everything below it.")
-        private MetroonPath path = ROOT;
-
-        @Option(names = "--read", description = "Only reads.")
-        private boolean readOnly;
-
-        @Option(names = "--ttl", paramLabel = "TIME", description = "Ends after this time, such as 90s, 30m, 8h or 7d.")
-        private @Nullable String life;
-
-        @Option(names = "--label", paramLabel = "TEXT", description = "What it is for, shown in the list.")
-        private String label = "";
+        @Mixin
+        private TokenOptions limits;
 
         @Override
         public void run() {
-            Accounts.TokenRequest wanted = new Accounts.TokenRequest(
-                    path, readOnly, Optional.ofNullable(life).map(text -> Durations.parse(spec, "--ttl", text)), label);
+            Accounts.TokenRequest wanted = limits.request();
             try (MetroonClient client = cluster.connect()) {
                 Accounts.NewToken made = client.blocking().accounts().createToken(wanted);
                 print.json(json -> json.put("id", made.id()).put("token", made.secret()));

@@ -33,6 +33,12 @@ public final class UpCommand extends LocalCommand {
             description = "HTTP port of the first node (default: the previous one, 8420 for a new cluster).")
     private @Nullable Integer httpPort;
 
+    @Option(
+            names = "--s3-port",
+            paramLabel = "PORT",
+            description = "Serve S3 from now on, with the first node at this port; 0 ends that.")
+    private @Nullable Integer s3Port;
+
     @Option(names = "--engine", paramLabel = "ENGINE", description = "Consensus engine: paxos (default) or raft.")
     private @Nullable String engine;
 
@@ -61,8 +67,8 @@ public final class UpCommand extends LocalCommand {
             new LocalCluster(directory, out::progress).acceptMoved();
         }
         String location = archive == null ? null : checked(archive);
-        RunningCluster running =
-                new LocalCluster(directory, out::progress).up(new UpRequest(nodes, httpPort, engine, tls, location));
+        RunningCluster running = new LocalCluster(directory, out::progress)
+                .up(new UpRequest(nodes, httpPort, engine, tls, location, s3Port));
 
         out.result(new UpReport(running));
         if (running.loss().isPresent()) {

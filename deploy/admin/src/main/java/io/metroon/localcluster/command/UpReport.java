@@ -23,7 +23,9 @@ record UpReport(RunningCluster running) implements Report {
                 + running.engine() + ", data in " + running.directory().display());
         LocalCertificates certificates = new LocalCertificates(running.directory());
         for (RunningCluster.Node node : running.nodes()) {
-            lines.add("  " + certificates.url(node.http()) + (node.leader() ? "  leader" : ""));
+            lines.add("  " + certificates.url(node.http())
+                    + node.s3().map(s3 -> "  S3 " + certificates.url(s3)).orElse("")
+                    + (node.leader() ? "  leader" : ""));
         }
         running.alarms().forEach(alarm -> lines.add("Alarm of " + alarm));
         // With an alarm, such as a full disk, the example might be refused.
@@ -62,6 +64,7 @@ record UpReport(RunningCluster running) implements Report {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("id", node.id());
         json.put("http", new LocalCertificates(running.directory()).url(node.http()));
+        node.s3().ifPresent(s3 -> json.put("s3", new LocalCertificates(running.directory()).url(s3)));
         json.put("leader", node.leader());
         json.put("pid", node.pid());
         return json;

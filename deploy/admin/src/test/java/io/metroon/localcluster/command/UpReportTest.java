@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class UpReportTest {
     private static List<String> lines(List<String> alarms) {
-        RunningCluster.Node node = new RunningCluster.Node(1, Address.loopback(8420), true, 7);
+        RunningCluster.Node node = new RunningCluster.Node(1, Address.loopback(8420), true, 7, Optional.empty());
         ClusterDirectory directory = ClusterDirectory.of(Path.of("/data"));
         return new UpReport(new RunningCluster(directory, "paxos", List.of(node), Optional.empty(), alarms)).lines();
     }

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param insecureAllowAnyone whether other machines may connect without TLS and without users. They can then read,
  *     change and delete everything. Default: {@code false}.
  * @param archive where the leader archives the log. All nodes need the same section. Default: no archive.
+ * @param s3 how this node serves S3. Default: it does not.
  */
 public record NodeConfig(
         @JsonProperty(required = true) int node,
@@ -38,7 +39,8 @@ public record NodeConfig(
         HttpSettings http,
         @Nullable TlsFiles tls,
         boolean insecureAllowAnyone,
-        @Nullable ArchiveSettings archive) {
+        @Nullable ArchiveSettings archive,
+        @Nullable S3Settings s3) {
     private static final int HEADROOM_MIB = 256;
 
     /**
@@ -122,10 +124,29 @@ public record NodeConfig(
             throw new IllegalArgumentException(
                     "tls.authority is missing: the authority that signs the nodes' certificates");
         }
+        if (s3 != null
+                && (s3.port() == own.http().port() || s3.port() == own.peer().port())) {
+            throw new IllegalArgumentException("s3.port is " + s3.port() + ", which this node has in members already");
+        }
         if (!insecureAllowAnyone) {
             requireLoopback(own.http(), tls != null || http.tls() != null);
             requireLoopback(own.peer(), tls != null);
         }
+    }
+
+    /** Without S3. */
+    public NodeConfig(
+            int node,
+            Path data,
+            List<Addresses> members,
+            int diskHeadroomMib,
+            @Nullable Lease lease,
+            ContentSettings content,
+            HttpSettings http,
+            @Nullable TlsFiles tls,
+            boolean insecureAllowAnyone,
+            @Nullable ArchiveSettings archive) {
+        this(node, data, members, diskHeadroomMib, lease, content, http, tls, insecureAllowAnyone, archive, null);
     }
 
     /** Without an archive. */
@@ -175,19 +196,46 @@ public record NodeConfig(
                 other.http,
                 other.tls,
                 other.insecureAllowAnyone,
-                other.archive);
+                other.archive,
+                other.s3);
     }
 
     /** The same configuration with these certificates. */
     public NodeConfig with(TlsFiles certificates) {
         return new NodeConfig(
-                node, data, members, diskHeadroomMib, lease, content, http, certificates, insecureAllowAnyone, archive);
+                node,
+                data,
+                members,
+                diskHeadroomMib,
+                lease,
+                content,
+                http,
+                certificates,
+                insecureAllowAnyone,
+                archive,
+                s3);
     }
 
     /** The same configuration with this archive. */
     public NodeConfig withArchive(ArchiveSettings settings) {
         return new NodeConfig(
-                node, data, members, diskHeadroomMib, lease, content, http, tls, insecureAllowAnyone, settings);
+                node, data, members, diskHeadroomMib, lease, content, http, tls, insecureAllowAnyone, settings, s3);
+    }
+
+    /** The same configuration with these settings for S3, or without S3. */
+    public NodeConfig withS3(@Nullable S3Settings settings) {
+        return new NodeConfig(
+                node,
+                data,
+                members,
+                diskHeadroomMib,
+                lease,
+                content,
+                http,
+                tls,
+                insecureAllowAnyone,
+                archive,
+                settings);
     }
 
     /** Whether clients use TLS; the same for all nodes of a cluster. */

@@ -171,6 +171,9 @@ public final class NodeConfigFile {
         if (config.archive() != null) {
             tree.put("archive", config.archive());
         }
+        if (config.s3() != null) {
+            tree.put("s3", config.s3());
+        }
         if (config.insecureAllowAnyone()) {
             tree.put("insecureAllowAnyone", true);
         }

@@ -347,6 +347,9 @@ final class AccessMatrixTest {
         matrix.put("GET /v1/tokens", new Ask(Row.ANY_USER, "/v1/tokens", ""));
         matrix.put("POST /v1/tokens", new Ask(Row.OWN_TOKEN, "/v1/tokens", "{}"));
         matrix.put("DELETE /v1/tokens/{path}", new Ask(Row.REVOKE, "/v1/tokens/999999", ""));
+        // This gateway serves no S3, and says so to every user.
+        matrix.put("POST /v1/s3/keys", new Ask(Row.ANY_USER, "/v1/s3/keys", "{}"));
+        matrix.put("DELETE /v1/s3/keys/{path}", new Ask(Row.REVOKE, "/v1/s3/keys/999999", ""));
         matrix.put("GET /v1/cluster", new Ask(Row.ANY_USER, "/v1/cluster", ""));
         matrix.put("POST /v1/cluster/members", new Ask(Row.CHANGE, "/v1/cluster/members", MEMBER));
         matrix.put("PUT /v1/cluster/members/{path}", new Ask(Row.CHANGE, "/v1/cluster/members/2", MEMBER));

@@ -59,7 +59,8 @@ final class ForeignPageTest {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         resources = new ArrayList<>();
         for (Facade facade : List.of(
-                new RestFacade("0.1.0-test", node, registry, new Passwords(), () -> false, Bounds.DEFAULT),
+                new RestFacade(
+                        "0.1.0-test", node, registry, new Passwords(), () -> false, Bounds.DEFAULT, null, () -> 0),
                 ADMIN,
                 new DavFacade(node),
                 new WebHdfsFacade(node))) {

@@ -82,8 +82,9 @@ final class OpenApiTest {
 
     private static Set<String> routesServed() {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-        List<Resource> resources = new ArrayList<>(
-                new RestFacade("x", new OneNode(), registry, new Passwords(), () -> false, Bounds.DEFAULT).resources());
+        List<Resource> resources = new ArrayList<>(new RestFacade(
+                        "x", new OneNode(), registry, new Passwords(), () -> false, Bounds.DEFAULT, null, () -> 0)
+                .resources());
         resources.addAll(administration().resources());
         resources.addAll(audit().resources());
         Set<String> routes = new TreeSet<>();

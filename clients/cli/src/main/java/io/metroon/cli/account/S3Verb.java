@@ -1,0 +1,82 @@
+package io.metroon.cli.account;
+
+import io.metroon.cli.console.ClusterOptions;
+import io.metroon.cli.console.Output;
+import io.metroon.client.Accounts;
+import io.metroon.client.MetroonClient;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code s3}. */
+@Command(name = "s3", description = "Manage the access by S3's clients.", subcommands = S3Verb.Key.class)
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class S3Verb {
+    /** {@code s3 key}. */
+    @Command(
+            name = "key",
+            description = "Manage S3's keys. Each is a token, which \"metroon token list\" shows with the label s3.",
+            subcommands = {Create.class, Revoke.class})
+    static final class Key {}
+
+    /** {@code s3 key create}. */
+    @Command(
+            name = "create",
+            description = "Print a profile for ~/.aws/config with a new key, whose secret is shown only now.")
+    static final class Create implements Runnable {
+        @Mixin
+        private ClusterOptions cluster;
+
+        @Mixin
+        private Output print;
+
+        @Mixin
+        private TokenOptions limits;
+
+        @Option(names = "--profile", paramLabel = "NAME", description = "The name of the profile (default: default).")
+        private String profile = "default";
+
+        @Override
+        public void run() {
+            Accounts.TokenRequest wanted = limits.request();
+            try (MetroonClient client = cluster.connect()) {
+                Accounts.S3Key key = client.blocking().accounts().createS3Key(wanted);
+                print.json(json -> {
+                    key.token().ifPresent(id -> json.put("id", id));
+                    json.put("accessKeyId", key.accessKeyId())
+                            .put("secretAccessKey", key.secretAccessKey())
+                            .put("endpoint", key.endpoint());
+                });
+                print.line(profile.equals("default") ? "[default]" : "[profile " + profile + "]");
+                print.line("aws_access_key_id = " + key.accessKeyId());
+                print.line("aws_secret_access_key = " + key.secretAccessKey());
+                print.line("endpoint_url = " + key.endpoint());
+                // For the oldest regions, boto3 presigns with Signature Version 2.
+                print.line("region = metroon");
+            }
+        }
+    }
+
+    /** {@code s3 key revoke}. */
+    @Command(name = "revoke", description = "End a key, and the URLs that were signed with it.")
+    static final class Revoke implements Runnable {
+        @Mixin
+        private ClusterOptions cluster;
+
+        @Mixin
+        private Output print;
+
+        @Parameters(paramLabel = "KEY", description = "Its access key id, or the number of its token.")
+        private String key;
+
+        @Override
+        public void run() {
+            try (MetroonClient client = cluster.connect()) {
+                client.blocking().accounts().revokeS3Key(key);
+            }
+            print.json(json -> json.put("accessKeyId", key));
+            print.line("Revoked key " + key);
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package io.metroon.node;
+
+import io.metroon.gateway.auth.AccessKeys;
+import io.metroon.gateway.s3.S3Config;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.node.config.NodeConfig;
+import io.metroon.node.config.S3Settings;
+import io.metroon.replica.transport.PeerSecret;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Turns a node's settings for S3 into those of its gateway. */
+final class NodeS3 {
+    private NodeS3() {}
+
+    /** Null if the node serves no S3. */
+    static @Nullable S3Config of(NodeConfig config, PeerSecret shared, Set<String> certifiedHosts) throws IOException {
+        S3Settings s3 = config.s3();
+        if (s3 == null) {
+            return null;
+        }
+        PeerSecret secret = s3.keyFile() == null ? shared : read(s3.keyFile());
+        if (secret.isNone()) {
+            throw new IOException("S3 needs s3.keyFile, or the file \"secret\" in " + config.data());
+        }
+        Set<String> domains = Stream.of(
+                        List.of("localhost", config.own().http().host()),
+                        certifiedHosts,
+                        config.http().origins().publicUrls().stream()
+                                .map(URI::getHost)
+                                .toList(),
+                        Objects.requireNonNullElse(s3.domains(), List.<String>of()))
+                .flatMap(Collection::stream)
+                .map(name -> name.replace("*.", "").toLowerCase(Locale.ROOT))
+                .collect(Collectors.toUnmodifiableSet());
+        return new S3Config(s3.port(), FilePath.parse(s3.rootPath()), domains, new AccessKeys(secret::sign));
+    }
+
+    private static PeerSecret read(Path file) throws IOException {
+        try {
+            return PeerSecret.of(Files.readString(file, StandardCharsets.ISO_8859_1)
+                    .stripTrailing()
+                    .getBytes(StandardCharsets.ISO_8859_1));
+        } catch (IOException | IllegalArgumentException e) {
+            throw new IOException("s3.keyFile " + file + " can't be used: " + e, e);
+        }
+    }
+}

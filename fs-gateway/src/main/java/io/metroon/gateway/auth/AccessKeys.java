@@ -1,0 +1,44 @@
+package io.metroon.gateway.auth;
+
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+
+/**
+ * S3's keys. A signature can be checked only with the secret itself, so that is derived from the token's stored hash under a key of the
+ * nodes. Backups therefore hold no secret. A cluster without users has no tokens: its keys are derived from their random id alone, and end
+ * with the first user.
+ *
+ * @param hmac of a text under the key that all nodes have, in hexadecimal
+ */
+public record AccessKeys(UnaryOperator<String> hmac) {
+    private static final Pattern OF_TOKEN = Pattern.compile("MT\\d{18}");
+    private static final String WITHOUT_USERS = "MO";
+    private static final int SECRET_CHARS = 40;
+
+    public static String id(long token) {
+        return String.format(Locale.ROOT, "MT%018d", token);
+    }
+
+    public static String newIdWithoutUsers() {
+        byte[] random = new byte[9];
+        new SecureRandom().nextBytes(random);
+        return WITHOUT_USERS + HexFormat.of().withUpperCase().formatHex(random);
+    }
+
+    public static boolean isWithoutUsers(String id) {
+        return id.startsWith(WITHOUT_USERS);
+    }
+
+    /** The number of the token with an id; 0 for any other text. */
+    public static long token(String id) {
+        return OF_TOKEN.matcher(id).matches() ? Long.parseLong(id.substring(2)) : 0;
+    }
+
+    /** {@code hash} is that of the token, and empty without users. */
+    public String secret(String id, byte[] hash) {
+        return hmac.apply("s3 " + HexFormat.of().formatHex(hash) + ' ' + id).substring(0, SECRET_CHARS);
+    }
+}

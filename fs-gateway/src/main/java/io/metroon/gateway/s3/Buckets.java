@@ -1,0 +1,110 @@
+package io.metroon.gateway.s3;
+
+import io.metroon.gateway.http.Response;
+import io.metroon.namespace.Command;
+import io.metroon.namespace.Condition;
+import io.metroon.namespace.Query;
+import io.metroon.namespace.Refusal;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.object.ObjectChange;
+import io.metroon.namespace.model.object.ObjectEntry;
+import io.metroon.namespace.model.object.ObjectQuery;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/** The operations on buckets, which are the directories in the root. */
+final class Buckets {
+    private static final Pattern NAME =
+            Pattern.compile("(?!.*(\\.\\.|\\.-|-\\.))(?!(\\d+\\.){3}\\d+$)[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]");
+    private static final int LISTED_MAX = 10_000;
+
+    private Buckets() {}
+
+    /** Most clients ask for no further page, so one response has many of the namespace's pages. */
+    static Future<Response> list(S3Call call) {
+        S3Request request = call.request();
+        long limit = Math.max(1, Math.min(LISTED_MAX, request.number("max-buckets", LISTED_MAX)));
+        List<ObjectEntry> found = new ArrayList<>();
+        String prefix = request.parameter("prefix");
+        Function<String, ObjectQuery> pages =
+                after -> new ObjectQuery.Keys(request.root(), prefix, true, after, Listing.ENTRIES_MAX);
+        return Listing.walk(call, pages, Listing.position(request.parameter("continuation-token")), entry -> {
+                    if (entry.info() == null && !prefix.contains("/")) {
+                        call.exchange().keep(entry.heapBytes());
+                        found.add(entry);
+                    }
+                    return found.size() <= limit;
+                })
+                .map(done -> {
+                    Xml xml = Xml.of("ListAllMyBucketsResult")
+                            .user("Owner", call.user())
+                            .start("Buckets");
+                    found.stream()
+                            .limit(limit)
+                            .forEach(bucket -> xml.start("Bucket")
+                                    .echo("Name", bucket.key().replace("/", ""))
+                                    .time("CreationDate", bucket.mtimeNanos())
+                                    .end());
+                    return xml.end()
+                            .text(
+                                    "ContinuationToken",
+                                    found.size() > limit
+                                            ? Listing.token(
+                                                    found.get((int) limit - 1).key())
+                                            : null)
+                            .response();
+                });
+    }
+
+    static Future<Response> head(S3Call call) {
+        return call.exchange()
+                .query(new Query.GetStat(call.request().bucketPath(), false, true))
+                .map(answer -> {
+                    call.accepted(answer.reply(), true);
+                    return Response.empty(Response.OK).with("x-amz-bucket-region", "us-east-1");
+                });
+    }
+
+    /** As in AWS's first region, the owner may create a bucket again. The location in the body is ignored. */
+    static Future<Response> create(S3Call call) {
+        String name = call.request().bucket();
+        if (!NAME.matcher(name).matches()) {
+            throw S3Error.INVALID_BUCKET_NAME.because(
+                    "a new bucket has a name of 3 to 63 small letters, digits, dots and hyphens, as a host has");
+        }
+        Command create = new Command.Create(
+                call.request().bucketPath(),
+                EntryType.DIRECTORY,
+                null,
+                true,
+                Attributes.NONE,
+                Command.IfExists.KEEP,
+                Condition.NONE);
+        return call.xml("CreateBucketConfiguration", "", 0)
+                .compose(body -> call.exchange().execute(create, Buffer.buffer()))
+                .map(answer -> {
+                    boolean taken = answer.reply() instanceof Refusal refusal && refusal.code() == ErrorCode.EEXIST;
+                    if (taken
+                            || !((Reply.Stated) call.accepted(answer.reply(), false))
+                                    .stat()
+                                    .owner()
+                                    .equals(call.user())) {
+                        throw S3Error.BUCKET_EXISTS.because("another user's bucket, or a file, has this name");
+                    }
+                    return Response.empty(Response.OK).with(HttpHeaders.LOCATION, "/" + name);
+                });
+    }
+
+    static Future<Response> delete(S3Call call) {
+        return call.change(new ObjectChange.DeleteBucket(call.request().bucketPath()))
+                .map(Response.empty(Response.NO_CONTENT));
+    }
+}

@@ -1,0 +1,208 @@
+package io.metroon.gateway.s3;
+
+import io.metroon.gateway.http.AsyncLoop;
+import io.metroon.gateway.http.Response;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.model.object.ObjectEntry;
+import io.metroon.namespace.model.object.ObjectKey;
+import io.metroon.namespace.model.object.ObjectQuery;
+import io.vertx.core.Future;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+
+/** One page of a bucket's objects or uploads. A position is the last key, so it never expires and works at every node. */
+final class Listing {
+    static final int ENTRIES_MAX = 1_000;
+
+    private final S3Call call;
+    private final S3Request request;
+    private final boolean encoded;
+    private final boolean delimited;
+
+    Listing(S3Call call) {
+        this.call = call;
+        request = call.request();
+        encoded = request.parameter("encoding-type").equals("url");
+        delimited = request.parameter("delimiter").equals("/");
+        if (!encoded && !request.parameter("encoding-type").isEmpty()) {
+            throw S3Error.INVALID_ARGUMENT.because("the only encoding-type is url");
+        }
+        if (!delimited && !request.parameter("delimiter").isEmpty()) {
+            throw S3Error.NOT_IMPLEMENTED.because("the only delimiter is \"/\"");
+        }
+    }
+
+    /** Passes the entries of all pages to a consumer, until that returns false. */
+    static Future<Void> walk(
+            S3Call call, Function<String, ObjectQuery> pageAfter, String first, Predicate<ObjectEntry> consumer) {
+        AtomicReference<String> after = new AtomicReference<>(first);
+        return AsyncLoop.whileTrue(() -> call.page(pageAfter.apply(after.get())).map(page -> {
+            after.set(Objects.requireNonNullElse(page.next(), ""));
+            return page.entries().stream().allMatch(consumer) && page.next() != null;
+        }));
+    }
+
+    static String token(String position) {
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(ObjectKey.bytes(position));
+    }
+
+    static String position(String token) {
+        try {
+            return ObjectKey.text(Base64.getUrlDecoder().decode(token));
+        } catch (IllegalArgumentException e) {
+            throw S3Error.INVALID_ARGUMENT.because("the continuation token is not one of a listing");
+        }
+    }
+
+    /** A page of at most so many entries. One of none still tells whether the bucket exists. */
+    static Future<Reply.ObjectPage> page(S3Call call, long limit, IntFunction<ObjectQuery> query) {
+        return call.page(query.apply((int) Math.max(1, Math.min(ENTRIES_MAX, limit))))
+                .map(page -> limit == 0 ? new Reply.ObjectPage(List.of(), null) : page);
+    }
+
+    private Future<Reply.ObjectPage> keys(String after) {
+        return page(
+                call,
+                request.number("max-keys", ENTRIES_MAX),
+                limit -> new ObjectQuery.Keys(
+                        request.bucketPath(), request.parameter("prefix"), delimited, after, limit));
+    }
+
+    Future<Response> objects() {
+        String marker = request.parameter("marker");
+        return keys(marker)
+                .map(page -> entries(
+                        head("ListBucketResult", page)
+                                .key("Marker", marker, encoded)
+                                .key("NextMarker", page.next(), encoded),
+                        page,
+                        "Contents",
+                        true));
+    }
+
+    Future<Response> objects2() {
+        if (!request.parameter("list-type").equals("2")) {
+            throw S3Error.INVALID_ARGUMENT.because("the only list-type is 2");
+        }
+        String token = request.parameter("continuation-token");
+        return keys(token.isEmpty() ? request.parameter("start-after") : position(token))
+                .map(page -> {
+                    Xml xml = head("ListBucketResult", page)
+                            .text("KeyCount", page.entries().size())
+                            .key("StartAfter", request.query().get("start-after"), encoded)
+                            .text("ContinuationToken", request.query().get("continuation-token"))
+                            .text("NextContinuationToken", page.next() == null ? null : token(page.next()));
+                    return entries(
+                            xml,
+                            page,
+                            "Contents",
+                            request.parameter("fetch-owner").equalsIgnoreCase("true"));
+                });
+    }
+
+    /** Each object is its only version, as in a bucket that never had versions. */
+    Future<Response> versions() {
+        String marker = request.parameter("key-marker");
+        return keys(marker).map(page -> {
+            Xml xml = head("ListVersionsResult", page)
+                    .key("KeyMarker", marker, encoded)
+                    .text("VersionIdMarker", request.parameter("version-id-marker"))
+                    .key("NextKeyMarker", page.next(), encoded)
+                    .text("NextVersionIdMarker", page.next() == null ? null : "null");
+            return entries(xml, page, "Version", true);
+        });
+    }
+
+    private Xml head(String root, Reply.ObjectPage page) {
+        return common(
+                Xml.of(root).echo("Name", request.bucket()).text("MaxKeys", request.number("max-keys", ENTRIES_MAX)),
+                page);
+    }
+
+    private Xml common(Xml xml, Reply.ObjectPage page) {
+        return xml.key("Prefix", request.parameter("prefix"), encoded)
+                .text("Delimiter", delimited ? "/" : null)
+                .text("EncodingType", encoded ? "url" : null)
+                .text("IsTruncated", page.next() != null);
+    }
+
+    private Response entries(Xml xml, Reply.ObjectPage page, String element, boolean owners) {
+        for (ObjectEntry entry : page.entries()) {
+            if (entry.info() != null) {
+                xml.start(element)
+                        .key("Key", entry.key(), encoded)
+                        .time("LastModified", entry.mtimeNanos())
+                        .etag(entry.info())
+                        .text("Size", entry.size());
+                if (element.equals("Version")) {
+                    xml.text("VersionId", "null").text("IsLatest", true);
+                }
+                (owners ? xml.user("Owner", entry.owner()) : xml)
+                        .text("StorageClass", "STANDARD")
+                        .end();
+            }
+        }
+        return prefixes(
+                xml,
+                page.entries().stream()
+                        .filter(entry -> entry.info() == null)
+                        .map(ObjectEntry::key)
+                        .toList());
+    }
+
+    private Response prefixes(Xml xml, Collection<String> prefixes) {
+        prefixes.forEach(prefix ->
+                xml.start("CommonPrefixes").key("Prefix", prefix, encoded).end());
+        return xml.response();
+    }
+
+    Future<Response> uploads() {
+        long most = request.number("max-uploads", ENTRIES_MAX);
+        String prefix = request.parameter("prefix");
+        String afterKey = request.parameter("key-marker");
+        String afterId = request.parameter("upload-id-marker");
+        return page(
+                        call,
+                        most,
+                        limit -> new ObjectQuery.Uploads(request.bucketPath(), prefix, afterKey, afterId, limit))
+                .map(page -> {
+                    Xml xml = common(
+                                    Xml.of("ListMultipartUploadsResult")
+                                            .echo("Bucket", request.bucket())
+                                            .text("MaxUploads", most),
+                                    page)
+                            .key("KeyMarker", afterKey, encoded)
+                            .text("UploadIdMarker", afterId)
+                            .key("NextKeyMarker", page.next(), encoded);
+                    NavigableSet<String> prefixes = new TreeSet<>();
+                    String id = null;
+                    for (ObjectEntry upload : page.entries()) {
+                        id = Objects.requireNonNull(upload.info()).upload();
+                        int slash = delimited ? upload.key().indexOf('/', prefix.length()) : -1;
+                        if (slash >= 0) {
+                            prefixes.add(upload.key().substring(0, slash + 1));
+                        } else {
+                            xml.start("Upload")
+                                    .key("Key", upload.key(), encoded)
+                                    .text("UploadId", id)
+                                    .user("Initiator", upload.owner())
+                                    .user("Owner", upload.owner())
+                                    .text("StorageClass", "STANDARD")
+                                    .time("Initiated", upload.mtimeNanos())
+                                    .end();
+                        }
+                    }
+                    return prefixes(
+                            xml.text("NextUploadIdMarker", page.next() == null ? null : id),
+                            prefixes.tailSet(afterKey, false));
+                });
+    }
+}

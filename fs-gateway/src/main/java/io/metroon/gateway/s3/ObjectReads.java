@@ -1,0 +1,89 @@
+package io.metroon.gateway.s3;
+
+import io.metroon.gateway.facade.ContentResponse;
+import io.metroon.gateway.http.ByteRange;
+import io.metroon.gateway.http.HeaderNames;
+import io.metroon.gateway.http.HttpDate;
+import io.metroon.gateway.http.Response;
+import io.metroon.namespace.model.Stat;
+import io.metroon.namespace.model.object.ObjectInfo;
+import io.metroon.namespace.model.object.ObjectMatch;
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** GetObject and HeadObject. */
+final class ObjectReads {
+    private ObjectReads() {}
+
+    static Future<Response> get(S3Call call) {
+        S3Request request = call.request();
+        return request.method().equals(HttpMethod.HEAD)
+                ? call.stat(request.object())
+                        .map(stat -> respond(request, stat, range -> out -> Future.succeededFuture()))
+                : call.read(request.object(), call.exchange().readMode())
+                        .map(content -> respond(
+                                        request,
+                                        content.stat(),
+                                        range -> out -> content.writeTo(out, range.first(), range.length()))
+                                .at(content.revision()));
+    }
+
+    private static Response respond(S3Request request, Stat stat, Function<ByteRange, Response.Source> bytes) {
+        ObjectInfo info = ObjectInfo.of(stat);
+        ObjectMatch match = request.match("");
+        if (!match.isExpected(stat)) {
+            throw S3Error.PRECONDITION_FAILED.because("the object has changed, or is not the expected one");
+        }
+        Response response = match.isModified(stat)
+                ? content(request, stat.size(), info, bytes)
+                : Response.empty(Response.NOT_MODIFIED);
+        return ObjectHeaders.addTo(
+                response.with("ETag", '"' + info.etag() + '"')
+                        .with("Last-Modified", HttpDate.format(stat.mtimeNanos())),
+                info,
+                request);
+    }
+
+    private static Response content(
+            S3Request request, long size, ObjectInfo info, Function<ByteRange, Response.Source> bytes) {
+        boolean ofPart = request.query().containsKey("partNumber");
+        boolean current = S3Request.tags(request.headers().get(HeaderNames.IF_RANGE)).stream()
+                .allMatch(info.etag()::equals);
+        ByteRange asked = ofPart
+                ? part(request, size, info)
+                : current ? ByteRange.parse(request.headers().get(HeaderNames.RANGE), size) : null;
+        ByteRange range = asked == null ? new ByteRange(0, size - 1) : asked;
+        Response response = Response.measured(
+                        asked == null ? Response.OK : Response.PARTIAL_CONTENT,
+                        ContentResponse.MEDIA_TYPE,
+                        range.length(),
+                        bytes.apply(range))
+                .with(HttpHeaders.ACCEPT_RANGES, "bytes");
+        if (asked == null) {
+            // Clients compare it with the bytes that they get, so a range has none.
+            return request.header("x-amz-checksum-mode").equalsIgnoreCase("ENABLED")
+                    ? ObjectChecksum.addTo(response, info)
+                    : response;
+        }
+        if (ofPart && info.partBytes() > 0) {
+            response = response.with("x-amz-mp-parts-count", Long.toString((size - 1) / info.partBytes() + 1));
+        }
+        return response.with(HttpHeaders.CONTENT_RANGE, "bytes " + range.first() + '-' + range.last() + '/' + size);
+    }
+
+    /** An object whose parts had different sizes counts as one part. */
+    private static @Nullable ByteRange part(S3Request request, long size, ObjectInfo info) {
+        long number = Multipart.partNumber(request.parameter("partNumber"));
+        long partBytes = info.partBytes() == 0 ? size : info.partBytes();
+        if (request.headers().contains(HeaderNames.RANGE)) {
+            throw S3Error.INVALID_REQUEST.because("a request has a Range or a partNumber, not both");
+        }
+        if (number > (size == 0 ? 1 : (size - 1) / partBytes + 1)) {
+            throw S3Error.INVALID_PART_NUMBER.because("the object has no part " + number);
+        }
+        return size == 0 ? null : new ByteRange((number - 1) * partBytes, Math.min(size, number * partBytes) - 1);
+    }
+}

@@ -1,0 +1,148 @@
+package io.metroon.gateway.s3;
+
+import io.metroon.gateway.http.Problem;
+import io.metroon.gateway.http.ProblemException;
+import io.metroon.gateway.http.Response;
+import io.metroon.namespace.Command;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.model.Stat;
+import io.metroon.namespace.model.object.ObjectChange;
+import io.metroon.namespace.model.object.ObjectInfo;
+import io.metroon.namespace.model.object.ObjectKey;
+import io.metroon.namespace.model.object.ObjectMatch;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** PutObject, CopyObject, DeleteObject and DeleteObjects. */
+final class ObjectWrites {
+    private ObjectWrites() {}
+
+    static Future<Response> put(S3Call call) {
+        return call.put(
+                call.request().newObject(),
+                ObjectHeaders.of(call.request()),
+                call.request().match(""));
+    }
+
+    static Future<Response> copy(S3Call call) {
+        S3Request request = call.request();
+        String directive = request.header("x-amz-metadata-directive");
+        boolean replaces = directive.equals("REPLACE");
+        if (!(replaces || directive.isEmpty() || directive.equals("COPY"))
+                || request.headers().contains("x-amz-copy-source-range")) {
+            throw S3Error.INVALID_ARGUMENT.because(
+                    "a copy has the x-amz-metadata-directive COPY or REPLACE, and only that of a part has a range");
+        }
+        ObjectChange.Copy copy = new ObjectChange.Copy(
+                request.newObject(),
+                request.source(),
+                request.match("x-amz-copy-source-"),
+                replaces ? ObjectHeaders.of(request) : null,
+                request.match(""));
+        if (!replaces && copy.key().equals(copy.source())) {
+            throw S3Error.INVALID_REQUEST.because("a copy of an object to itself must replace its metadata");
+        }
+        return call.exchange()
+                .requireNoBody()
+                .compose(none -> requireChecksum(call, copy.source()))
+                .compose(kept -> call.change(copy))
+                .map(reply -> {
+                    Stat stat = ((Reply.Stated) reply).stat();
+                    ObjectInfo info = ObjectInfo.of(stat);
+                    return ObjectChecksum.addTo(
+                                    Xml.of("CopyObjectResult").etag(info).time("LastModified", stat.mtimeNanos()), info)
+                            .response();
+                });
+    }
+
+    private static Future<Void> requireChecksum(S3Call call, ObjectKey source) {
+        String wanted = call.request().header(Multipart.ALGORITHM_HEADER);
+        return wanted.isEmpty()
+                ? Future.succeededFuture()
+                : call.stat(source)
+                        .map(stat -> ObjectChecksum.of(ObjectInfo.of(stat))
+                                .filter(sum -> sum.algorithm() == Algorithm.named(wanted))
+                                .orElseThrow(() -> S3Error.NOT_IMPLEMENTED.because(
+                                        "a copy reads no bytes, so it can only keep the checksum of its source")))
+                        .mapEmpty();
+    }
+
+    static Future<Response> delete(S3Call call) {
+        return call.change(new ObjectChange.Delete(
+                        call.request().object(), call.request().match("")))
+                .map(Response.empty(Response.NO_CONTENT));
+    }
+
+    static Future<Response> deleteMany(S3Call call) {
+        return call.xml("Delete", "Object", Listing.ENTRIES_MAX).compose(body -> {
+            Xml xml = Xml.of("DeleteResult");
+            List<Map<String, String>> sent = new ArrayList<>();
+            List<Command.Keyed> deletes = new ArrayList<>();
+            for (Map<String, String> object : body.items()) {
+                try {
+                    deletes.add(new Command.Keyed(new Command.OnObjects(delete(call.request(), object)), null));
+                    sent.add(object);
+                } catch (ProblemException refused) {
+                    failed(xml, object, refused.problem());
+                }
+            }
+            call.exchange().hold(deletes.stream().map(Command.Keyed::operation).toList());
+            return call.exchange()
+                    .execute(new Command.Batch(deletes), Buffer.buffer())
+                    .map(answer -> {
+                        List<Reply.Result> results = ((Reply.Results) call.accepted(answer.reply(), false)).items();
+                        for (int i = 0; i < results.size(); i++) {
+                            report(
+                                    call,
+                                    xml,
+                                    sent.get(i),
+                                    results.get(i).reply(),
+                                    Boolean.parseBoolean(body.fields().get("Quiet")));
+                        }
+                        return xml.response();
+                    });
+        });
+    }
+
+    private static ObjectChange delete(S3Request request, Map<String, String> object) {
+        if (!Set.of("Key", "VersionId", "ETag").containsAll(object.keySet())) {
+            throw S3Error.NOT_IMPLEMENTED.because("the only condition of a delete is the ETag");
+        }
+        S3Request.requireNoVersion(object.get("VersionId"));
+        return new ObjectChange.Delete(
+                request.object(
+                        request.bucket(),
+                        ObjectKey.text(object.getOrDefault("Key", "").getBytes(StandardCharsets.UTF_8))),
+                new ObjectMatch(S3Request.tags(object.get("ETag")), List.of(), Long.MAX_VALUE, Long.MIN_VALUE));
+    }
+
+    private static void report(S3Call call, Xml xml, Map<String, String> object, Reply reply, boolean quiet) {
+        try {
+            call.accepted(reply, false);
+            if (!quiet) {
+                xml.start("Deleted")
+                        .text("Key", object.get("Key"))
+                        .text("VersionId", object.get("VersionId"))
+                        .end();
+            }
+        } catch (ProblemException refused) {
+            if (S3Error.NO_SUCH_BUCKET.isCauseOf(refused)) {
+                throw refused;
+            }
+            failed(xml, object, refused.problem());
+        }
+    }
+
+    private static void failed(Xml xml, Map<String, String> object, Problem problem) {
+        xml.start("Error")
+                .text("Key", object.get("Key"))
+                .text("Code", S3Error.of(problem).code())
+                .text("Message", problem.detail())
+                .end();
+    }
+}

@@ -1,0 +1,133 @@
+package io.metroon.gateway.s3;
+
+import io.metroon.gateway.content.ContentRead;
+import io.metroon.gateway.content.ContentWrite;
+import io.metroon.gateway.facade.Exchange;
+import io.metroon.gateway.http.HttpErrors;
+import io.metroon.gateway.http.Response;
+import io.metroon.namespace.Command;
+import io.metroon.namespace.Condition;
+import io.metroon.namespace.Query;
+import io.metroon.namespace.ReadMode;
+import io.metroon.namespace.Refusal;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Stat;
+import io.metroon.namespace.model.object.ObjectChange;
+import io.metroon.namespace.model.object.ObjectInfo;
+import io.metroon.namespace.model.object.ObjectKey;
+import io.metroon.namespace.model.object.ObjectMatch;
+import io.metroon.namespace.model.object.ObjectQuery;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** An authenticated request, and the namespace in S3's terms: refusals are thrown as its errors. */
+record S3Call(S3Request request, Signature signature, Exchange exchange) {
+    String user() {
+        return exchange.user().isEmpty() ? Caller.ROOT : exchange.user();
+    }
+
+    /** The body as a document. Call it before the action returns. */
+    Future<XmlItems> xml(String root, String item, int itemsMax) {
+        // The checksum of a completion is that of the object.
+        Payload payload = new Payload(request, signature, !request.query().containsKey("uploadId"));
+        return exchange.body(XmlItems.BYTES_MAX, ErrorCode.E2BIG)
+                .compose(body -> exchange.parse(body, () -> {
+                    Buffer content = payload.decode(body);
+                    payload.finish();
+                    XmlItems read = content.length() == 0
+                            ? new XmlItems(Map.of(), List.of())
+                            : XmlItems.parse(content, root, item, itemsMax);
+                    if (itemsMax > 0 && read.items().isEmpty()) {
+                        throw S3Error.MALFORMED_XML.because(root + " needs at least one " + item);
+                    }
+                    return read;
+                }))
+                .map(read -> {
+                    exchange.keep(read.heapBytes());
+                    return read;
+                });
+    }
+
+    Future<Reply> change(ObjectChange change) {
+        return exchange.requireNoBody()
+                .compose(none -> exchange.execute(new Command.OnObjects(change), Buffer.buffer()))
+                .map(answer -> accepted(answer.reply(), false));
+    }
+
+    Future<Reply.ObjectPage> page(ObjectQuery query) {
+        return exchange.query(new Query.OnObjects(query))
+                .map(answer -> (Reply.ObjectPage) accepted(answer.reply(), true));
+    }
+
+    Future<Stat> stat(ObjectKey key) {
+        return exchange.query(new Query.OnObjects(new ObjectQuery.Get(key, false)))
+                .map(answer -> ((Reply.Stated) accepted(answer.reply(), true)).stat());
+    }
+
+    Future<ContentRead> read(ObjectKey key, ReadMode mode) {
+        return exchange.query(new Query.OnObjects(new ObjectQuery.Get(key, true)), mode, exchange.timeout())
+                .map(answer -> exchange.contentOf(accepted(answer.reply(), true), answer.revision()));
+    }
+
+    /** Stores the body as an object. Call it before the action returns. */
+    Future<Response> put(ObjectKey key, Map<String, String> headers, ObjectMatch match) {
+        if (!request.headers().contains(HttpHeaders.CONTENT_LENGTH)
+                && !request.headers().contains(HttpHeaders.TRANSFER_ENCODING)) {
+            throw S3Error.MISSING_LENGTH.because("content needs a Content-Length or chunked transfer coding");
+        }
+        Payload payload = new Payload(request, signature, true);
+        long length = Math.max(0, payload.announced());
+        ContentWrite write =
+                write(key, () -> payload.info().with(headers), match).from(exchange.client(), length);
+        return exchange.write(write, new PayloadStream(exchange.bytes(), payload))
+                .map(answer -> {
+                    accepted(answer.reply(), false);
+                    return ObjectChecksum.addTo(
+                                    Response.empty(Response.OK)
+                                            .with(
+                                                    HttpHeaders.ETAG,
+                                                    '"' + payload.info().etag() + '"'),
+                                    payload.info())
+                            .at(answer);
+                });
+    }
+
+    /** Stores parts of other objects as one, after the body was read. Whole chunks are shared. */
+    Future<Stat> join(ObjectKey key, List<ContentWrite.Part> parts, ObjectInfo info, ObjectMatch match) {
+        ContentWrite write =
+                write(key, () -> info, match).from(exchange.client(), 0).endingWith(parts);
+        return exchange.write(write, exchange.bytes())
+                .map(answer -> ((Reply.Stated) accepted(answer.reply(), false)).stat());
+    }
+
+    private ContentWrite write(ObjectKey key, Supplier<ObjectInfo> info, ObjectMatch match) {
+        return exchange.contentWrite(key.path(), Condition.NONE).asObject(new ContentWrite.AsObject(key, info, match));
+    }
+
+    /** To a read, a file or symlink in the way of a key means that it is absent. */
+    Reply accepted(Reply reply, boolean reads) {
+        if (!(reply instanceof Refusal refusal)) {
+            return reply;
+        }
+        FilePath path = refusal.path();
+        if (path != null
+                && Set.of(ErrorCode.ENOENT, ErrorCode.ENOTDIR, ErrorCode.ELOOP).contains(refusal.code())) {
+            if (path.names().size() <= request.root().names().size() + 1) {
+                throw S3Error.NO_SUCH_BUCKET.because(refusal.detail());
+            } else if (path.name().toString().startsWith(ObjectKey.UPLOAD_PREFIX)) {
+                throw Multipart.absent();
+            } else if (reads) {
+                throw S3Error.NO_SUCH_KEY.because(refusal.detail());
+            }
+        }
+        throw HttpErrors.refused(refusal, Response.NEWEST, List.of());
+    }
+}

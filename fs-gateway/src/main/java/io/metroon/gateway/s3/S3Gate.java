@@ -1,0 +1,138 @@
+package io.metroon.gateway.s3;
+
+import io.metroon.gateway.auth.Access;
+import io.metroon.gateway.auth.AccessKeys;
+import io.metroon.gateway.auth.Authenticator;
+import io.metroon.gateway.facade.Facade;
+import io.metroon.gateway.facade.Gate;
+import io.metroon.gateway.facade.Resource;
+import io.metroon.gateway.http.HeaderNames;
+import io.metroon.gateway.http.Response;
+import io.metroon.gateway.http.Sender;
+import io.metroon.namespace.NamespaceService;
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.Token;
+import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Lets signed requests in. No browser signs by itself, so pages of any origin may send requests and read the responses. Stored pages are
+ * sandboxed.
+ */
+public final class S3Gate implements Gate, Facade {
+    /** S3's clients can't learn the outcome of a change later, so a request waits out a failover. Most give up after 30 to 60 s. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(25);
+
+    private static final Pattern INVOCATION = Pattern.compile("[\\w-]{32,64}");
+
+    private final S3Config config;
+    private final Authenticator authenticator;
+    private final NamespaceService service;
+    private final Resource resource = Resource.under(Access.USERS, "s3")
+            .answeredByGate(Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.PUT, HttpMethod.POST, HttpMethod.DELETE))
+            .refusing((request, problem) -> Optional.of(S3Error.response(problem)));
+
+    public S3Gate(S3Config config, Authenticator authenticator, NamespaceService service) {
+        this.config = config;
+        this.authenticator = authenticator;
+        this.service = service;
+    }
+
+    @Override
+    public List<Resource> resources() {
+        return List.of(resource);
+    }
+
+    @Override
+    public Duration timeout(Duration byDefault) {
+        return TIMEOUT;
+    }
+
+    @Override
+    public Future<Admitted> admit(HttpServerRequest http, Sender sender, Resource only) {
+        if (http.method().equals(HttpMethod.OPTIONS)) {
+            return Future.succeededFuture(
+                    new Admitted(Optional.empty(), call -> Future.succeededFuture(preflight(http))));
+        }
+        S3Request request = S3Request.of(http, config);
+        Signature signature = Signature.of(request, http.headers().names(), Instant.now());
+        translateHeaders(request, http.headers());
+        return identify(signature, sender.client())
+                .map(caller -> new Admitted(
+                        caller, exchange -> Operation.of(request).answer(new S3Call(request, signature, exchange))));
+    }
+
+    /** Leaves the exchange only the headers that mean the same to it. */
+    private static void translateHeaders(S3Request request, MultiMap headers) {
+        Stream.of(
+                        HttpHeaders.AUTHORIZATION,
+                        HttpHeaders.CONTENT_ENCODING,
+                        HttpHeaders.CONTENT_MD5,
+                        HeaderNames.IDEMPOTENCY_KEY)
+                .forEach(headers::remove);
+        // AWS's SDKs keep this id in their retries. Without it, the winner of a race whose node died would be told that
+        // it lost.
+        String invocation = request.header("amz-sdk-invocation-id");
+        if ((headers.contains(HttpHeaders.IF_MATCH) || headers.contains(HttpHeaders.IF_NONE_MATCH))
+                && INVOCATION.matcher(invocation).matches()) {
+            headers.set(HeaderNames.IDEMPOTENCY_KEY, "s3:" + invocation);
+        }
+    }
+
+    private Future<Optional<Caller>> identify(Signature signature, String client) {
+        String id = signature.keyId();
+        if (AccessKeys.isWithoutUsers(id)) {
+            if (service.hasUsers()) {
+                throw S3Error.INVALID_ACCESS_KEY.because(
+                        "this key ended when the cluster got its first user: make a new one");
+            }
+            require(signature, new byte[0], "", client);
+            return Future.succeededFuture(Optional.empty());
+        }
+        return authenticator.token(AccessKeys.token(id)).map(found -> {
+            if (found.isEmpty()) {
+                authenticator.refused("", client);
+                throw S3Error.INVALID_ACCESS_KEY.because("the key is unknown, expired or revoked");
+            }
+            require(signature, found.get().hash(), found.get().user(), client);
+            return found.map(Token::caller);
+        });
+    }
+
+    private void require(Signature signature, byte[] hash, String user, String client) {
+        if (!signature.isBy(config.keys().secret(signature.keyId(), hash))) {
+            authenticator.refused(user, client);
+            throw S3Error.SIGNATURE_MISMATCH.because(
+                    "the secret is wrong, a proxy has changed the request or its Host, or the request has a body and no "
+                            + Signature.HASH_HEADER);
+        }
+    }
+
+    private static Response preflight(HttpServerRequest request) {
+        return Response.empty(Response.OK)
+                .with(HttpHeaders.ACCESS_CONTROL_ALLOW_METHODS, "GET, HEAD, PUT, POST, DELETE")
+                .with(
+                        HttpHeaders.ACCESS_CONTROL_ALLOW_HEADERS,
+                        Objects.requireNonNullElse(request.getHeader(HttpHeaders.ACCESS_CONTROL_REQUEST_HEADERS), "*"))
+                .with(HttpHeaders.ACCESS_CONTROL_MAX_AGE, "600");
+    }
+
+    @Override
+    public void addHeaders(HttpServerRequest request, Resource only, MultiMap response) {
+        response.set(HttpHeaders.ACCESS_CONTROL_ALLOW_ORIGIN, "*")
+                .set(HttpHeaders.ACCESS_CONTROL_EXPOSE_HEADERS, "*")
+                .set(HeaderNames.CONTENT_SECURITY_POLICY, "sandbox")
+                .set(HeaderNames.CONTENT_TYPE_OPTIONS, "nosniff");
+    }
+}

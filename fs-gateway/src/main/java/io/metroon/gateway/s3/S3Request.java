@@ -1,0 +1,222 @@
+package io.metroon.gateway.s3;
+
+import io.metroon.gateway.http.HttpDate;
+import io.metroon.gateway.http.HttpErrors;
+import io.metroon.gateway.http.PercentCoding;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Name;
+import io.metroon.namespace.model.RefusedException;
+import io.metroon.namespace.model.object.ObjectKey;
+import io.metroon.namespace.model.object.ObjectMatch;
+import io.netty.util.NetUtil;
+import io.vertx.core.MultiMap;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The head of a request, decoded.
+ *
+ * @param bucket empty for the service itself
+ * @param key empty for the bucket itself
+ * @param headers as they were sent, with the {@code x-amz-} parameters of a presigned URL
+ */
+record S3Request(
+        HttpMethod method,
+        String rawPath,
+        FilePath root,
+        String bucket,
+        String key,
+        Map<String, String> query,
+        MultiMap headers) {
+    static final String AMZ = "x-amz-";
+
+    private static final int KEY_BYTES_MAX = 1024;
+    private static final Pattern PORT = Pattern.compile(":\\d*$");
+
+    static S3Request of(HttpServerRequest request, S3Config config) {
+        String rawPath = request.path();
+        if (rawPath == null
+                || !rawPath.startsWith("/")
+                || request.headers().getAll(HttpHeaders.HOST).size() != 1) {
+            throw S3Error.INVALID_REQUEST.because("a request has a path and exactly one Host");
+        }
+        Map<String, String> query = query(request.query());
+        MultiMap headers = HttpHeaders.headers().addAll(request.headers());
+        query.forEach((name, value) -> hoist(name, value, headers));
+        String inHost = bucketIn(
+                PORT.matcher(request.getHeader(HttpHeaders.HOST))
+                        .replaceFirst("")
+                        .toLowerCase(Locale.ROOT),
+                config.domains());
+        String[] parts = (inHost.isEmpty() ? decode(rawPath).substring(1) : inHost + decode(rawPath)).split("/", 2);
+        return new S3Request(
+                request.method(), rawPath, config.root(), parts[0], parts.length > 1 ? parts[1] : "", query, headers);
+    }
+
+    private static void hoist(String name, String value, MultiMap headers) {
+        // The JavaScript SDK presigns the checksum of an empty body, which AWS ignores.
+        boolean placeholder = name.equals("x-amz-checksum-crc32") && value.equals("AAAAAA==");
+        if (name.regionMatches(true, 0, AMZ, 0, AMZ.length()) && !placeholder && !headers.contains(name)) {
+            headers.set(name, requireHeader(name, value));
+        }
+    }
+
+    /** Returns a parameter's value if it can be that of a header. */
+    static String requireHeader(String name, String value) {
+        if (!name.matches("[\\w.-]+") || value.chars().anyMatch(c -> c < ' ' || c == 0x7F)) {
+            throw S3Error.INVALID_ARGUMENT.because("the parameter " + name + " has characters that no header can have");
+        }
+        return value.strip();
+    }
+
+    /** Empty if the path has the bucket. With an unknown name, the first part of a key might be taken for it. */
+    private static String bucketIn(String host, Set<String> domains) {
+        if (domains.contains(host)
+                || host.indexOf('.') < 0
+                || NetUtil.isValidIpV4Address(host)
+                || NetUtil.isValidIpV6Address(host)) {
+            return "";
+        }
+        for (int dot = host.indexOf('.'); dot > 0; dot = host.indexOf('.', dot + 1)) {
+            if (domains.contains(host.substring(dot + 1))) {
+                return host.substring(0, dot);
+            }
+        }
+        throw S3Error.INVALID_REQUEST.because(
+                "unknown host \"" + host + "\": add the name of the endpoint to s3.domains in node.yaml");
+    }
+
+    private static Map<String, String> query(@Nullable String raw) {
+        Map<String, String> query = new HashMap<>();
+        for (String pair : raw == null ? new String[0] : raw.replace('+', ' ').split("&", -1)) {
+            String[] parts = pair.split("=", 2);
+            if (!pair.isEmpty() && query.put(decode(parts[0]), parts.length > 1 ? decode(parts[1]) : "") != null) {
+                throw S3Error.INVALID_ARGUMENT.because("the parameter " + parts[0] + " is repeated");
+            }
+        }
+        return query;
+    }
+
+    static String decode(String raw) {
+        return raw.indexOf('%') < 0 ? raw : ObjectKey.text(PercentCoding.decode(raw));
+    }
+
+    static String encode(String bytes) {
+        return PercentCoding.encode(ObjectKey.bytes(bytes));
+    }
+
+    static String encodePath(String bytes) {
+        return encode(bytes).replace("%2F", "/");
+    }
+
+    /** The text of a key. */
+    static String requireUtf8(String key, String advice) {
+        byte[] bytes = ObjectKey.bytes(key);
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        if (!text.equals(key) && !Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes)) {
+            throw S3Error.INVALID_ARGUMENT.because("the key " + encodePath(key) + " is not UTF-8: " + advice);
+        }
+        return text;
+    }
+
+    FilePath bucketPath() {
+        return bucketPath(bucket);
+    }
+
+    FilePath bucketPath(String name) {
+        try {
+            return root.child(Name.owning(ObjectKey.bytes(name)));
+        } catch (RefusedException impossible) {
+            throw S3Error.INVALID_BUCKET_NAME.because("a bucket is a directory, and " + impossible.detail());
+        }
+    }
+
+    ObjectKey object() {
+        return object(bucket, key);
+    }
+
+    ObjectKey object(String inBucket, String withKey) {
+        try {
+            return ObjectKey.of(bucketPath(inBucket), withKey);
+        } catch (RefusedException impossible) {
+            throw S3Error.of(HttpErrors.of(impossible))
+                    .because("the parts of a key between slashes are names of files, and " + impossible.detail());
+        }
+    }
+
+    /** The object that the request writes. Files with other keys can be read and deleted. */
+    ObjectKey newObject() {
+        if (key.length() > KEY_BYTES_MAX) {
+            throw S3Error.KEY_TOO_LONG.because("a key has at most " + KEY_BYTES_MAX + " bytes");
+        }
+        String unused = requireUtf8(key, "S3 can't create it");
+        return object();
+    }
+
+    /** The object in {@code x-amz-copy-source}. */
+    ObjectKey source() {
+        String[] named = header("x-amz-copy-source").replaceFirst("^/", "").split("\\?versionId=", 2);
+        requireNoVersion(named.length > 1 ? named[1] : null);
+        String[] parts = decode(named[0]).replaceFirst("^/", "").split("/", 2);
+        if (parts.length < 2 || parts[1].isEmpty()) {
+            throw S3Error.INVALID_ARGUMENT.because("x-amz-copy-source must be BUCKET/KEY");
+        }
+        return object(parts[0], parts[1]);
+    }
+
+    static void requireNoVersion(@Nullable String id) {
+        if (id != null && !id.isEmpty() && !id.equals("null")) {
+            throw S3Error.INVALID_ARGUMENT.because("objects have no versions: read earlier states below .snapshot/");
+        }
+    }
+
+    /** All values of a header; empty without one. */
+    String header(String name) {
+        return headers.contains(name) ? String.join(",", headers.getAll(name)) : "";
+    }
+
+    /** Empty if it is absent. */
+    String parameter(String name) {
+        return query.getOrDefault(name, "");
+    }
+
+    long number(String parameter, long byDefault) {
+        return query.containsKey(parameter) ? number(parameter, parameter(parameter)) : byDefault;
+    }
+
+    static long number(String name, String text) {
+        if (text.isEmpty() || text.length() > 18 || !text.chars().allMatch(c -> c >= '0' && c <= '9')) {
+            throw S3Error.INVALID_ARGUMENT.because(name + " must be a number from 0 on, not \"" + text + '"');
+        }
+        return Long.parseLong(text);
+    }
+
+    /** The conditions in the headers with a prefix. */
+    ObjectMatch match(String prefix) {
+        return new ObjectMatch(
+                tags(headers.contains(prefix + "if-match") ? header(prefix + "if-match") : null),
+                tags(headers.contains(prefix + "if-none-match") ? header(prefix + "if-none-match") : null),
+                Objects.requireNonNullElse(HttpDate.parse(header(prefix + "if-unmodified-since")), Long.MAX_VALUE),
+                Objects.requireNonNullElse(HttpDate.parse(header(prefix + "if-modified-since")), Long.MIN_VALUE));
+    }
+
+    static List<String> tags(@Nullable String list) {
+        return list == null
+                ? List.of()
+                : Stream.of(list.split(",", 64))
+                        .map(tag -> tag.strip().replace("\"", ""))
+                        .toList();
+    }
+}

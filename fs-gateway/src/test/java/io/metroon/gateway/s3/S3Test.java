@@ -1,0 +1,381 @@
+package io.metroon.gateway.s3;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.metroon.gateway.DirectoryContentStore;
+import io.metroon.gateway.RunningGateway;
+import io.metroon.gateway.content.ContentConfig;
+import io.metroon.gateway.s3.SigningClient.Reply;
+import io.metroon.namespace.ServiceException;
+import io.metroon.namespace.model.object.ObjectKey;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.junit5.VertxExtension;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import software.amazon.awssdk.checksums.DefaultChecksumAlgorithm;
+import software.amazon.awssdk.checksums.spi.ChecksumAlgorithm;
+import software.amazon.awssdk.http.auth.aws.signer.AwsV4FamilyHttpSigner;
+import software.amazon.awssdk.http.auth.aws.signer.AwsV4HttpSigner;
+
+/** S3 over the real namespace. */
+@ExtendWith(VertxExtension.class)
+class S3Test {
+    private static final String[] ROOT = {
+        "Authorization", "Basic " + Base64.getEncoder().encodeToString(ObjectKey.bytes("root:long password"))
+    };
+    private static final String LARGE = "0123456789".repeat(14_000);
+
+    @AutoClose
+    private final RunningGateway gateway;
+
+    private final Path chunks;
+    private final SigningClient s3;
+
+    S3Test(Vertx vertx, @TempDir Path chunks) {
+        this.chunks = chunks;
+        gateway = new RunningGateway(vertx, new DirectoryContentStore(chunks), ContentConfig.CHUNK_LIFE_MILLIS);
+        gateway.service.raiseLevel();
+        s3 = key("{}");
+        s3.ask("PUT /bucket").ok();
+    }
+
+    private SigningClient key(String limits, String... login) {
+        JsonNode key = gateway.sendJson("POST", "/v1/s3/keys", limits, login).json();
+        return new SigningClient(
+                URI.create(key.path("endpoint").asText()).getPort(),
+                key.path("accessKeyId").asText(),
+                key.path("secretAccessKey").asText());
+    }
+
+    private long storedBytes() throws IOException {
+        try (Stream<Path> files = Files.walk(chunks)) {
+            return files.filter(Files::isRegularFile)
+                    .mapToLong(file -> file.toFile().length())
+                    .sum();
+        }
+    }
+
+    @Test
+    void everyCodingOfABody_storesItsContent_andNothingIfAByteHasChanged() {
+        for (ChecksumAlgorithm checksum : Arrays.asList(
+                null,
+                DefaultChecksumAlgorithm.CRC32,
+                DefaultChecksumAlgorithm.CRC32C,
+                DefaultChecksumAlgorithm.SHA1,
+                DefaultChecksumAlgorithm.SHA256)) {
+            for (int form = checksum == null ? 2 : 0; form < 4; form++) {
+                String request =
+                        s3.sign("PUT /bucket/f", LARGE, SigningClient.coding(form >= 2, form % 2 == 1, checksum));
+                int last = request.lastIndexOf("0123456789");
+                assertThat(s3.send(request.substring(0, last) + 'x' + request.substring(last + 1))
+                                .outcome())
+                        .isEqualTo(List.of(
+                                        "400 BadDigest",
+                                        "400 BadDigest",
+                                        "400 XAmzContentSHA256Mismatch",
+                                        "403 SignatureDoesNotMatch")
+                                .get(form));
+                assertThat(s3.ask("HEAD /bucket/f").status()).isEqualTo(404);
+
+                s3.send(request).ok();
+                assertThat(gateway.send("GET", "/v1/content/bucket/f").text().equals(LARGE))
+                        .isTrue();
+                assertThat(s3.ask("HEAD /bucket/f").headers()).doesNotContainKeys("content-encoding", "cache-control");
+                s3.ask("DELETE /bucket/f").ok();
+            }
+        }
+    }
+
+    @Test
+    void chunks_decodeAtEverySplit_andAreRefusedIfCutOrOverlong() {
+        String body = "3\r\nabc\r\n2\r\nde\r\n0\r\nx-amz-checksum-crc32:hYfYZQ==\r\n\r\n";
+        for (int split = 0; split <= body.length(); split++) {
+            AwsChunks decoder = new AwsChunks(null);
+            String first =
+                    decoder.decode(Buffer.buffer(body.substring(0, split))).toString();
+            if (split < body.indexOf('x')) {
+                assertThatThrownBy(decoder::finish).hasMessageContaining("ends early");
+            }
+            assertThat(first + decoder.decode(Buffer.buffer(body.substring(split))))
+                    .isEqualTo("abcde");
+            assertThat(decoder.finish()).containsOnlyKeys("x-amz-checksum-crc32");
+        }
+        for (String bad : List.of(
+                "2\r\nabc\r\n", "-1\r\n", "f".repeat(16) + "\r\n", "0".repeat(300), "0\r\n" + "a:b\r\n".repeat(9))) {
+            assertThatThrownBy(() -> new AwsChunks(null).decode(Buffer.buffer(bad)))
+                    .hasMessageContaining("IncompleteBody");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CRC32, cbf43926", "CRC32C, e3069283", "CRC64NVME, ae8b14860a799888"})
+    void aCrc_hasItsCheckValue_alsoFromParts(Algorithm algorithm, String check) {
+        for (int split = 0; split <= 9; split++) {
+            assertThat(HexFormat.of()
+                            .formatHex(algorithm.concatenate(
+                                    sum(algorithm, "123456789".substring(0, split)),
+                                    sum(algorithm, "123456789".substring(split)),
+                                    9 - split)))
+                    .isEqualTo(check);
+        }
+    }
+
+    private static byte[] sum(Algorithm algorithm, String text) {
+        Algorithm.Running sum = algorithm.start();
+        sum.update().accept(ByteBuffer.wrap(ObjectKey.bytes(text)));
+        return sum.value().get();
+    }
+
+    private static String crc32(String text) {
+        return Base64.getEncoder().encodeToString(sum(Algorithm.CRC32, text));
+    }
+
+    @Test
+    void aPresignedUrl_allowsOnlyItsRequest_untilItEnds() {
+        LongFunction<String> signedAgo = minutes -> s3.sign(
+                "PUT bucket.localhost/a%20b%2B%C3%A4",
+                "<script>",
+                SigningClient.coding(false, false, null)
+                        .andThen(options -> options.putProperty(
+                                        AwsV4HttpSigner.AUTH_LOCATION, AwsV4FamilyHttpSigner.AuthLocation.QUERY_STRING)
+                                .putProperty(AwsV4HttpSigner.EXPIRATION_DURATION, Duration.ofHours(1))
+                                .putProperty(
+                                        AwsV4HttpSigner.SIGNING_CLOCK,
+                                        Clock.offset(Clock.systemUTC(), Duration.ofMinutes(-minutes)))),
+                "Content-Type",
+                "text/html");
+        String request = signedAgo.apply(30);
+        assertThat(s3.send(signedAgo.apply(61)).outcome()).isEqualTo("403 AccessDenied");
+        assertThat(s3.send(request.replace("/a%20b", "/c")).outcome()).isEqualTo("403 SignatureDoesNotMatch");
+        assertThat(s3.send(request.replace("Connection:", "x-amz-copy-source: bucket/x\r\nConnection:"))
+                        .outcome())
+                .isEqualTo("403 AccessDenied");
+        assertThat(s3.send("GET /bucket HTTP/1.1\r\nHost: localhost\r\n\r\n").outcome())
+                .isEqualTo("403 AccessDenied");
+        s3.send(request).ok();
+
+        assertThat(s3.ask("GET /bucket/a%20b%2B%C3%A4").ok().headers())
+                .containsEntry("content-type", "text/html")
+                .containsEntry("content-security-policy", "sandbox");
+        assertThat(gateway.send("GET", "/v1/content/bucket/a%20b%2B%C3%A4").header("content-type"))
+                .isEqualTo("application/octet-stream");
+    }
+
+    @Test
+    void aKey_hasTheLimitsOfItsToken() throws IOException {
+        s3.send("PUT /bucket/ada/f", "text").ok();
+        assertThat(gateway.sendJson("POST", "/v1/s3/keys", "{\"readOnly\":true}")
+                        .problem())
+                .isEqualTo("400 EINVAL");
+        gateway.sendJson("POST", "/v1/users", "{\"name\":\"root\",\"password\":\"long password\"}");
+        assertThat(s3.ask("GET /").outcome()).isEqualTo("403 InvalidAccessKeyId");
+
+        SigningClient reader = key("{\"readOnly\":true}", ROOT);
+        SigningClient ada = key("{\"path\":\"/bucket/ada\"}", ROOT);
+        assertThat(reader.ask("GET /bucket/ada/f").body()).isEqualTo("text");
+        assertThat(new SigningClient(s3.port(), ada.id(), reader.secret())
+                        .ask("GET /bucket/ada/f")
+                        .outcome())
+                .isEqualTo("403 SignatureDoesNotMatch");
+        assertThat(Stream.of(
+                        reader.send("PUT /bucket/g", LARGE),
+                        ada.send("PUT /bucket/new/g", LARGE),
+                        ada.ask("GET /bucket"),
+                        ada.ask("GET /bucket/absent"),
+                        ada.ask("PUT /bucket/ada/g", "x-amz-copy-source", "bucket/g")))
+                .map(Reply::outcome)
+                .containsOnly("403 AccessDenied");
+        assertThat(storedBytes()).isZero();
+        String upload =
+                ada.ask("POST /bucket/ada/g?uploads").ok().all("UploadId").get(0);
+        assertThat(ada.ask("GET /bucket?uploads&prefix=ada/").all("UploadId")).containsExactly(upload);
+        assertThat(ada.ask("GET /bucket?prefix=ada/").all("Key")).containsExactly("ada/f");
+
+        gateway.send("DELETE", "/v1/s3/keys/" + ada.id(), ROOT);
+        assertThat(ada.ask("GET /bucket/ada/f").outcome()).isEqualTo("403 InvalidAccessKeyId");
+    }
+
+    @Test
+    void whatATreeCantHold_andWhatIsNotOffered_changesNothing() {
+        s3.send("PUT /bucket/d/f", "text").ok();
+        Map.of(
+                        "d",
+                        "InvalidRequest",
+                        "d/f/g",
+                        "InvalidRequest",
+                        "e/",
+                        "InvalidRequest",
+                        "d//f",
+                        "InvalidArgument",
+                        "d/%2E%2E/f",
+                        "InvalidArgument",
+                        "%FF",
+                        "InvalidArgument",
+                        "n".repeat(256),
+                        "KeyTooLongError",
+                        ".snapshot/s",
+                        "AccessDenied",
+                        "d/f?tagging",
+                        "NotImplemented",
+                        "d/f?partNumber=1",
+                        "NotImplemented")
+                .forEach((key, code) -> assertThat(
+                                s3.send("PUT /bucket/" + key, "other").all("Code"))
+                        .as(key)
+                        .containsExactly(code));
+        for (String header : List.of(
+                "server-side-encryption",
+                "object-lock-mode",
+                "write-offset-bytes",
+                "acl",
+                "tagging",
+                "checksum-xxhash3")) {
+            assertThat(s3.send("PUT /bucket/d/f", "other", "x-amz-" + header, "4")
+                            .outcome())
+                    .isEqualTo("501 NotImplemented");
+        }
+        assertThat(s3.ask("DELETE /bucket/d/f?versionId=7").outcome()).isEqualTo("400 InvalidArgument");
+        assertThat(s3.send("PUT other.example.org/bucket/d/f", "other").body()).contains("s3.domains");
+        assertThat(s3.send("PUT /absent/f", "other").outcome()).isEqualTo("404 NoSuchBucket");
+        assertThat(s3.ask("GET /bucket/d/f/g").outcome()).isEqualTo("404 NoSuchKey");
+        String object = "<Object><Key>d/f</Key></Object>";
+        for (String xml : List.of(
+                "",
+                "<Delete>" + object,
+                "<Delete>" + object.repeat(1001) + "</Delete>",
+                "<Delete>" + object + "<a>".repeat(5_000),
+                "<!DOCTYPE Delete [<!ENTITY e \"d/f\">]><Delete><Object><Key>&e;</Key></Object></Delete>")) {
+            assertThat(s3.send("POST /bucket?delete", xml).outcome()).isEqualTo("400 MalformedXML");
+        }
+        assertThat(s3.ask("GET /bucket").all("ETag")).containsExactly("\"1cb251ec0d568de6a929b520c4aed8d1\"");
+    }
+
+    @Test
+    void keys_stayTextInXml() {
+        String encoded = "%20%3C/Key%3E%26amp%3B%0D%0A%2B%20";
+        s3.ask("PUT /bucket/" + encoded).ok();
+        assertThat(s3.ask("GET /bucket?list-type=2&encoding-type=url").all("Key"))
+                .containsExactly(encoded);
+        String listed = s3.ask("GET /bucket").all("Key").get(0);
+        assertThat(s3.send("POST /bucket?delete", "<Delete><Object><Key>" + listed + "</Key></Object></Delete>")
+                        .all("Key"))
+                .containsExactly(listed);
+        s3.ask("DELETE /bucket").ok();
+    }
+
+    @Test
+    void aWinnerWhoseAnswerWasLost_isNotToldThatItLost() {
+        gateway.service.loseAnswers(2);
+        String tag =
+                s3.send("PUT /bucket/lock", "first", "If-None-Match", "*").ok().header("etag");
+        assertThat(s3.send("PUT /bucket/lock", "first", "If-None-Match", "*").outcome())
+                .isEqualTo("412 PreconditionFailed");
+
+        String[] retried = {
+            "If-Match", tag, "amz-sdk-invocation-id", UUID.randomUUID().toString()
+        };
+        s3.send("PUT /bucket/lock", "second", retried).ok();
+        s3.send("PUT /bucket/lock", "third").ok();
+        s3.send("PUT /bucket/lock", "second", retried).ok();
+        assertThat(s3.ask("GET /bucket/lock").body()).isEqualTo("third");
+
+        gateway.service.fail(ServiceException.Kind.OUTCOME_UNKNOWN);
+        assertThat(s3.ask("DELETE /bucket/lock", "Prefer", "wait=0").body())
+                .contains("InternalError", "outcome is unknown");
+        gateway.service.fail(ServiceException.Kind.OVERLOADED);
+        assertThat(s3.ask("DELETE /bucket/lock").outcome()).isEqualTo("503 SlowDown");
+    }
+
+    @Test
+    void aCompletionAndACopy_moveNoBytes_andTheCompletionCanBeRepeated() throws IOException {
+        List<String> parts = List.of("x".repeat(5 << 20), LARGE);
+        String upload = "/bucket/d/f?uploadId="
+                + s3.ask(
+                                "POST /bucket/d/f?uploads",
+                                "x-amz-meta-a",
+                                "b",
+                                "x-amz-checksum-algorithm",
+                                "CRC32",
+                                "x-amz-checksum-type",
+                                "FULL_OBJECT")
+                        .ok()
+                        .all("UploadId")
+                        .get(0);
+        StringBuilder xml = new StringBuilder("<CompleteMultipartUpload>");
+        for (int number = 1; number <= 2; number++) {
+            String part = s3.sign(
+                    "PUT " + upload + "&partNumber=" + number,
+                    parts.get(number - 1),
+                    SigningClient.coding(false, false, DefaultChecksumAlgorithm.CRC32));
+            xml.append("<Part><PartNumber>" + number + "</PartNumber><ETag>"
+                    + s3.send(part).ok().header("etag") + "</ETag></Part>");
+        }
+        String complete = xml + "</CompleteMultipartUpload>";
+        long stored = storedBytes();
+        String crc = crc32(String.join("", parts));
+        assertThat(s3.send("POST " + upload.replace("d/f", "d/g"), complete).outcome())
+                .isEqualTo("404 NoSuchUpload");
+        assertThat(s3.send("POST " + upload, complete.replace(">2<", ">3<")).outcome())
+                .isEqualTo("400 InvalidPart");
+        assertThat(s3.send("POST " + upload, complete, "x-amz-checksum-crc32", crc32("other"))
+                        .outcome())
+                .isEqualTo("400 BadDigest");
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThat(s3.send("POST " + upload, complete, "If-None-Match", "*")
+                            .ok()
+                            .all("ChecksumCRC32"))
+                    .containsExactly(crc);
+        }
+        s3.ask("PUT /bucket/copy", "x-amz-copy-source", "/bucket/d/f").ok();
+
+        assertThat(storedBytes()).isEqualTo(stored);
+        assertThat(s3.ask("HEAD /bucket/copy", "x-amz-checksum-mode", "ENABLED").headers())
+                .containsEntry("x-amz-checksum-crc32", crc)
+                .containsEntry("x-amz-meta-a", "b");
+        assertThat(s3.ask("GET /bucket/copy", "Range", "bytes=5242879-5242881").body())
+                .isEqualTo("x01");
+        assertThat(s3.ask("GET /bucket/d/f?partNumber=2").body().equals(LARGE)).isTrue();
+        assertThat(s3.ask("GET " + upload).outcome()).isEqualTo("404 NoSuchUpload");
+    }
+
+    @Test
+    void uploads_areListedByKeyAndTime_andEndWithTheirBucket() {
+        List<String> ids = new ArrayList<>();
+        for (String key : List.of("b", "a/x", "b")) {
+            ids.add(s3.ask("POST /bucket/" + key + "?uploads")
+                    .ok()
+                    .all("UploadId")
+                    .get(0));
+        }
+        Reply first = s3.ask("GET /bucket?uploads&max-uploads=2");
+        assertThat(first.all("UploadId")).containsExactly(ids.get(1), ids.get(0));
+        assertThat(s3.ask("GET /bucket?uploads&key-marker=b&upload-id-marker="
+                                + first.all("NextUploadIdMarker").get(0))
+                        .all("UploadId"))
+                .containsExactly(ids.get(2));
+        s3.ask("DELETE /bucket").ok();
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.metroon.gateway.s3;
+
+import org.jspecify.annotations.NullMarked;
