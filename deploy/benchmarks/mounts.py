@@ -256,7 +256,7 @@ def delegated(machine: Machine, port: int) -> Path:
     return metroon(machine, port, "delegated", "--delegate")
 
 
-def seaweedfs(machine: Machine, port: int) -> Path:
+def seaweedfs_filer(machine: Machine, port: int) -> str:
     ports = iter(range(port + 200, port + 220))
 
     def server(name: str, kind: str, *options: str) -> str:
@@ -269,8 +269,12 @@ def seaweedfs(machine: Machine, port: int) -> Path:
                     "-defaultReplication=002", "-volumeSizeLimitMB=1024")
     for name in ("volume-1", "volume-2", "volume-3"):
         server(name, "volume", f"-dir={machine.directory(name)}", f"-master={master}", "-max=32")
-    filer = server("filer", "filer", f"-master={master}", f"-defaultStoreDir={machine.directory('filer')}",
-                   f"-localSocket={machine.work}/filer.sock")
+    return server("filer", "filer", f"-master={master}", f"-defaultStoreDir={machine.directory('filer')}",
+                  f"-localSocket={machine.work}/filer.sock")
+
+
+def seaweedfs(machine: Machine, port: int) -> Path:
+    filer = seaweedfs_filer(machine, port)
     cache = machine.directory("seaweedfs-cache")
     return machine.mount("seaweedfs", lambda point: [
         "weed", f"-logdir={cache}", "mount", f"-filer={filer}", f"-dir={point}", f"-cacheDir={cache}",

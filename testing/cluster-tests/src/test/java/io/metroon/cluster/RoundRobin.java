@@ -47,17 +47,26 @@ final class RoundRobin implements AutoCloseable {
         try {
             while (true) {
                 Socket client = entrance.accept();
-                int port = ports.get(next++ % ports.size());
-                start(() -> serve(client, port));
+                int turn = next++;
+                start(() -> serve(client, turn));
             }
         } catch (IOException closed) {
             // The test is over.
         }
     }
 
-    private void serve(Socket client, int port) {
+    /** Passes over a node that is down. */
+    private Socket connect(int turn) throws IOException {
+        try {
+            return new Socket(InetAddress.getLoopbackAddress(), ports.get(turn % ports.size()));
+        } catch (IOException down) {
+            return new Socket(InetAddress.getLoopbackAddress(), ports.get((turn + 1) % ports.size()));
+        }
+    }
+
+    private void serve(Socket client, int turn) {
         try (client;
-                Socket node = new Socket(InetAddress.getLoopbackAddress(), port)) {
+                Socket node = connect(turn)) {
             sockets.add(client);
             sockets.add(node);
             String requestLine = line(client.getInputStream());

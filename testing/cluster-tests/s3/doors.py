@@ -1,0 +1,119 @@
+"""Changes one tree at random through S3, a mount and REST. After each change, another of them must show what a model does.
+
+Arguments: the mounted bucket, its URL for content, the seed, the number of steps, and the command metroon.
+"""
+
+import hashlib
+import os
+import random
+import subprocess
+import sys
+import urllib.error
+import urllib.request
+from pathlib import Path
+
+import boto3
+
+mounted, rest, seed, steps = Path(sys.argv[1]), sys.argv[2], int(sys.argv[3]), int(sys.argv[4])
+bucket = rest.rsplit("/", 1)[1]
+draw = random.Random(seed)
+s3 = boto3.client("s3")
+model = {}
+KEYS = [directory + name for directory in ("", "d/", "d/e/", "d.e/") for name in ("d-f", "g")]
+
+
+def metroon(*words):
+    subprocess.run([*sys.argv[5:], *words], check=True, stdout=subprocess.DEVNULL)
+
+
+def by_rest(method, key, body=None):
+    url = f"{rest}/{key}" if method != "DELETE" else f"{rest}/{key}".replace("/content/", "/fs/")
+    headers = {} if body is None else {"Content-Type": "application/octet-stream"}
+    with urllib.request.urlopen(urllib.request.Request(url, body, headers, method=method)) as response:
+        return response.read()
+
+
+def in_mount(key):
+    (mounted / key).parent.mkdir(parents=True, exist_ok=True)
+    return mounted / key
+
+
+def in_parts(key, body):
+    upload = {"Bucket": bucket, "Key": key, "UploadId": s3.create_multipart_upload(Bucket=bucket, Key=key)["UploadId"]}
+    part = s3.upload_part(PartNumber=1, Body=body, **upload)
+    s3.complete_multipart_upload(MultipartUpload={"Parts": [{"PartNumber": 1, "ETag": part["ETag"]}]}, **upload)
+
+
+def read(key):
+    doors = [lambda: s3.get_object(Bucket=bucket, Key=key)["Body"].read(), (mounted / key).read_bytes, lambda: by_rest("GET", key)]
+    try:
+        return draw.choice(doors)()
+    except (FileNotFoundError, s3.exceptions.NoSuchKey):
+        return None
+    except urllib.error.HTTPError as error:
+        assert error.code == 404
+        return None
+
+
+def change(key, other):
+    body = draw.randbytes(draw.choice([0, 10, 5_000, 100_000]))
+    kind = draw.randrange(10 if key in model else 4)
+    print(kind, key, other, len(body))
+    if kind == 0:
+        s3.put_object(Bucket=bucket, Key=key, Body=body)
+    elif kind == 1:
+        in_parts(key, body)
+    elif kind == 2:
+        in_mount(key).write_bytes(body)
+    elif kind == 3:
+        in_mount(key)
+        by_rest("PUT", key, body)
+    elif kind == 4:
+        with in_mount(key).open("ab") as file:
+            file.write(body)
+        body = model[key] + body
+    elif kind == 5:
+        s3.copy_object(Bucket=bucket, Key=other, CopySource=f"{bucket}/{key}")
+        body = model[other] = model[key]
+    elif kind == 6:
+        os.replace(mounted / key, in_mount(other))
+        model[other], body = model[key], None
+    else:
+        [lambda: s3.delete_object(Bucket=bucket, Key=key), (mounted / key).unlink, lambda: by_rest("DELETE", key)][kind - 7]()
+        body = None
+    model[key] = body
+    if body is None:
+        del model[key]
+
+
+def require_listing(prefix, expected):
+    pages = s3.get_paginator(draw.choice(["list_objects", "list_objects_v2"])).paginate(
+        Bucket=bucket, Prefix=prefix, PaginationConfig={"PageSize": draw.randint(2, 12)})
+    files = [entry for page in pages for entry in page.get("Contents", []) if not entry["Key"].endswith("/")]
+    assert [(file["Key"], file["Size"]) for file in files] == [(prefix + key, len(expected[key])) for key in sorted(expected)]
+    for file in files:
+        body = expected[file["Key"].removeprefix(prefix)]
+        assert "-" in file["ETag"] or file["ETag"].strip('"') == hashlib.md5(body).hexdigest(), file
+        assert tags.setdefault(file["ETag"], body) == body, file
+
+
+tags = {}
+snapshot = {}
+for step in range(steps):
+    changed = draw.sample(KEYS, 2)
+    change(*changed)
+    if step == steps // 3:
+        metroon("snapshot", "create", f"/{bucket}", "then")
+        snapshot = dict(model)
+    elif step == steps // 2:
+        metroon("rm", "-r", f"/{bucket}/{in_mount('d/g').parent.name}")
+        require_listing("d/", {})
+        if any(key.startswith("d/") for key in model):
+            metroon("undelete", f"/{bucket}/d")
+    elif step == steps * 2 // 3:
+        metroon("snapshot", "rollback", f"/{bucket}", "then")
+        model = dict(snapshot)
+    for one in changed:
+        assert read(one) == model.get(one), f"{one} in step {step}"
+    require_listing("", model)
+require_listing(".snapshot/then/", snapshot)

@@ -1,0 +1,151 @@
+package io.metroon.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.metroon.testing.Effort;
+import io.metroon.testing.Ports;
+import io.metroon.testing.Seeds;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** S3's clients, unmodified, on one cluster. Each request goes to another node. */
+@Tag("full")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class S3ClientsTest {
+    private static final Duration WAIT = Duration.ofMinutes(Mounts.MINUTES_MAX);
+
+    private final int port = Ports.freeBlock(3);
+
+    @AutoClose
+    private final TestCluster cluster = TestCluster.in(TestCluster.temporaryDirectory(), 3);
+
+    @AutoClose
+    private final RoundRobin balancer = new RoundRobin(List.of(port, port + 1, port + 2));
+
+    private final Map<String, String> environment = new HashMap<>();
+
+    @BeforeAll
+    void start() throws IOException {
+        Program.require("aws", "tofu", "rclone", "restic");
+        cluster.up("--s3-port", "" + port);
+        cluster.run("mkdir", "/clients", "/doors");
+        JsonNode key = new JsonMapper()
+                .readTree(cluster.run("s3", "key", "create", "--json").out());
+        environment.putAll(Map.of(
+                "AWS_ENDPOINT_URL",
+                "http://127.0.0.1:" + balancer.port(),
+                "AWS_ACCESS_KEY_ID",
+                key.path("accessKeyId").asText(),
+                "AWS_SECRET_ACCESS_KEY",
+                key.path("secretAccessKey").asText(),
+                "AWS_DEFAULT_REGION",
+                "us-east-1",
+                "AWS_EC2_METADATA_DISABLED",
+                "true",
+                "METROON_ENDPOINTS",
+                String.join(",", cluster.urls()),
+                "LC_ALL",
+                "C.UTF-8"));
+    }
+
+    /** Without the variables of this machine, which may name other credentials or a proxy. */
+    private Program.Started run(Program user, String... command) throws IOException {
+        List<String> words =
+                new ArrayList<>(List.of("env", "-i", "HOME=" + user.work(), "PATH=" + System.getenv("PATH")));
+        environment.forEach((name, value) -> words.add(name + '=' + value));
+        words.addAll(List.of(command));
+        return user.start(Map.of(), words.toArray(String[]::new));
+    }
+
+    private void killLeader() {
+        int leader = cluster.awaitLeader();
+        cluster.kill(leader);
+        cluster.revive(leader);
+        cluster.awaitReady();
+    }
+
+    @Test
+    void fiveClients_findWhatTheyStored_throughAKillOfTheLeader() throws Exception {
+        try (Program user = new Program("s3")) {
+            List<Program.Started> clients = new ArrayList<>();
+            for (String client : List.of("aws", "rclone", "restic", "pyarrow", "tofu")) {
+                clients.add(run(
+                        user,
+                        "sh",
+                        "-ec",
+                        "n=1; until [ -e \"$2\" ]; do \"$0\" $1 $n; n=$((n + 1)); done",
+                        Program.script("s3/clients.sh"),
+                        client,
+                        user.work().resolve("end").toString()));
+            }
+            for (String begun : List.of("aws", "rclone", "restic", "pyarrow", "tofu")) {
+                Awaitility.await()
+                        .atMost(WAIT)
+                        .until(() -> !clients.stream()
+                                        .allMatch(client -> client.process().isAlive())
+                                || cluster.http()
+                                                .send("GET", cluster.url(1) + "/v1/fs/clients/" + begun)
+                                                .status()
+                                        == 200);
+            }
+            int leader = cluster.awaitLeader();
+            cluster.kill(leader);
+            Files.createFile(user.work().resolve("end"));
+            try {
+                for (Program.Started client : clients) {
+                    user.ended(client, Mounts.MINUTES_MAX);
+                }
+            } finally {
+                cluster.revive(leader);
+                cluster.awaitReady();
+            }
+        }
+    }
+
+    @Test
+    void eachRaceOfSixteenWriters_hasOneWinner_whileLeadersAreKilled() throws Exception {
+        try (Program user = new Program("s3")) {
+            Program.Started race = run(
+                    user, "python3", Program.script("s3/race.py"), user.work().toString());
+            for (int kills = Effort.of(2, 10); kills > 0; kills--) {
+                Awaitility.await()
+                        .atMost(WAIT)
+                        .until(() -> Files.deleteIfExists(user.work().resolve("raced"))
+                                || !race.process().isAlive());
+                killLeader();
+            }
+            Files.createFile(user.work().resolve("end"));
+            Report.line("races: %s", user.ended(race, Mounts.MINUTES_MAX).strip());
+            cluster.awaitEqualDigests();
+        }
+    }
+
+    @Test
+    void s3AMountAndRest_showOneTree() throws Exception {
+        Program.requireMounts();
+        try (Mounts mounts = new Mounts(cluster)) {
+            mounts.user.ended(
+                    run(
+                            mounts.user,
+                            "python3",
+                            Program.script("s3/doors.py"),
+                            mounts.mount("/doors", "mounted").toString(),
+                            cluster.url(2) + "/v1/content/doors",
+                            "" + Seeds.one("s3"),
+                            "" + Effort.of(90, 1000),
+                            Launcher.home() + "/bin/metroon"),
+                    Mounts.MINUTES_MAX);
+        }
+    }
+}
