@@ -3,7 +3,7 @@ package io.metroon.localcluster;
 import io.metroon.cli.console.Unfinished;
 import io.metroon.node.config.Address;
 import io.metroon.node.config.NodeConfig;
-import io.metroon.node.config.S3Settings;
+import io.metroon.node.config.S3ServerSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -76,13 +76,13 @@ record LocalS3(ClusterDirectory directory) {
 
     /** A node's configuration with its port; its other settings of S3 stay. */
     NodeConfig addTo(NodeConfig config) throws IOException {
-        S3Settings old = config.s3();
+        S3ServerSettings old = config.s3();
         return first().isEmpty()
                 ? config
                 : config.withS3(of(config.node())
                         .map(address -> old == null
-                                ? new S3Settings(address.port(), null, null, null)
-                                : new S3Settings(address.port(), old.root(), old.domains(), old.keyFile()))
+                                ? new S3ServerSettings(address.port(), null, null, null)
+                                : new S3ServerSettings(address.port(), old.root(), old.domains(), old.keyFile()))
                         .orElse(null));
     }
 }

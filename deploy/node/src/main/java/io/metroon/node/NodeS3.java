@@ -4,7 +4,7 @@ import io.metroon.gateway.auth.AccessKeys;
 import io.metroon.gateway.s3.S3Config;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.node.config.NodeConfig;
-import io.metroon.node.config.S3Settings;
+import io.metroon.node.config.S3ServerSettings;
 import io.metroon.replica.transport.PeerSecret;
 import java.io.IOException;
 import java.net.URI;
@@ -26,7 +26,7 @@ final class NodeS3 {
 
     /** Null if the node serves no S3. */
     static @Nullable S3Config of(NodeConfig config, PeerSecret shared, Set<String> certifiedHosts) throws IOException {
-        S3Settings s3 = config.s3();
+        S3ServerSettings s3 = config.s3();
         if (s3 == null) {
             return null;
         }

@@ -40,7 +40,7 @@ public record NodeConfig(
         @Nullable TlsFiles tls,
         boolean insecureAllowAnyone,
         @Nullable ArchiveSettings archive,
-        @Nullable S3Settings s3) {
+        @Nullable S3ServerSettings s3) {
     private static final int HEADROOM_MIB = 256;
 
     /**
@@ -223,7 +223,7 @@ public record NodeConfig(
     }
 
     /** The same configuration with these settings for S3, or without S3. */
-    public NodeConfig withS3(@Nullable S3Settings settings) {
+    public NodeConfig withS3(@Nullable S3ServerSettings settings) {
         return new NodeConfig(
                 node,
                 data,

@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
  * The section {@code s3}: how a node serves S3, at the address and with the certificate that it has for other clients.
  *
  * @param port for S3's clients.
- * @param root the directory whose subdirectories are the buckets, without symlinks. All nodes need the same. Default: {@code /}.
+ * @param root the directory whose subdirectories are the buckets, without symlinks. All nodes need the same. Default: the root.
  * @param domains further names of the endpoint. {@code BUCKET.NAME} then names a bucket. Default: only {@code localhost}, the node's host, the
  *     names in its certificate and those of {@code http.publicUrls}.
  * @param keyFile a file of 16 or more bytes from which the secrets of S3's keys are derived. All nodes need the same. Default: the
  *     file {@code secret} in {@code data}.
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
-public record S3Settings(
+public record S3ServerSettings(
         @JsonProperty(required = true) int port,
         @Nullable String root,
         @Nullable List<String> domains,
@@ -31,7 +31,7 @@ public record S3Settings(
      * @throws IllegalArgumentException with a sentence that names the offending one
      */
     @JsonCreator
-    public S3Settings {
+    public S3ServerSettings {
         if (port < 1 || port > 65_535) {
             throw new IllegalArgumentException("s3.port is 1 to 65535, not " + port);
         }
