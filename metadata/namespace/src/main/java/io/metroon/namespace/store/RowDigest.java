@@ -4,12 +4,20 @@ import java.nio.ByteBuffer;
 import java.security.DigestException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Computes a {@link Digest}. The hash of a row is the first 128 bits of SHA-256 over table code (1), key length (4),
- * key and value. Adding or removing a row costs one hash. Not thread-safe.
+ * key and value. Adding a row costs one hash. So does removing one, unless it was added lately, as sums and directories mostly were. Not thread-safe.
  */
 public final class RowDigest {
+    private static final int RECENT_BITS = 10;
+    private static final int RECENT_ROW_BYTES_MAX = 512;
+
+    private record Hashed(Table table, byte[] key, byte[] value, Digest hash) {}
+
+    private final @Nullable Hashed[] recent = new Hashed[1 << RECENT_BITS];
     private final MessageDigest sha256 = sha256();
     private final byte[] prefix = new byte[5];
     private final byte[] hash = new byte[32];
@@ -28,8 +36,24 @@ public final class RowDigest {
         total = total.plus(hash(table, key, value));
     }
 
+    /** Adds a row that may soon be replaced. Its arrays must not change. */
+    void addRecent(Table table, byte[] key, byte[] value) {
+        Digest added = hash(table, key, value);
+        total = total.plus(added);
+        if (key.length + value.length <= RECENT_ROW_BYTES_MAX) {
+            recent[RowCache.slot(key, RECENT_BITS)] = new Hashed(table, key, value, added);
+        }
+    }
+
     void remove(Table table, byte[] key, byte[] value) {
-        total = total.minus(hash(table, key, value));
+        Hashed last = recent[RowCache.slot(key, RECENT_BITS)];
+        total = total.minus(
+                last != null
+                                && last.table() == table
+                                && Arrays.equals(last.key(), key)
+                                && Arrays.equals(last.value(), value)
+                        ? last.hash()
+                        : hash(table, key, value));
     }
 
     public Digest total() {

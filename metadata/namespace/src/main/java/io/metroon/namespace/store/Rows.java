@@ -199,7 +199,7 @@ public final class Rows implements View {
         byte[] before = store.put(table, key, value);
         if (!Arrays.equals(before, value)) {
             forget(table, key, before);
-            digest.add(table, key, value);
+            digest.addRecent(table, key, value);
         }
         return before;
     }
