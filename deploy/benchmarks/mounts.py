@@ -1,8 +1,11 @@
-"""Measures Metroon's mount beside SeaweedFS and bindfs, on this machine's loopback interface.
+"""Measures Metroon's mount beside MooseFS, SeaweedFS and bindfs, on this machine's loopback interface.
 
 Metroon has three nodes and syncs every change. It is mounted twice, once with --delegate. SeaweedFS has one master, one filer and
-three volume servers with a copy each, and otherwise its defaults, which sync nothing. bindfs passes calls to the local disk. The systems
+three volume servers with a copy each, and otherwise its defaults, which sync nothing. MooseFS has one master and three chunk servers with a
+copy each, and syncs its log and each close. bindfs passes calls to the local disk. The systems
 take turns in each round, and ratios are taken within a round: of the mount with --delegate, if it takes part.
+
+MooseFS needs root, for a network namespace. The baseline is another release of Metroon, whose launcher the variable BASELINE names.
 """
 import argparse
 import contextlib
@@ -18,7 +21,9 @@ import subprocess
 import sys
 import tempfile
 import time
+import urllib.request
 from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 CHECKOUT = Path(__file__).resolve().parents[2]
@@ -26,6 +31,10 @@ HOST = "127.0.0.1"
 MIB = 1 << 20
 PAGE = 4096
 STATS_PER_FILE = 100
+WRITERS = 8
+PACKAGES = 10
+# A rule for each source file, without a compiler, whose time would hide that of the file system.
+MAKEFILE = "all: $(patsubst %.java,%.out,$(shell find . -name '*.java'))\n%.out: %.java\n\t@cp $< $@\n"
 START_SECONDS = 120
 JOB_SECONDS = 300
 GIT = ["git", "-c", "user.name=benchmark", "-c", "user.email=benchmark@localhost", "-c", "safe.directory=*"]
@@ -55,6 +64,11 @@ class Inputs:
         return random.Random(seed).sample(range(self.mebibytes * MIB // PAGE), len(self.names))
 
 
+def add_lines(directory: Path, names: list[str]) -> None:
+    for name in names:
+        (directory / name).write_bytes((directory / name).read_bytes() + b"// one more line\n")
+
+
 def prepare(work: Path, files: int, mebibytes: int) -> Inputs:
     """Takes the first source files of this checkout."""
     found = (path for path in CHECKOUT.rglob("*.java") if "target" not in path.relative_to(CHECKOUT).parts)
@@ -66,8 +80,22 @@ def prepare(work: Path, files: int, mebibytes: int) -> Inputs:
         (repository / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copyfile(CHECKOUT / name, repository / name)
     run("tar", "-C", repository, "-cf", work / "sources.tar", ".")
-    for step in (["init"], ["add", "."], ["commit", "-m", "sources"], ["gc"]):
+    for step in (["init", "-b", "main"], ["add", "."], ["commit", "-m", "sources"], ["gc"]):
         run(*GIT, "-C", repository, *step)
+    branched = work / "branched"
+    run(*GIT, "clone", repository, branched)
+    run(*GIT, "-C", branched, "checkout", "-b", "other")
+    add_lines(branched, names)
+    for step in (["commit", "-am", "other"], ["checkout", "main"]):
+        run(*GIT, "-C", branched, *step)
+    (work / "Makefile").write_text(MAKEFILE)
+    for number in range(PACKAGES):
+        package = work / f"package-{number}" / "package"
+        package.mkdir(parents=True)
+        (package / "package.json").write_text(json.dumps({"name": f"package-{number}", "version": "1.0.0"}))
+        for index in range(number, files, PACKAGES):
+            shutil.copyfile(repository / names[index], package / f"{index}.js")
+        run("tar", "-C", package.parent, "-czf", work / f"package-{number}.tgz", "package")
     return Inputs(work / "sources.tar", repository, names, mebibytes, random.Random(1).randbytes(MIB + mebibytes))
 
 
@@ -96,6 +124,63 @@ def stats(directory: Path, inputs: Inputs) -> None:
     for _ in range(STATS_PER_FILE):
         for path in paths:
             os.stat(path)
+
+
+def read_tree(directory: Path, inputs: Inputs) -> None:
+    for name in inputs.names:
+        with opened(directory / "tree" / name, os.O_RDONLY) as file:
+            os.posix_fadvise(file, 0, 0, os.POSIX_FADV_DONTNEED)
+            if os.read(file, MIB) != (inputs.repository / name).read_bytes():
+                raise RuntimeError(f"{directory}: wrong bytes in {name}")
+
+
+def write_at_once(directories: list[Path], inputs: Inputs) -> None:
+    def writer(first: int) -> None:
+        for number in range(first, len(inputs.names), len(directories)):
+            (directories[first] / str(number)).write_bytes(inputs.block[number:number + PAGE])
+
+    with ThreadPoolExecutor(len(directories)) as threads:
+        list(threads.map(writer, range(len(directories))))
+
+
+def writers(directory: Path, inputs: Inputs) -> None:
+    own = [directory / "writers" / str(number) for number in range(WRITERS)]
+    for one in own:
+        one.mkdir(parents=True)
+    write_at_once(own, inputs)
+
+
+def shared(directory: Path, inputs: Inputs) -> None:
+    """A system without a second mount has both writers on its first."""
+    second = Path(f"{directory.parent}-second")
+    (directory / "shared").mkdir()
+    write_at_once([directory / "shared", (second / directory.name if second.exists() else directory) / "shared"], inputs)
+
+
+def project(directory: Path, inputs: Inputs) -> None:
+    run(*GIT, "clone", "--quiet", inputs.archive.with_name("branched").as_uri(), directory / "project")
+
+
+def checkout(directory: Path, _: Inputs) -> None:
+    run(*GIT, "-C", directory / "project", "checkout", "--quiet", "other")
+
+
+def edit(directory: Path, inputs: Inputs) -> None:
+    add_lines(directory / "project", inputs.names)
+
+
+def commit(directory: Path, _: Inputs) -> None:
+    for step in (["add", "."], ["commit", "-m", "edited"]):
+        run(*GIT, "-C", directory / "project", *step)
+
+
+def build(directory: Path, inputs: Inputs) -> None:
+    run("make", "-r", "-j2", "-C", directory / "project", "-f", inputs.archive.with_name("Makefile"))
+
+
+def install(directory: Path, inputs: Inputs) -> None:
+    run("npm", "install", "--offline", "--no-audit", "--no-fund", "--no-update-notifier", "--cache", inputs.archive.with_name("npm"),
+        "--prefix", directory / "project", *sorted(inputs.archive.parent.glob("*.tgz")))
 
 
 def remove(directory: Path, _: Inputs) -> None:
@@ -155,14 +240,24 @@ class Job:
     title: str
     work: Callable[[Path, Inputs], None]
     needs: str = ""
+    program: str = "git"
 
 
 JOBS = {
     "empty": Job("{files:,} empty files", empty_files),
     "untar": Job("untar of {files:,} source files", untar),
     "stat": Job("{stats:,} cached stats", stats, "untar"),
+    "read-tree": Job("read of these files", read_tree, "untar"),
     "rm": Job("`rm -r` of these files", remove, "untar"),
     "clone": Job("`git clone` of these files", clone),
+    "writers": Job("{files:,} files of a page, by eight writers", writers),
+    "shared": Job("the same by two writers in one directory, for Metroon on two mounts", shared),
+    "project": Job("`git clone` with two branches", project),
+    "checkout": Job("rested: `git checkout` of {files:,} files", checkout, "project"),
+    "edit": Job("rested: editing them", edit, "project"),
+    "commit": Job("rested: `git add` and `commit`", commit, "edit"),
+    "build": Job("rested: `make -j2` that copies each", build, "project", "make"),
+    "install": Job("rested: `npm install` of {files:,} files", install, "project", "npm"),
     "append": Job("{files:,} appends of a line, each with `fsync`", appends),
     "write": Job("write of {mebibytes} MiB, then `fsync`", write),
     "read": Job("read of {mebibytes} MiB", read, "write"),
@@ -177,7 +272,10 @@ class Machine(contextlib.ExitStack):
     def __init__(self, work: Path) -> None:
         super().__init__()
         self.work = work
-        self.has_cluster = False
+        self.clusters: set[int] = set()
+        # The port of the cluster behind each of Metroon's mounts.
+        self.ports: dict[Path, int] = {}
+        self.mounts_twice = False
 
     def directory(self, name: str) -> Path:
         (self.work / name).mkdir(parents=True, exist_ok=True)
@@ -223,10 +321,10 @@ def unmount(point: Path) -> None:
     subprocess.run(["fusermount3", "-u", "-z", "-q", point], check=False)
 
 
-def listens(port: int) -> Callable[[], bool]:
+def listens(port: int, host: str = HOST) -> Callable[[], bool]:
     def ready() -> bool:
         with socket.socket() as probe:
-            return probe.connect_ex((HOST, port)) == 0
+            return probe.connect_ex((host, port)) == 0
 
     return ready
 
@@ -241,19 +339,64 @@ def require_free(port: int) -> int:
     return port
 
 
-def metroon(machine: Machine, port: int, name: str = "metroon", *more: str) -> Path:
-    launcher = Path(os.environ["METROON"]).absolute()
-    data = machine.work / "metroon"
-    if not machine.has_cluster:
+def metroon(machine: Machine, port: int, name: str = "metroon", *more: str, variable: str = "METROON") -> Path:
+    launcher = Path(os.environ[variable]).absolute()
+    data = machine.work / variable.lower()
+    if port not in machine.clusters:
         machine.callback(lambda: subprocess.run([launcher, "down", "--data", data], capture_output=True, check=False))
         run(launcher, "up", "--nodes", "3", "--data", data, "--http-port", str(port))
-        machine.has_cluster = True
+        machine.clusters.add(port)
     run(launcher, "mkdir", "--data", data, f"/{name}")
-    return machine.mount(name, lambda point: [launcher, "mount", "--foreground", *more, "--data", data, f"/{name}", point])
+    points = [machine.mount(one, lambda point: [launcher, "mount", "--foreground", *more, "--data", data, f"/{name}", point])
+              for one in ([name, f"{name}-second"] if machine.mounts_twice else [name])]
+    machine.ports[points[0]] = port
+    return points[0]
 
 
 def delegated(machine: Machine, port: int) -> Path:
     return metroon(machine, port, "delegated", "--delegate")
+
+
+def baseline(machine: Machine, port: int) -> Path:
+    return metroon(machine, port + 50, "baseline", variable="BASELINE")
+
+
+def baseline_delegated(machine: Machine, port: int) -> Path:
+    return metroon(machine, port + 50, "baseline-delegated", "--delegate", variable="BASELINE")
+
+
+def counts(port: int) -> tuple[int, int]:
+    """The log entries and the HTTP requests of a cluster so far."""
+    entries = requests = 0
+    direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+    for node in range(port, port + 3):
+        with direct.open(f"http://{HOST}:{node}/metrics") as answer:
+            requests += sum(int(float(line.split()[-1])) for line in answer if line.startswith(b"metroon_http_requests_seconds_count"))
+        with direct.open(f"http://{HOST}:{node}/v1/fs/") as answer:
+            entries = int(answer.headers["Metroon-Revision"])
+    return entries, requests
+
+
+def moosefs(machine: Machine, port: int) -> Path:
+    address = os.environ["OWN_ADDRESS"]
+    loggers, servers, clients, *chunks = range(port + 190, port + 196)
+
+    def server(name: str, program: str, listening: int, **settings: object) -> None:
+        settings.update(WORKING_USER="root", WORKING_GROUP="root", NICE_LEVEL=0, DATA_PATH=machine.directory(name))
+        (machine.work / f"{name}.cfg").write_text("".join(f"{key} = {value}\n" for key, value in settings.items()))
+        machine.start(name, listens(listening, address), program, "-f", "-c", machine.work / f"{name}.cfg", "start")
+
+    (machine.directory("mfsmaster") / "metadata.mfs").write_text("MFSM NEW")
+    (machine.work / "exports").write_text("* / rw,alldirs,admin,maproot=0:0\n")
+    server("mfsmaster", "mfsmaster", clients, EXPORTS_FILENAME=machine.work / "exports", CHANGELOG_SAVE_MODE=2,
+           MATOML_LISTEN_PORT=loggers, MATOCS_LISTEN_PORT=servers, MATOCL_LISTEN_PORT=clients)
+    for own in chunks:
+        (machine.work / f"disks-{own}").write_text(f"{machine.directory(f'chunks-{own}')}\n")
+        server(f"mfschunkserver-{own}", "mfschunkserver", own, HDD_CONF_FILENAME=machine.work / f"disks-{own}", HDD_FSYNC_BEFORE_CLOSE=1,
+               MASTER_HOST=address, MASTER_PORT=servers, CSSERV_LISTEN_PORT=own)
+    mounted = machine.mount("moosefs", lambda point: ["mfsmount", point, "-f", "-H", address, "-P", str(clients), "-o", "mfsnice=0"])
+    run("mfssetgoal", "3", mounted)
+    return mounted
 
 
 def seaweedfs_filer(machine: Machine, port: int) -> str:
@@ -290,11 +433,15 @@ class System:
     title: str
     program: str
     start: Callable[[Machine, int], Path]
+    variable: str = "METROON"
 
 
 SYSTEMS = {
     "metroon": System("Metroon", "java", metroon),
     "delegated": System("with `--delegate`", "java", delegated),
+    "baseline": System("baseline", "java", baseline, "BASELINE"),
+    "baseline-delegated": System("baseline with `--delegate`", "java", baseline_delegated, "BASELINE"),
+    "moosefs": System("MooseFS", "mfsmaster", moosefs, "OWN_ADDRESS"),
     "seaweedfs": System("SeaweedFS", "weed", seaweedfs),
     "bindfs": System("bindfs", "bindfs", bindfs),
 }
@@ -306,7 +453,7 @@ Times = dict[str, dict[str, list[float]]]
 def timed(job: str, directory: Path, inputs: Inputs) -> float:
     signal.alarm(JOB_SECONDS)
     run("sync", "-f", inputs.archive)  # or this job would pay for what the last left unwritten
-    # Ends the delegations at and below the directory, so that no job gains by those of an earlier one.
+    # Ends the delegations at and below the directory, as 5 s of rest do, so that no job gains by those of an earlier one.
     os.utime(directory.parent)
     began = time.perf_counter()
     JOBS[job].work(directory, inputs)
@@ -328,7 +475,7 @@ def warm_up(point: Path, jobs: list[str], inputs: Inputs, seconds: float) -> Non
             return
 
 
-def measure(points: dict[str, Path], jobs: list[str], inputs: Inputs, rounds: int) -> Times:
+def measure(ports: dict[Path, int], points: dict[str, Path], jobs: list[str], inputs: Inputs, rounds: int) -> Times:
     times: Times = {job: {system: [] for system in points} for job in jobs}
     systems = list(points)
     for number in range(1, rounds + 1):
@@ -336,9 +483,12 @@ def measure(points: dict[str, Path], jobs: list[str], inputs: Inputs, rounds: in
             (points[system] / f"round-{number}").mkdir()
         for job in jobs:
             for system in systems:
+                port = ports.get(points[system])
+                before = counts(port) if port else (0, 0)
                 times[job][system].append(timed(job, points[system] / f"round-{number}", inputs))
-            figures = ", ".join(f"{system} {seconds[-1]:.2f} s" for system, seconds in times[job].items())
-            print(f"round {number}, {job}: {figures}", file=sys.stderr, flush=True)
+                after = counts(port) if port else (0, 0)
+                cost = f", {after[0] - before[0]} log entries, {after[1] - before[1]} requests" if port else ""
+                print(f"round {number}, {job}, {system}: {times[job][system][-1]:.2f} s{cost}", file=sys.stderr, flush=True)
         systems = systems[1:] + systems[:1]
     return times
 
@@ -394,12 +544,22 @@ def main() -> None:
     chosen = options()
     for number in (signal.SIGALRM, signal.SIGHUP, signal.SIGINT, signal.SIGTERM):
         signal.signal(number, stop)
-    jobs = [job for job in JOBS if any(job in (wanted, JOBS[wanted].needs) for wanted in chosen.jobs)]
+    wanted = set(chosen.jobs)
+    for job in reversed(JOBS):
+        if job in wanted and not shutil.which(JOBS[job].program):
+            print(f"{job} is left out: {JOBS[job].program} is not on the PATH", file=sys.stderr)
+            wanted.remove(job)
+        elif job in wanted:
+            wanted.add(JOBS[job].needs)
+    jobs = [job for job in JOBS if job in wanted]
     with tempfile.TemporaryDirectory(prefix="metroon-mounts-", dir=chosen.directory) as work, Machine(Path(work).resolve()) as machine:
         inputs = prepare(machine.work, chosen.files, chosen.mebibytes)
+        machine.mounts_twice = "shared" in jobs
         points = {}
         for name in chosen.systems:
-            if name in OWN or shutil.which(SYSTEMS[name].program):
+            if SYSTEMS[name].variable not in os.environ:
+                print(f"{SYSTEMS[name].title} is left out: see --help", file=sys.stderr)
+            elif name in OWN or shutil.which(SYSTEMS[name].program):
                 points[name] = SYSTEMS[name].start(machine, chosen.port)
             else:
                 print(f"{SYSTEMS[name].title} is left out: {SYSTEMS[name].program} is not on the PATH", file=sys.stderr)
@@ -408,8 +568,8 @@ def main() -> None:
         small = prepare(machine.directory("warm-up"), min(chosen.files, 200), min(chosen.mebibytes, 16))
         for name, point in points.items():
             print(f"warming up {name}", file=sys.stderr, flush=True)
-            warm_up(point, jobs, small, chosen.warm_up if name in OWN else 0)
-        times = measure(points, jobs, inputs, chosen.rounds)
+            warm_up(point, jobs, small, chosen.warm_up if point in machine.ports else 0)
+        times = measure(machine.ports, points, jobs, inputs, chosen.rounds)
         print(table(times, inputs), flush=True)
         if chosen.json:
             chosen.json.write_text(json.dumps(times))

@@ -1,7 +1,16 @@
 #!/usr/bin/env bash
-# Measures Metroon's mount beside SeaweedFS and bindfs on this machine. --help lists the options. Needs /dev/fuse, fuse3, git and
-# Python 3. SeaweedFS (conda-forge: seaweedfs) and bindfs must be on the PATH, or they are left out. METROON names another launcher.
+# Measures Metroon's mount beside MooseFS, SeaweedFS and bindfs on this machine. --help lists the options. Needs /dev/fuse, fuse3, git and
+# Python 3. MooseFS (Debian: moosefs-master, -chunkserver and -client), SeaweedFS (conda-forge: seaweedfs), bindfs, make and npm must be on
+# the PATH, or they are left out. MooseFS also needs root and iproute2. METROON names another launcher.
 set -eu
 
 here=$(dirname -- "$0")
-METROON=${METROON:-$here/../metroon} exec python3 "$here/mounts.py" "$@"
+export METROON=${METROON:-$here/../metroon}
+if command -v ip >/dev/null && unshare --net true 2>/dev/null; then
+    # The launcher of a checkout builds it, for which it needs the network.
+    "$METROON" --version >/dev/null
+    # MooseFS refuses 127.0.0.1, so all systems run in a network namespace whose loopback interface has a second address.
+    export OWN_ADDRESS=192.0.2.1
+    exec unshare --net sh -c "ip link set lo up && ip address add $OWN_ADDRESS/32 dev lo && exec python3 \"\$@\"" sh "$here/mounts.py" "$@"
+fi
+exec python3 "$here/mounts.py" "$@"
