@@ -2518,7 +2518,7 @@ components:
         path, offset, length · `ranges`: path, offset · `writeAt`: path, offset or append, content, attributes, conditions ·
         `punch`: path, offset, length · `link`, `copy` (one entry, to a free name): from, to · `acquire`: label · `renew`, `end`: lease · `open`: lease, handle,
         path, access, create, exclusive, truncate · `close`: lease, handle · `lock`, `conflict`: lease, handle, type, owner,
-        flock, start, end, pid · `recover`, `writer`: path · `delegate`: path, label · `stamp`: lease, inode, time · `lease`: lease.
+        flock, start, end, pid · `recover`, `writer`: path · `delegate`: path, label, wide, files · `stamp`: lease, inode, time · `lease`: lease.
         Each may have a `key`, and each path an anchor; members of other operations are refused.
       properties:
         op:
@@ -2548,6 +2548,8 @@ components:
         handle: {type: integer, description: Chosen by the client}
         inode: {type: integer, description: "Of the next new entry, from the numbers of the delegation"}
         time: {type: string, format: date-time, description: When the holder of the delegation has answered the changes}
+        wide: {type: boolean, description: Asks for the delegation of a tree of any size}
+        files: {type: integer, description: "With `wide`, one's own lease whose open files may be in the tree"}
         access: {type: string, enum: [read, write, read-write, sole-write, temporary], default: read}
         create: {$ref: "#/components/schemas/Attributes"}
         exclusive: {type: boolean}

@@ -190,6 +190,10 @@ final class LeaseKeeper {
         lease.usedNanos = nanoClock.getAsLong();
     }
 
+    long id() {
+        return current == null || current.fenced != null ? 0 : current.id.getNow(0L);
+    }
+
     /** Whether {@link #tick} has anything to look after. */
     boolean isActive() {
         return current != null;

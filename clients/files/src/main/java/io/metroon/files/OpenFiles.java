@@ -430,6 +430,13 @@ public final class OpenFiles implements AutoCloseable {
         }
     }
 
+    /** The lease on which the handles hang; 0 while there is none. */
+    public long lease() {
+        synchronized (calls.monitor) {
+            return leases.id();
+        }
+    }
+
     /** Waits until the writes to a file have been answered. Its opens report those that failed. */
     public void flush(long inode) {
         SharedFile file;

@@ -376,6 +376,7 @@ final class Cache {
 
     /** Does not trust that a directory has no other names than the known ones. */
     synchronized void doubtNames(Node directory, Octets name) {
+        directory.absent = null;
         directory.complete = false;
         Link link = directory.child(name);
         if (link != null) {
@@ -437,7 +438,7 @@ final class Cache {
         Node node = link.node;
         expect(false, node.inode, link.name, ticket);
         recent.note(node.inode);
-        node.fresh = false;
+        node.fresh &= ticket.local() && node.links.size() > 1;
         int nlink = node.stat.isDirectory() ? 0 : Math.max(0, node.stat.nlink() - 1);
         table.setStat(node, Stats.with(node.stat, node.stat.mtime(), time, nlink));
         table.unlink(link, Fate.REMOVED_HERE);
@@ -528,22 +529,11 @@ final class Cache {
         return new Found(node, node.stat, true, true);
     }
 
-    /**
-     * The highest directory below the mounted one from which programs have listed their way down to this one since a time; null if there is
-     * none. Each is returned once, so that the next call tries a smaller tree.
-     */
-    synchronized @Nullable Node takeListedTop(Node directory, long sinceNanos) {
-        Node top = null;
-        for (Link link : table.above(directory)) {
-            if (link.node.listedNanos == 0 || link.node.listedNanos - sinceNanos < 0) {
-                break;
-            }
-            top = link.node;
+    /** Takes the answer that a delegated directory lacks a name. */
+    synchronized void absent(Node directory, Node.Absent absent, Ticket ticket) {
+        if (isCurrent(directory, ticket) && !absent.name().equals(NodeTable.SNAPSHOTS)) {
+            directory.absent = absent;
         }
-        if (top != null) {
-            top.listedNanos = 0;
-        }
-        return top;
     }
 
     /** For a change that the mount answers itself, and whose revision {@link #told} never gets. */

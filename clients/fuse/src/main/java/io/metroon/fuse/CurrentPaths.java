@@ -280,10 +280,18 @@ final class CurrentPaths extends Forwarding {
                 guard.run();
                 ends.forEach(end -> checks.repeat(caller, end, since));
                 return remote.guarded(
-                        (node, path) -> {
-                            MetroonPath sent = inAnchors ? checks.withRights(node, path) : path;
-                            guard.run();
-                            return sent;
+                        new Remote.Guard() {
+                            @Override
+                            public MetroonPath pass(Node node, MetroonPath path) {
+                                MetroonPath sent = inAnchors ? checks.withRights(node, path) : path;
+                                guard.run();
+                                return sent;
+                            }
+
+                            @Override
+                            public void check() {
+                                guard.run();
+                            }
                         },
                         request);
             } catch (ErrnoException failed) {

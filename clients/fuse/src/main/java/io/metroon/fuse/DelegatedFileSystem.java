@@ -6,8 +6,11 @@ import io.metroon.client.Octets;
 import io.metroon.client.Operation;
 import io.metroon.client.ReadMode;
 import io.metroon.client.RenameMode;
+import io.metroon.fuse.Cache.Found;
 import io.metroon.fuse.Cache.Ticket;
+import io.metroon.fuse.UntoldLosses.Descriptor;
 import io.metroon.fuse.kernel.Caller;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -22,16 +25,38 @@ final class DelegatedFileSystem extends Forwarding {
     private final Delegations delegations;
     private final LocalChanges local;
     private final Files files;
+    private final LocalReads reads;
+    private final Grants grants;
 
-    DelegatedFileSystem(FileSystem plain, Delegations delegations, LocalChanges local, Files files) {
+    DelegatedFileSystem(FileSystem plain, Grants grants) {
         super(plain);
         this.plain = plain;
-        this.delegations = delegations;
-        this.local = local;
-        this.files = files;
+        this.grants = grants;
+        delegations = grants.delegations();
         cache = plain.cache();
         remote = plain.remote();
         inodes = plain.inodes();
+        reads = new LocalReads(inodes, delegations);
+        local = new LocalChanges(cache, delegations, inodes.owners(), reads, plain.files());
+        files = new DelegatedFiles(cache, inodes, delegations, grants, reads, local, plain.files());
+    }
+
+    /** A directory in which a name is about to change. */
+    private Node prepared(long id) {
+        Node directory = inodes.writable(id);
+        grants.note(directory, true);
+        reads.list(directory);
+        return directory;
+    }
+
+    @Override
+    public Entry lookup(Caller caller, long directory, byte[] bytes) {
+        Node parent = cache.node(directory);
+        Octets name = FileSystem.name(bytes);
+        Found found = reads.find(parent, name);
+        return found != null
+                ? inodes.entry(found)
+                : reads.lookUp(parent, name, () -> plain.lookup(caller, directory, bytes));
     }
 
     @Override
@@ -39,6 +64,8 @@ final class DelegatedFileSystem extends Forwarding {
         Node node = inodes.writable(id);
         // Fails for a descriptor whose file is lost.
         var unused = delegations.files.open(changes.handle());
+        grants.note(node, true);
+        reads.confirm(node);
         return local.set(node, inodes.wanted(caller, node, changes))
                 .map(stat -> inodes.status(node, stat))
                 .orElseGet(() -> setting(node, () -> plain.change(caller, id, changes)));
@@ -51,7 +78,7 @@ final class DelegatedFileSystem extends Forwarding {
 
     @Override
     public Entry make(Caller caller, NewName wanted, int device) {
-        Node parent = inodes.writable(wanted.directory());
+        Node parent = prepared(wanted.directory());
         Supplier<Entry> ordinary = () -> plain.make(caller, wanted, device);
         if (Stats.type(wanted.mode()) != EntryType.DIRECTORY) {
             return delegations.changing(parent, false, ordinary);
@@ -63,7 +90,7 @@ final class DelegatedFileSystem extends Forwarding {
                 .orElseGet(() -> delegations.changing(
                         parent,
                         false,
-                        delegations.wantIn(parent) ? () -> makeDelegated(parent, name, attributes) : ordinary));
+                        grants.wantIn(parent) ? () -> makeDelegated(parent, name, attributes) : ordinary));
     }
 
     private Entry makeDelegated(Node parent, Octets name, Attributes attributes) {
@@ -71,7 +98,7 @@ final class DelegatedFileSystem extends Forwarding {
             Ticket ticket = cache.ticket();
             return remote.at(
                     parent,
-                    path -> delegations.makeDirectory(
+                    path -> grants.makeDirectory(
                             Operation.Create.directory(path.resolve(name)).with(attributes),
                             stat -> cache.created(parent, name, stat, ticket)));
         }));
@@ -79,7 +106,7 @@ final class DelegatedFileSystem extends Forwarding {
 
     @Override
     public Entry symlink(Caller caller, long directory, byte[] name, byte[] target) {
-        Node parent = inodes.writable(directory);
+        Node parent = prepared(directory);
         Attributes attributes =
                 inodes.owners().ofNew(caller, remote.stat(parent), FileSystem.ofSymlink(directory, name));
         return local.make(parent, FileSystem.name(name), attributes, Octets.of(target))
@@ -91,27 +118,40 @@ final class DelegatedFileSystem extends Forwarding {
     @Override
     public Entry link(Caller caller, long id, long directory, byte[] name) {
         Node node = cache.node(id);
-        delegations.giveBackBetween(inodes.writable(directory), node);
-        return delegations.changing(node, false, () -> plain.link(caller, id, directory, name));
+        grants.note(node, false);
+        Node parent = prepared(directory);
+        reads.confirm(node);
+        return local.link(node, parent, FileSystem.name(name))
+                .map(inodes::entry)
+                .orElseGet(() -> {
+                    delegations.giveBackBetween(parent, node);
+                    return delegations.changing(
+                            parent,
+                            false,
+                            () -> delegations.changing(node, false, () -> plain.link(caller, id, directory, name)));
+                });
     }
 
     @Override
     public void remove(Caller caller, long directory, byte[] bytes, boolean isDirectory) {
-        Node parent = inodes.writable(directory);
+        Node parent = prepared(directory);
         Octets name = FileSystem.name(bytes);
-        if (!local.remove(parent, name)) {
+        Optional.ofNullable(cache.child(parent, name)).ifPresent(isDirectory ? reads::list : reads::confirm);
+        if (!local.remove(parent, name, isDirectory)) {
             delegations.giveBackAt(cache.child(parent, name));
-            delegations.beforeRemoval(parent);
+
             delegations.changing(parent, true, returning(() -> plain.remove(caller, directory, bytes, isDirectory)));
         }
     }
 
     @Override
     public void rename(Caller caller, long directory, byte[] name, long toDirectory, byte[] toName, int flags) {
-        Node from = inodes.writable(directory);
-        Node to = inodes.writable(toDirectory);
+        Node from = prepared(directory);
+        Node to = toDirectory == directory ? from : prepared(toDirectory);
         Octets source = FileSystem.name(name);
         Octets target = FileSystem.name(toName);
+        Node moved = cache.child(from, source);
+        Optional.ofNullable(moved).ifPresent(reads::confirm);
         boolean onlyMoves = (flags & ~FileSystem.RENAME_NOREPLACE) == 0;
         if (onlyMoves
                 && local.rename(from, source, to, target, flags == 0 ? RenameMode.REPLACE : RenameMode.NOREPLACE)) {
@@ -120,8 +160,13 @@ final class DelegatedFileSystem extends Forwarding {
         delegations.giveBackBetween(from, to);
         delegations.giveBackAt(cache.child(from, source));
         delegations.giveBackAt(cache.child(to, target));
-        delegations.changing(
-                to, true, returning(() -> plain.rename(caller, directory, name, toDirectory, toName, flags)));
+        delegations.changing(to, true, returning(() -> {
+            if (moved == null || moved.stat.isDirectory() || !onlyMoves) {
+                delegations.movingInto(to);
+                delegations.movingInto(from);
+            }
+            plain.rename(caller, directory, name, toDirectory, toName, flags);
+        }));
     }
 
     /** Programs ask in passing, rm and find among them. An exact sum would recall the mount's own delegations. */
@@ -141,41 +186,35 @@ final class DelegatedFileSystem extends Forwarding {
     public Directories directories() {
         return new OfDirectories(plain.directories()) {
             @Override
+            public long open(Caller caller, long id, int flags) {
+                Node node = cache.node(id);
+                reads.confirm(node);
+                long handle = super.open(caller, id, flags);
+                delegations.losses.opened(new Descriptor(true, handle), node.shown(node.inode));
+                return handle;
+            }
+
+            @Override
             public void sync(long handle) {
-                delegations.sync();
+                delegations.sync(new Descriptor(true, handle));
+            }
+
+            @Override
+            public void release(long handle) {
+                delegations.losses.closed(new Descriptor(true, handle));
+                super.release(handle);
             }
         };
     }
 
     @Override
     public Xattrs xattrs() {
-        Xattrs stored = plain.xattrs();
-        return new Xattrs() {
-            @Override
-            public byte[] get(long node, byte[] name) {
-                return stored.get(node, name);
+        return new ExtendedAttributes(cache, remote, inodes, (node, change, atomic) -> {
+            grants.note(node, true);
+            reads.confirm(node);
+            if (local.set(node, change).isEmpty()) {
+                setting(node, returning(() -> inodes.update(node, change, atomic)));
             }
-
-            @Override
-            public byte[] names(Caller caller, long node) {
-                return stored.names(caller, node);
-            }
-
-            @Override
-            public void set(long node, byte[] name, byte[] value, int flags, boolean clearsSetGroupId) {
-                setting(inodes.writable(node), returning(() -> stored.set(node, name, value, flags, clearsSetGroupId)));
-            }
-
-            @Override
-            public void remove(long id, byte[] name) {
-                Node node = inodes.writable(id);
-                // Copying tools remove access control lists that aren't there, which changes nothing.
-                if (remote.stat(node).xattrs().isEmpty()) {
-                    stored.remove(id, name);
-                } else {
-                    setting(node, returning(() -> stored.remove(id, name)));
-                }
-            }
-        };
+        });
     }
 }

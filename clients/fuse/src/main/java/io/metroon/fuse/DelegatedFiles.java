@@ -3,7 +3,10 @@ package io.metroon.fuse;
 import io.metroon.fuse.Cache.Found;
 import io.metroon.fuse.LocalFiles.LocalFile;
 import io.metroon.fuse.LocalFiles.LocalOpen;
+import io.metroon.fuse.UntoldLosses.Descriptor;
 import io.metroon.fuse.kernel.Caller;
+import io.metroon.fuse.kernel.Errno;
+import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.Operations;
 import io.metroon.fuse.kernel.Operations.Created;
 import io.metroon.fuse.kernel.Operations.Lock;
@@ -15,7 +18,14 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The kernel's open files in a mount with delegations: {@link LocalFiles} as long as possible, and otherwise ordinary ones. */
-record DelegatedFiles(Cache cache, Inodes inodes, Delegations delegations, LocalChanges local, FileHandles ordinary)
+record DelegatedFiles(
+        Cache cache,
+        Inodes inodes,
+        Delegations delegations,
+        Grants grants,
+        LocalReads reads,
+        LocalChanges local,
+        FileHandles ordinary)
         implements Operations.Files {
 
     @Override
@@ -23,12 +33,18 @@ record DelegatedFiles(Cache cache, Inodes inodes, Delegations delegations, Local
         Node node = cache.node(id);
         long handle = ordinary.nextHandle();
         boolean truncates = (flags & FileHandles.O_TRUNC) != 0;
-        if ((flags & FileHandles.O_DSYNC) == 0
-                && local.open(node, FileHandles.rights(flags), truncates, opener(handle, flags))) {
-            return FileHandles.opened(handle, flags, false);
+        grants.note(node, truncates || (flags & FileHandles.O_ACCMODE) != 0);
+        reads.confirm(node);
+        if ((flags & FileHandles.O_DSYNC) == 0 && local.open(node, flags, opener(handle, flags))) {
+            return noted(node, FileHandles.opened(handle, flags, !FileHandles.hasOtherContent(node, node.stat)));
         }
         Supplier<Opened> open = () -> ordinary.open(caller, id, flags, clearsSetId);
-        return truncates ? delegations.changing(node, false, open) : delegations.opening(node, open);
+        return noted(node, truncates ? delegations.changing(node, false, open) : delegations.opening(node, open));
+    }
+
+    private Opened noted(Node node, Opened opened) {
+        delegations.losses.opened(new Descriptor(false, opened.handle()), node.shown(node.inode));
+        return opened;
     }
 
     @Override
@@ -41,6 +57,8 @@ record DelegatedFiles(Cache cache, Inodes inodes, Delegations delegations, Local
     public Created create(Caller caller, NewName name, int flags) {
         Node parent = inodes.writable(name.directory());
         long handle = ordinary.nextHandle();
+        grants.note(parent, true);
+        reads.list(parent);
         Optional<Found> made = (flags & FileHandles.O_DSYNC) != 0
                 ? Optional.empty()
                 : local.create(
@@ -53,7 +71,7 @@ record DelegatedFiles(Cache cache, Inodes inodes, Delegations delegations, Local
     }
 
     private Function<LocalFile, LocalOpen> opener(long handle, int flags) {
-        return file -> new LocalOpen(handle, file, path -> ordinary.adopt(handle, file.node, path, flags));
+        return file -> new LocalOpen(handle, file, flags, path -> ordinary.adopt(handle, file.node, path, flags));
     }
 
     /** Makes an open an ordinary one, if it isn't. */
@@ -77,15 +95,28 @@ record DelegatedFiles(Cache cache, Inodes inodes, Delegations delegations, Local
             ordinary.read(handle, offset, into);
             return;
         }
-        byte[] content = open.file.content;
-        int start = (int) Math.min(offset, content.length);
-        into.put(content, start, Math.min(into.remaining(), content.length - start));
+        try {
+            reads.read(open.file, offset, into);
+        } catch (ErrnoException failed) {
+            // It was handed over meanwhile, and another client has taken its path.
+            if (delegations.files.open(handle) != null) {
+                throw failed;
+            }
+            ordinary.read(handle, offset, into);
+        }
     }
 
     @Override
     public void write(Caller caller, long handle, long offset, ByteBuffer from, int flags, boolean clearsSetId) {
         LocalOpen open = delegations.files.open(handle);
         boolean appends = (flags & FileHandles.O_APPEND) != 0;
+        if (open != null) {
+            reads.confirm(open.file.node);
+            if ((open.flags & FileHandles.O_APPEND) != 0) {
+                // It bypasses the kernel's pages, and a local change leaves the version of the content as it is.
+                open.file.node.pagesVersion = -1;
+            }
+        }
         if (open == null || !local.write(open.file, appends ? -1 : offset, from)) {
             ordinary.write(caller, inOrder(handle), offset, from, flags, clearsSetId);
         }
@@ -100,7 +131,7 @@ record DelegatedFiles(Cache cache, Inodes inodes, Delegations delegations, Local
 
     @Override
     public void sync(long handle) {
-        delegations.sync();
+        delegations.sync(new Descriptor(false, handle));
         if (delegations.files.open(handle) == null) {
             ordinary.sync(handle);
         }
@@ -108,6 +139,7 @@ record DelegatedFiles(Cache cache, Inodes inodes, Delegations delegations, Local
 
     @Override
     public void release(long handle) {
+        delegations.losses.closed(new Descriptor(false, handle));
         if (!delegations.files.release(handle)) {
             ordinary.release(handle);
         }
@@ -120,7 +152,16 @@ record DelegatedFiles(Cache cache, Inodes inodes, Delegations delegations, Local
 
     @Override
     public long seek(long handle, long offset, boolean hole) {
-        return ordinary.seek(handedOver(handle), offset, hole);
+        LocalOpen open = delegations.files.open(handle);
+        if (open == null) {
+            return ordinary.seek(handle, offset, hole);
+        }
+        // A local file has no holes.
+        long size = open.file.node.stat.size();
+        if (offset < 0 || offset >= size) {
+            throw Errno.ENXIO.exception();
+        }
+        return hole ? size : offset;
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 final class Delegation {
     final long lease;
     final long inode;
+    final Node directory;
     /** Without an anchor. It stays, since a move at or above the directory recalls it. */
     final MetroonPath path;
     /** The revision that the feed must reach before the cache has all earlier changes of others; 0 for a new directory. */
@@ -24,18 +25,40 @@ final class Delegation {
     /** Whether the requests have ended that began before the grant, and so have taken no turn. */
     boolean settled;
 
+    /** Whether the cache has the rights of the directories above it, which can't change while it lasts. */
+    volatile boolean rooted;
+
+    /** A bound on the bytes of the paths in it, also of deleted ones: the cluster counts those too when a directory moves. */
+    long pathBytes;
+
+    /** How many changes it has answered, and when the last. */
+    long changes;
+
+    long changedNanos = System.nanoTime();
+    final long grantedNanos = System.nanoTime();
+
+    /** When the cluster last said whether it is recalled. */
+    volatile long askedNanos = System.nanoTime();
+
     long nextInode;
     long endInode;
     long renewedNanos;
     long expiryNanos;
     volatile long usedNanos = System.nanoTime();
 
-    Delegation(long lease, long inode, MetroonPath path, long since) {
+    Delegation(long lease, Node directory, MetroonPath path, long since) {
         this.lease = lease;
-        this.inode = inode;
+        this.directory = directory;
+        inode = directory.inode;
         this.path = path;
         this.since = since;
         settled = since == 0;
+        rooted = since == 0;
+        pathBytes = path.encoded().length();
+    }
+
+    Demand.Work work() {
+        return new Demand.Work(directory, changes, changedNanos);
     }
 
     /** Takes the answer to its grant or renewal. */

@@ -4,84 +4,104 @@ import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.LeaseOperation;
 import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
 import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
 import io.metroon.client.PosixAcl;
 import io.metroon.client.ReadMode;
 import io.metroon.client.Stat;
 import io.metroon.client.Transaction;
-import io.metroon.fuse.Cache.Found;
 import io.metroon.fuse.Node.Link;
 import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes, keeps and gives back delegations, and keeps local changes in order with the requests that go to the cluster. Thread-safe.
+ * Keeps and gives back the delegations that {@link Grants} takes, and keeps local changes in order with the requests that go to the cluster. Thread-safe.
  *
  * <p>Under a delegation nobody else changes anything, so what the {@link Cache} trusts there is the truth. {@link LocalChanges} answers
  * from it what it can, and puts the change into the {@link Journal}. All else goes to the cluster as without delegations, through
- * {@link #asking} or {@link #changing}, which first wait for the journal. So the cache may forget anything at any time. A change outside of
- * all delegations waits for the journal too, or a crash could keep it and lose an earlier one.
+ * {@link #asking} or {@link #changing}, which first wait for the journal, or through {@link #reading}, which waits only if the journal
+ * outdates its {@link Subject}. So the cache may forget anything at any time. A change outside of all delegations waits for the journal too,
+ * or a crash could keep it and lose an earlier one.
  *
  * <p>The paths of such requests name the delegation. One that doesn't, or that concerns a directory above, recalls it as that of any client
  * does. Therefore giving one back never waits for a request.
  */
 final class Delegations implements Unsent {
-    private static final int HELD_MAX = 64;
+
     /** The cluster recalls a delegation when a quota has room for only a few times as much. */
     private static final long JOURNAL_BYTES_MAX = 8 << 20;
 
-    private static final long POLL_MILLIS = 50;
+    /** While it answers changes, the mount asks so often whether room has run short. Without pushed recalls it always does. */
+    private static final long ASK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** A change waits for that answer if the last one is older. */
+    private static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** In case the feed hangs. */
+    private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** How long a request waits for a grant, or for the feed after one, before it goes to the cluster. */
+    static final long GRANT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private static final long RENEW_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
-    /** So many removals in a row, in directories that were just listed, are taken for {@code rm -r}. */
-    private static final int REMOVALS_IN_A_ROW = 3;
-
-    private static final long JUST_NOW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     final Journal journal;
     final LocalFiles files;
+    final Demand demand;
+    final UntoldLosses losses = new UntoldLosses();
+
+    /** Whether the cluster has the feature {@code wide-delegations}. */
+    final boolean wide;
+
+    private final Semaphore news = new Semaphore(0);
     private final BlockingMetroonClient client;
     private final Cache cache;
-    private final String label;
+
     private final BiConsumer<String, Throwable> failures;
-    /** The requests under way that have taken no delegation's turn. */
-    private final AtomicInteger outside = new AtomicInteger();
+    /** The requests under way that have taken no delegation's turn, with their nodes. Guarded by the cache, as are the next two. */
+    private final Map<Thread, Node> outside = new HashMap<>();
+
+    /** The directory that the mount is asking for. Its own requests there wait, since they would recall it. */
+    private @Nullable Node coming;
+
+    private long comingUntilNanos;
 
     /** By the inode of their directory. Guarded by the cache. */
     private final Map<Long, Delegation> byInode = new HashMap<>();
 
     final AtomicLong recalls = new AtomicLong();
     private volatile boolean on;
-    private int removals;
-    private long removedNanos;
 
     /** {@code bytesMax} bounds the journal, and again the content of local files. */
     Delegations(
             BlockingMetroonClient client,
             Cache cache,
-            String label,
+            Demand demand,
             long bytesMax,
             BiConsumer<String, Throwable> failures) {
         this.client = client.reading(ReadMode.LINEARIZABLE);
         this.cache = cache;
-        this.label = label;
+        this.demand = demand;
+        wide = client.features().contains("wide-delegations");
         this.failures = failures;
         journal = new Journal(cache, this::commit, Math.min(JOURNAL_BYTES_MAX, bytesMax), this::lost);
         files = new LocalFiles(cache, journal, bytesMax);
@@ -105,7 +125,7 @@ final class Delegations implements Unsent {
     }
 
     /** The delegation at or above a node, as far as the links tell. */
-    private @Nullable Delegation of(Node node) {
+    @Nullable Delegation of(Node node) {
         synchronized (cache) {
             if (byInode.isEmpty() || !node.isLive()) {
                 return null;
@@ -135,6 +155,9 @@ final class Delegations implements Unsent {
     }
 
     private long commit(List<Operation> operations) {
+        if (operations.size() == 1) {
+            return client.execute(operations.get(0)).revision();
+        }
         Transaction transaction = client.transaction();
         operations.forEach(transaction::add);
         return transaction.commit().get(0).revision();
@@ -142,14 +165,18 @@ final class Delegations implements Unsent {
 
     /** The end of the leases keeps a transaction with an unknown outcome from taking effect later. */
     private void lost(LostChangesException loss) {
-        stopAnswering();
+        Set<Long> inodes = journal.changedInodes();
+        losses.add(inodes);
+        stopAnswering(node -> inodes.contains(node.inode));
+        cache.nodes().forEach(node -> node.pagesVersion = -1);
         cache.dropAll();
         failures.accept("storing changes", loss);
     }
 
-    private void stopAnswering() {
+    private void stopAnswering(Predicate<Node> lost) {
         all().forEach(held -> held.kept = false);
-        files.loseAll();
+        files.lose(lost);
+        news.release();
     }
 
     // Requests
@@ -163,12 +190,83 @@ final class Delegations implements Unsent {
     public boolean cover(Node node) {
         synchronized (cache) {
             Delegation held = of(node);
-            return held != null && isUsable(held);
+            return held != null && isUsable(held) && isCertain(held, node);
         }
     }
 
+    @Override
+    public void progressed() {
+        news.release();
+    }
+
+    /** Whether the cache is sure of a node and of each way to it, all ways lie in a delegation, and the kernel has the same rights. */
+    boolean isCertain(Delegation held, Node node) {
+        if (!held.rooted || !node.fresh || !isAsShown(node)) {
+            return false;
+        }
+        if (node.inode == held.inode) {
+            return cache.way(node).stream().allMatch(Delegations::isAsShown);
+        }
+        return node.links.size() == (node.stat.isDirectory() ? 1 : node.stat.nlink())
+                && !node.links.isEmpty()
+                && node.links.stream().allMatch(name -> name.trusted && leadsInto(held, name.directory));
+    }
+
+    private boolean leadsInto(Delegation held, Node directory) {
+        for (Node passed : cache.way(directory)) {
+            if (passed.inode == held.inode) {
+                return isCertain(held, passed);
+            }
+            Link link = passed.bestLink();
+            if (link == null || !link.trusted || !passed.fresh || !isAsShown(passed)) {
+                break;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isAsShown(Node node) {
+        Stat shown = node.shownToKernel;
+        return shown == null || KernelChecks.haveSameRights(shown, node.stat);
+    }
+
+    /** The delegation of a node, if it can be used. Waits a moment for one that is about to be. */
+    @Nullable Delegation usable(Node node) {
+        synchronized (cache) {
+            awaitGrant(node);
+            Delegation held = of(node);
+            // An older cluster moves the feed only with the next change.
+            if (held != null && wide) {
+                await(() -> !held.kept || isUsable(held), held.grantedNanos + GRANT_NANOS);
+            }
+            return held != null && isUsable(held) ? held : null;
+        }
+    }
+
+    private void awaitGrant(Node node) {
+        await(
+                () -> coming == null
+                        || outside.containsKey(Thread.currentThread())
+                        || !cache.way(node).contains(coming),
+                comingUntilNanos);
+    }
+
+    private void await(BooleanSupplier condition, long untilNanos) {
+        try {
+            while (untilNanos - System.nanoTime() > 0 && !condition.getAsBoolean()) {
+                TimeUnit.NANOSECONDS.timedWait(cache, untilNanos - System.nanoTime());
+            }
+        } catch (InterruptedException gaveUp) {
+            throw Errno.EINTR.exception();
+        }
+    }
+
+    private boolean isQuiet(Node directory) {
+        return outside.values().stream().noneMatch(node -> cache.way(node).contains(directory));
+    }
+
     private boolean isUsable(Delegation held) {
-        held.settled |= outside.get() == 0;
+        held.settled = held.settled || isQuiet(held.directory);
         return on
                 && held.kept
                 && held.settled
@@ -176,29 +274,50 @@ final class Delegations implements Unsent {
                 && held.expiryNanos - System.nanoTime() > 0;
     }
 
+    /** What a local call does. */
+    enum Use {
+        READS,
+        CHANGES,
+        CREATES
+    }
+
     /**
-     * Tries a local change of a node or in it, with the cache's lock.
+     * Tries to answer a call about a node or in it, with the cache's lock.
      *
-     * @param creates whether it needs an inode number
-     * @return empty if the change must go to the cluster
+     * @return empty if it must go to the cluster
      */
-    <T> Optional<T> locally(Node node, boolean creates, Function<Delegation, Optional<T>> change) {
-        Delegation held = on ? of(node) : null;
+    <T> Optional<T> locally(Node node, Use use, Function<Delegation, Optional<T>> call) {
+        Delegation held = usable(node);
         // A change that is part of a request to the cluster would wait for that request's turn to end.
         if (held == null || held.turns.getReadHoldCount() > 0) {
             return Optional.empty();
         }
         return Gates.holding(held.turns.writeLock(), () -> {
-            if (creates && lacksNumbers(held)) {
-                journal.drain();
-                ask(List.of(held), true);
+            if (use != Use.READS) {
+                prepareChange(held, use);
             }
             synchronized (cache) {
-                journal.awaitRoom();
                 held.usedNanos = System.nanoTime();
-                return isUsable(held) && !(creates && lacksNumbers(held)) ? change.apply(held) : Optional.empty();
+                if (!isUsable(held) || (use == Use.CREATES && lacksNumbers(held))) {
+                    return Optional.empty();
+                }
+                Remote.checkGuard();
+                return call.apply(held);
             }
         });
+    }
+
+    private void prepareChange(Delegation held, Use use) {
+        long age = System.nanoTime() - held.askedNanos;
+        if (use == Use.CREATES && lacksNumbers(held)) {
+            journal.drain();
+            ask(List.of(held), true);
+        } else if (age > ANSWER_NANOS) {
+            ask(List.of(held), false);
+        } else if (age > ASK_NANOS) {
+            news.release();
+        }
+        journal.awaitRoom();
     }
 
     private boolean lacksNumbers(Delegation held) {
@@ -210,17 +329,30 @@ final class Delegations implements Unsent {
     @Override
     public <T> T listing(Node directory, Supplier<T> request) {
         giveBack(directory, (held, path) -> held.parent().equals(path));
-        return asking(directory, request);
+        return reading(directory, Subject.LISTING, request);
+    }
+
+    @Override
+    public <T> T reading(Node node, Octets name, Supplier<T> request) {
+        return inTurn(node, request, held -> {
+            if (journal.outdates(Subject.read(cache, node, name))) {
+                journal.drain();
+            }
+            return request.get();
+        });
     }
 
     @Override
     public <T> T asking(Node node, Supplier<T> request) {
-        return inTurn(node, request, held -> request.get());
+        return inTurn(node, request, held -> {
+            journal.drain();
+            return request.get();
+        });
     }
 
     /** The same for an open of a file. */
     <T> T opening(Node file, Supplier<T> request) {
-        return inTurn(file, request, held -> {
+        return reading(file, Subject.ITSELF, () -> {
             files.handOver(file);
             return request.get();
         });
@@ -234,10 +366,14 @@ final class Delegations implements Unsent {
     <T> T changing(Node node, boolean disturbs, Supplier<T> request) {
         journal.drain();
         return inTurn(node, request, held -> {
+            journal.drain();
             held.usedNanos = System.nanoTime();
             files.handOver(node);
             if (disturbs) {
                 files.handOver(held);
+            }
+            synchronized (cache) {
+                held.pathBytes = Math.max(held.pathBytes, pathBytesIn(node));
             }
             try {
                 return request.get();
@@ -246,26 +382,63 @@ final class Delegations implements Unsent {
                 synchronized (cache) {
                     held.kept &= failed.errno() != Errno.EIO;
                 }
+                news.release();
                 throw failed;
             }
         });
     }
 
-    private <T> T inTurn(Node node, Supplier<T> without, Function<Delegation, T> within) {
-        Delegation held;
-        outside.incrementAndGet();
-        try {
-            held = of(node);
-            if (held == null) {
-                return without.get();
+    private long pathBytesIn(Node directory) {
+        return cache.path(directory).encoded().length() + 1L + FileSystem.NAME_BYTES_MAX;
+    }
+
+    /** Notes that the cluster moves what may be a directory into this one. Call it in the turn of that request. */
+    void movingInto(Node directory) {
+        synchronized (cache) {
+            Delegation held = of(directory);
+            if (held != null) {
+                held.pathBytes += pathBytesIn(directory);
             }
-        } finally {
-            outside.decrementAndGet();
         }
-        return Gates.holding(held.turns.readLock(), () -> {
-            journal.drain();
-            return within.apply(held);
-        });
+    }
+
+    private <T> T inTurn(Node node, Supplier<T> without, Function<Delegation, T> within) {
+        while (true) {
+            Delegation held;
+            boolean entered;
+            synchronized (cache) {
+                held = of(node);
+                if (held == null) {
+                    awaitGrant(node);
+                    held = of(node);
+                }
+                entered = held == null && outside.putIfAbsent(Thread.currentThread(), node) == null;
+            }
+            if (held == null) {
+                return entered ? runOutside(without) : without.get();
+            }
+            Delegation found = held;
+            // A wider one may take its place meanwhile.
+            Optional<T> result = Gates.holding(
+                    held.turns.readLock(),
+                    () -> of(node) == found ? Optional.of(within.apply(found)) : Optional.empty());
+            if (result.isPresent()) {
+                return result.get();
+            }
+        }
+    }
+
+    private <T> T runOutside(Supplier<T> request) {
+        try {
+            return request.get();
+        } finally {
+            synchronized (cache) {
+                outside.remove(Thread.currentThread());
+                if (coming != null) {
+                    cache.notifyAll();
+                }
+            }
+        }
     }
 
     /** Precedes a change through an ordinary open. */
@@ -277,74 +450,57 @@ final class Delegations implements Unsent {
         }
     }
 
-    /** Waits for all changes so far: EIO if some were lost since the last call. */
-    void sync() {
-        if (journal.sync().isPresent()) {
+    /** Waits for all changes so far: EIO if some were lost since the last call, or some of this descriptor's file. */
+    void sync(UntoldLosses.Descriptor descriptor) {
+        boolean first = journal.sync().isPresent();
+        if (losses.report(descriptor) || first) {
             throw Errno.EIO.exception();
         }
     }
 
     // Grants
 
-    /** Whether to ask for a new directory in this one. Makes room for it. */
-    boolean wantIn(Node parent) {
-        // Only the cluster works out what entries inherit from a default list.
-        if (!on || of(parent) != null || parent.stat.xattrs().containsKey(PosixAcl.Use.DEFAULT.inNamespace)) {
-            return false;
-        }
-        List<Delegation> all = all();
-        if (all.size() >= HELD_MAX) {
-            long now = System.nanoTime();
-            giveBack(Collections.min(all, Comparator.comparingLong(held -> held.usedNanos - now)));
-        }
-        return true;
-    }
-
-    /** Makes a directory, and takes its delegation in the same request if the cluster grants it. */
-    Found makeDirectory(Operation.Create create, Function<Stat, Found> created) {
-        long sent = System.nanoTime();
-        List<Outcome> both = client.batch(List.of(create, new LeaseOperation.Delegate(create.path(), label)));
-        if (!(both.get(1) instanceof Outcome.Done granted)) {
-            return created.apply(both.get(0).entry());
-        }
-        // The directory may be another client's, or have been used between two parts of the batch.
-        if (!(both.get(0) instanceof Outcome.Done made) || made.entry().version() != granted.revision()) {
-            end(granted.lease().id());
-            return created.apply(both.get(0).entry());
-        }
+    /** Holds back the requests in a directory that the mount will ask for. False if it is asking for one already. */
+    boolean expect(Node directory) {
         synchronized (cache) {
-            Found found = cache.trustNew(created.apply(made.entry()));
-            hold(found.node(), create.path(), granted, sent, 0);
-            return found;
-        }
-    }
-
-    /** Precedes a removal that goes to the cluster. If a tree seems to be removed, asks for the delegation of that. */
-    void beforeRemoval(Node directory) {
-        long now = System.nanoTime();
-        Node top;
-        synchronized (cache) {
-            if (!on || of(directory) != null || all().size() >= HELD_MAX) {
-                return;
+            if (!on || coming != null) {
+                return false;
             }
-            removals = now - removedNanos < JUST_NOW_NANOS ? Math.min(removals + 1, REMOVALS_IN_A_ROW) : 1;
-            removedNanos = now;
-            top = removals == REMOVALS_IN_A_ROW ? cache.takeListedTop(directory, now - JUST_NOW_NANOS) : null;
-        }
-        if (top != null) {
-            MetroonPath path = cache.path(top);
-            if (send(List.of(new LeaseOperation.Delegate(path, label))).get(0) instanceof Outcome.Done granted) {
-                hold(top, path, granted, now, granted.revision());
-            }
+            coming = directory;
+            comingUntilNanos = System.nanoTime() + 2 * GRANT_NANOS;
+            return true;
         }
     }
 
-    private void hold(Node directory, MetroonPath path, Outcome.Done granted, long sentNanos, long since) {
-        Delegation held = new Delegation(granted.lease().id(), directory.inode, path.anchored(null), since);
-        held.renewed(granted.lease(), sentNanos);
+    /** Waits a moment for the end of those that have begun there. */
+    boolean awaitQuiet(Node directory) {
         synchronized (cache) {
+            await(() -> isQuiet(directory), System.nanoTime() + GRANT_NANOS);
+            return isQuiet(directory);
+        }
+    }
+
+    void expectNone() {
+        synchronized (cache) {
+            coming = null;
+            cache.notifyAll();
+        }
+    }
+
+    /** Adds a delegation in the place of those inside it, which have ended. False if the mount is closed. */
+    boolean hold(Delegation held, List<Delegation> replaced) {
+        synchronized (cache) {
+            for (Delegation inner : replaced) {
+                inner.kept = false;
+                held.changes += inner.changes;
+                files.move(inner, held);
+                remove(inner);
+            }
             byInode.put(held.inode, held);
             cache.notifyAll();
+            // Its recall may have overtaken the grant.
+            news.release();
+            return on;
         }
     }
 
@@ -363,7 +519,9 @@ final class Delegations implements Unsent {
         try {
             while (on) {
                 awaitAny();
-                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+                boolean unused =
+                        news.tryAcquire(wide && cache.hasFollowedTo(0) ? CHECK_NANOS : ASK_NANOS, TimeUnit.NANOSECONDS);
+                news.drainPermits();
                 try {
                     ask(held(one -> one.kept && System.nanoTime() - one.renewedNanos > RENEW_NANOS), true);
                     ask(held(one -> one.kept), false);
@@ -380,7 +538,7 @@ final class Delegations implements Unsent {
         }
     }
 
-    private List<Delegation> held(Predicate<Delegation> wanted) {
+    List<Delegation> held(Predicate<Delegation> wanted) {
         synchronized (cache) {
             return all().stream().filter(wanted).toList();
         }
@@ -398,12 +556,20 @@ final class Delegations implements Unsent {
                 .toList());
         synchronized (cache) {
             for (int i = 0; i < some.size(); i++) {
-                if (!(answers.get(i) instanceof Outcome.Done done)
-                        || done.lease().delegation().orElseThrow().recalled()) {
-                    some.get(i).kept = false;
-                    recalls.addAndGet(answers.get(i) instanceof Outcome.Done ? 1 : 0);
-                } else if (renews) {
-                    some.get(i).renewed(done.lease(), sent);
+                Delegation held = some.get(i);
+                held.askedNanos = System.nanoTime();
+                if (answers.get(i) instanceof Outcome.Done done
+                        && !done.lease().delegation().orElseThrow().recalled()) {
+                    if (renews) {
+                        held.renewed(done.lease(), sent);
+                    }
+                } else if (held.kept) {
+                    held.kept = false;
+                    news.release();
+                    if (answers.get(i) instanceof Outcome.Done) {
+                        recalls.incrementAndGet();
+                        demand.recalled(held.work());
+                    }
                 }
             }
         }
@@ -423,18 +589,27 @@ final class Delegations implements Unsent {
         Delegation first = of(one);
         Delegation second = of(other);
         if (first != second) {
-            held(held -> held == first || held == second).forEach(this::giveBack);
+            held(held -> held == first || held == second).forEach(this::makeWay);
         }
     }
 
     private void giveBack(@Nullable Node directory, BiPredicate<MetroonPath, MetroonPath> concerned) {
         if (on && directory != null && directory.stat.isDirectory()) {
             MetroonPath path = cache.path(directory);
-            held(held -> concerned.test(held.path, path)).forEach(this::giveBack);
+            held(held -> concerned.test(held.path, path)).forEach(this::makeWay);
         }
     }
 
-    private void giveBack(Delegation held) {
+    private void makeWay(Delegation held) {
+        synchronized (cache) {
+            if (held.since != 0) {
+                demand.returned(held.work());
+            }
+        }
+        giveBack(held);
+    }
+
+    void giveBack(Delegation held) {
         synchronized (cache) {
             held.kept = false;
         }
@@ -453,7 +628,7 @@ final class Delegations implements Unsent {
     }
 
     /** If the cluster doesn't hear of it, the lease expires. */
-    private void end(long lease) {
+    void end(long lease) {
         List<Outcome> unused = send(List.of(new LeaseOperation.End(lease)));
     }
 
@@ -461,7 +636,7 @@ final class Delegations implements Unsent {
     Optional<LostChangesException> close() {
         synchronized (cache) {
             on = false;
-            stopAnswering();
+            stopAnswering(node -> true);
         }
         Optional<LostChangesException> loss = journal.sync();
         List<Delegation> all = all();

@@ -13,13 +13,22 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The attributes in {@code user.}, {@code trusted.} and {@code security.}, and access control lists in the form of Linux. */
-record ExtendedAttributes(Cache cache, Remote remote, Inodes inodes) implements Operations.Xattrs {
+/**
+ * The attributes in {@code user.}, {@code trusted.} and {@code security.}, and access control lists in the form of Linux.
+ *
+ * @param setter as {@link Inodes#update}
+ */
+record ExtendedAttributes(Cache cache, Remote remote, Inodes inodes, Setter setter) implements Operations.Xattrs {
     private static final int XATTR_CREATE = 1;
     private static final int XATTR_REPLACE = 2;
     private static final int SPECIAL_BITS = 07000;
+
+    interface Setter {
+        void accept(Node node, Function<Stat, Attributes> change, boolean atomic);
+    }
 
     @Override
     public byte[] get(long node, byte[] name) {
@@ -50,21 +59,24 @@ record ExtendedAttributes(Cache cache, Remote remote, Inodes inodes) implements 
     public void set(long id, byte[] name, byte[] value, int flags, boolean clearsSetGroupId) {
         Node node = inodes.writable(id);
         String stored = stored(name);
-        Attributes wanted = Attributes.NONE.xattr(stored, Octets.of(value));
-        if (acl(stored).isPresent()) {
-            PosixAcl list = list(value);
-            wanted = Attributes.NONE.xattr(stored, list.text());
-            if (clearsSetGroupId && stored.equals(Use.ACCESS.inNamespace)) {
-                wanted = wanted.mode((remote.stat(node).mode() & SPECIAL_BITS & ~Stats.SET_GROUP) | list.mode());
-            }
-        } else if (flags != 0) {
-            boolean exists = remote.refresh(node).xattrs().containsKey(stored);
-            if ((flags & (exists ? XATTR_CREATE : XATTR_REPLACE)) != 0) {
-                throw (exists ? Errno.EEXIST : Errno.ENODATA).exception();
-            }
-        }
         try {
-            inodes.set(node, wanted);
+            setter.accept(
+                    node,
+                    stat -> {
+                        if (acl(stored).isPresent()) {
+                            PosixAcl list = list(value);
+                            Attributes wanted = Attributes.NONE.xattr(stored, list.text());
+                            return clearsSetGroupId && stored.equals(Use.ACCESS.inNamespace)
+                                    ? wanted.mode((stat.mode() & SPECIAL_BITS & ~Stats.SET_GROUP) | list.mode())
+                                    : wanted;
+                        }
+                        boolean exists = stat.xattrs().containsKey(stored);
+                        if ((flags & (exists ? XATTR_CREATE : XATTR_REPLACE)) != 0) {
+                            throw (exists ? Errno.EEXIST : Errno.ENODATA).exception();
+                        }
+                        return Attributes.NONE.xattr(stored, Octets.of(value));
+                    },
+                    flags != 0);
         } catch (ErrnoException refused) {
             // E2BIG is for one value, which the kernel has checked.
             throw refused.errno() == Errno.E2BIG ? Errno.ENOSPC.exception() : refused;
@@ -79,7 +91,7 @@ record ExtendedAttributes(Cache cache, Remote remote, Inodes inodes) implements 
         if (stat.xattrs().containsKey(stored)) {
             Attributes wanted = Attributes.NONE.removeXattr(stored);
             // Linux leaves the mask as the group's bits, and the namespace would not.
-            inodes.set(node, stored.equals(Use.ACCESS.inNamespace) ? wanted.mode(stat.mode()) : wanted);
+            setter.accept(node, now -> stored.equals(Use.ACCESS.inNamespace) ? wanted.mode(now.mode()) : wanted, false);
         } else if (acl(stored).isEmpty()) {
             throw Errno.ENODATA.exception();
         }

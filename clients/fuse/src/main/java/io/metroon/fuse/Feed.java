@@ -131,6 +131,7 @@ final class Feed implements Runnable {
             cache.dropAll();
         } else {
             cache.following(true);
+            remote.unsent.progressed();
         }
     }
 

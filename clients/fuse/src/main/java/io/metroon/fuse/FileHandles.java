@@ -108,7 +108,7 @@ final class FileHandles implements Operations.Files {
     }
 
     /** Whether the kernel must drop its pages, which it is taken to do. */
-    private static boolean hasOtherContent(Node node, Stat stat) {
+    static boolean hasOtherContent(Node node, Stat stat) {
         boolean other = node.pagesVersion != stat.contentVersion();
         node.pagesVersion = stat.contentVersion();
         return other;
@@ -167,6 +167,10 @@ final class FileHandles implements Operations.Files {
         return handle(handle).node;
     }
 
+    boolean hasOpenBelow(Node directory) {
+        return open.values().stream().anyMatch(handle -> cache.way(handle.node).contains(directory));
+    }
+
     /** Opens a file in the cluster that the kernel has open already, under a delegation. */
     void adopt(long number, Node node, MetroonPath path, int flags) {
         int access = flags & O_ACCMODE;
@@ -187,6 +191,8 @@ final class FileHandles implements Operations.Files {
         });
         if (access == 0) {
             file.makeLasting();
+            // Whoever has recalled the delegation may delete the file at once.
+            remote.call(Forwarding.returning(() -> remote.files.keep(node.inode)));
         }
         cache.learnOwn(node, file.stat());
         Opened unused = add(number, node, file, flags, true);

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 record FileSystem(Cache cache, Remote remote, Inodes inodes, FileHandles files, Directories directories, Xattrs xattrs)
         implements Operations {
-    private static final int NAME_BYTES_MAX = 255;
+    static final int NAME_BYTES_MAX = 255;
     static final int RENAME_NOREPLACE = 1;
     private static final int RENAME_EXCHANGE = 2;
     private static final int RENAME_WHITEOUT = 4;
@@ -55,7 +55,7 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, FileHandles files, 
         Node parent = cache.node(directory);
         Octets name = name(bytes);
 
-        return remote.unsent.asking(parent, () -> fetch(parent, name));
+        return remote.unsent.reading(parent, name, () -> fetch(parent, name));
     }
 
     private Outcome.Done stat(Node parent, Octets name) {

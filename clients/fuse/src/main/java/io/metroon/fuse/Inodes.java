@@ -4,6 +4,7 @@ import io.metroon.client.Attributes;
 import io.metroon.client.EntryType;
 import io.metroon.client.Operation;
 import io.metroon.client.Precondition;
+import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
 import io.metroon.fuse.Cache.Found;
 import io.metroon.fuse.Cache.Ticket;
@@ -14,6 +15,7 @@ import io.metroon.fuse.kernel.Operations.Changes;
 import io.metroon.fuse.kernel.Operations.Entry;
 import io.metroon.fuse.kernel.Operations.Status;
 import java.time.Instant;
+import java.util.function.Function;
 
 /** Shows the attributes of nodes to the kernel, and changes them. */
 record Inodes(Cache cache, Remote remote, Owners owners) {
@@ -165,6 +167,43 @@ record Inodes(Cache cache, Remote remote, Owners owners) {
             cache.learn(node, stat, ticket);
             return stat;
         });
+    }
+
+    /**
+     * Makes a change that depends on the attributes.
+     *
+     * @param atomic whether it must take effect on exactly those that it has seen
+     */
+    void update(Node node, Function<Stat, Attributes> change, boolean atomic) {
+        if (!atomic) {
+            set(node, change.apply(remote.stat(node)));
+            return;
+        }
+        settle(node);
+        while (!setIfUnchanged(node, remote.refresh(node), change)) {
+            Remote.checkGuard();
+        }
+    }
+
+    private boolean setIfUnchanged(Node node, Stat seen, Function<Stat, Attributes> change) {
+        return remote.changing(() -> remote.atFile(node, path -> {
+            Ticket ticket = cache.ticket();
+            try {
+                cache.learn(
+                        node,
+                        remote.client
+                                .execute(new Operation.SetAttributes(
+                                        path, false, change.apply(seen), Precondition.unchanged(seen)))
+                                .entry(),
+                        ticket);
+                return true;
+            } catch (RefusedException refused) {
+                if (!refused.isConditionFailed()) {
+                    throw refused;
+                }
+                return false;
+            }
+        }));
     }
 
     static void requireSize(long offset, long length) {

@@ -10,15 +10,19 @@ import io.metroon.fuse.kernel.ErrnoException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,9 +32,12 @@ import org.jspecify.annotations.Nullable;
  * wait behind it are dropped, and the next {@link #sync} says so.
  */
 final class Journal implements Runnable {
-    private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    /** A change has at most three operations with its stamp, and a transaction 1,000. */
-    private static final int BATCH_CHANGES_MAX = 333;
+    /** Changes go when there has been none for a moment, when they fill a batch, or after a second. */
+    private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private static final long GATHER_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** A change has at most three operations with its stamp, a large write a few more, and a transaction 1,000. */
+    private static final int BATCH_CHANGES_MAX = 330;
 
     private static final int BATCH_BYTES_MAX = 1 << 20;
     /** The objects of a change. */
@@ -45,6 +52,9 @@ final class Journal implements Runnable {
     private final long bytesMax;
     private final Consumer<LostChangesException> onLoss;
     private final Deque<Step> waiting = new ArrayDeque<>();
+    /** The number of the last unstored change of each. */
+    private final Map<Subject, Long> outdated = new HashMap<>();
+
     /** Of the transactions that the feed has not brought yet. */
     private final NavigableSet<Long> revisions = new TreeSet<>();
 
@@ -56,6 +66,7 @@ final class Journal implements Runnable {
     private long finished;
     private long awaited;
     private long dueNanos;
+    private long quietNanos;
     private long sentNanos;
     private long losses;
     private long reported;
@@ -65,7 +76,7 @@ final class Journal implements Runnable {
      * One change.
      *
      * @param moreBytes of its content, target or second path
-     * @param operations one or two. They are made only when they are sent, since most steps are replaced before
+     * @param operations they are made only when they are sent, since most steps are replaced before
      */
     record Step(LeaseOperation.Stamp stamp, MetroonPath path, int moreBytes, Supplier<List<Operation>> operations) {
         int bytes() {
@@ -77,7 +88,7 @@ final class Journal implements Runnable {
      * An empty journal.
      *
      * @param monitor guards it. {@link #add}, {@link #last} and {@link #replaceLast} need it held, and {@code onLoss} gets it held
-     * @param cluster executes a transaction, and returns its revision
+     * @param cluster executes a transaction, or a large write alone, and returns its revision
      */
     Journal(
             Object monitor,
@@ -90,14 +101,37 @@ final class Journal implements Runnable {
         this.onLoss = onLoss;
     }
 
-    void add(Step step) {
+    void add(Step step, List<Subject> subjects) {
         if (waiting.isEmpty()) {
             dueNanos = System.nanoTime() + GATHER_NANOS;
-            monitor.notifyAll();
         }
+        quietNanos = System.nanoTime() + QUIET_NANOS;
         waiting.add(step);
         bytes += step.bytes();
         added++;
+        subjects.forEach(subject -> outdated.put(subject, added));
+        if (waiting.size() == 1 || fillsBatch()) {
+            monitor.notifyAll();
+        }
+    }
+
+    /** The last change doesn't count, since it may still grow. */
+    private boolean fillsBatch() {
+        return waiting.size() > BATCH_CHANGES_MAX || bytes - waiting.getLast().bytes() >= BATCH_BYTES_MAX;
+    }
+
+    boolean outdates(List<Subject> subjects) {
+        synchronized (monitor) {
+            return subjects.stream().anyMatch(outdated::containsKey);
+        }
+    }
+
+    /** The files and directories with unstored changes. During {@code onLoss}, those with lost ones. */
+    Set<Long> changedInodes() {
+        return outdated.keySet().stream()
+                .filter(subject -> subject.name().equals(Subject.ITSELF))
+                .map(Subject::inode)
+                .collect(Collectors.toSet());
     }
 
     /** The newest change, unless it is being sent. */
@@ -106,6 +140,7 @@ final class Journal implements Runnable {
     }
 
     void replaceLast(Step step) {
+        quietNanos = System.nanoTime() + QUIET_NANOS;
         bytes += step.bytes() - waiting.removeLast().bytes();
         waiting.add(step);
     }
@@ -195,8 +230,8 @@ final class Journal implements Runnable {
             while (waiting.isEmpty()) {
                 monitor.wait();
             }
-            while (awaited <= finished && dueNanos - System.nanoTime() > 0) {
-                TimeUnit.NANOSECONDS.timedWait(monitor, dueNanos - System.nanoTime());
+            while (awaited <= finished && !fillsBatch() && nanosLeft() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(monitor, nanosLeft());
             }
             List<Step> batch = new ArrayList<>();
             for (long size = 0; !waiting.isEmpty() && batch.size() < BATCH_CHANGES_MAX && size < BATCH_BYTES_MAX; ) {
@@ -204,20 +239,38 @@ final class Journal implements Runnable {
                 batch.add(waiting.remove());
             }
             sentNanos = System.nanoTime();
+            dueNanos = sentNanos + GATHER_NANOS;
             return batch;
         }
     }
 
+    private long nanosLeft() {
+        long now = System.nanoTime();
+        return Math.min(dueNanos - now, quietNanos - now);
+    }
+
     private void send(List<Step> batch) {
+        int done = 0;
         try {
             List<Operation> operations = new ArrayList<>();
-            for (Step step : batch) {
-                operations.add(step.stamp());
-                operations.addAll(step.operations().get());
+            for (int i = 0; i < batch.size(); i++) {
+                LeaseOperation.Stamp stamp = batch.get(i).stamp();
+                operations.add(stamp);
+                for (Operation operation : batch.get(i).operations().get()) {
+                    if (operation instanceof Operation.Write write
+                            && write.content().remaining() > LocalFiles.CONTENT_BYTES_MAX) {
+                        stored(batch.subList(done, i), cluster.applyAsLong(operations));
+                        done = i;
+                        stored(List.of(), cluster.applyAsLong(List.of(write)));
+                        operations = new ArrayList<>(List.of(new LeaseOperation.Stamp(stamp.lease(), 0, stamp.time())));
+                    } else {
+                        operations.add(operation);
+                    }
+                }
             }
-            stored(batch, cluster.applyAsLong(operations));
+            stored(batch.subList(done, batch.size()), cluster.applyAsLong(operations));
         } catch (RuntimeException failure) {
-            lost(batch, failure);
+            lost(batch.subList(done, batch.size()), failure);
         }
     }
 
@@ -229,6 +282,8 @@ final class Journal implements Runnable {
             }
             batch.forEach(step -> bytes -= step.bytes());
             finished += batch.size();
+            sentNanos = System.nanoTime();
+            outdated.values().removeIf(change -> change <= finished);
             monitor.notifyAll();
         }
     }
@@ -247,6 +302,7 @@ final class Journal implements Runnable {
             finished = added;
             monitor.notifyAll();
             onLoss.accept(lastLoss);
+            outdated.clear();
         }
     }
 }

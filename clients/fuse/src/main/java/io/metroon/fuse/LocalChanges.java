@@ -11,10 +11,13 @@ import io.metroon.client.Precondition;
 import io.metroon.client.RenameMode;
 import io.metroon.client.Stat;
 import io.metroon.fuse.Cache.Found;
+import io.metroon.fuse.ContentChange.Kind;
+import io.metroon.fuse.Delegations.Use;
 import io.metroon.fuse.Journal.Step;
 import io.metroon.fuse.LocalFiles.LocalFile;
 import io.metroon.fuse.LocalFiles.LocalOpen;
 import io.metroon.fuse.Node.Link;
+import io.metroon.fuse.kernel.Errno;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -25,15 +28,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The changes that the mount answers itself under a delegation. Each goes into the cache and the journal in one step. Thread-safe.
  *
  * <p>A change is local only if the cache proves that the cluster will accept it, with exactly this result. Otherwise the method returns
- * nothing, and the caller asks the cluster. So no rule for errors, access control lists, set-ID bits or hard links is repeated here. The
- * mount's user is a superuser or owns everything in the delegation.
+ * nothing, and the caller asks the cluster. So no rule for errors, access control lists, set-ID bits or other users' entries is repeated here.
  *
  * <p>Local attributes keep the last version that the cluster has told, so that whatever it tells later counts as newer.
  */
@@ -42,12 +45,16 @@ final class LocalChanges {
     private static final int PATH_CHARS_MAX = 2_000;
     /** Changes of a file within this time become one operation, with one time, as in a tick of the kernel's clock. */
     private static final long TICK_MILLIS = 10;
-    /** Each operation carries the whole content, so a file that keeps changing is better off as an ordinary one. */
-    private static final int COPIES_MAX = 16;
+    /** A large file that is written in many pieces is better off as an ordinary one, whose buffer joins them. */
+    private static final int STEPS_MAX = 16;
 
+    /** Half of the namespace's limit. */
+    private static final int XATTR_BYTES_MAX = 32 << 10;
+
+    private static final Pattern PLAIN_XATTR = Pattern.compile("user\\.\\p{Graph}+");
     private static final int PLAIN_BITS = 0777;
     private static final int OWNER_BITS = 0700;
-    private static final int OWNER_WRITES = 0200;
+    private static final int READ = 4;
     private static final int WRITE = 2;
 
     private final Cache cache;
@@ -55,39 +62,17 @@ final class LocalChanges {
     private final Journal journal;
     private final LocalFiles files;
     private final Owners owners;
+    private final LocalReads reads;
+    private final FileHandles ordinary;
 
-    LocalChanges(Cache cache, Delegations delegations, Owners owners) {
+    LocalChanges(Cache cache, Delegations delegations, Owners owners, LocalReads reads, FileHandles ordinary) {
+        this.reads = reads;
+        this.ordinary = ordinary;
         this.cache = cache;
         this.delegations = delegations;
         this.owners = owners;
         journal = delegations.journal;
         files = delegations.files;
-    }
-
-    /**
-     * Writes a whole file with its attributes.
-     *
-     * @param unlocks whether its mode forbids that, although it was opened for writing
-     */
-    private record Put(
-            Node node,
-            MetroonPath path,
-            Supplier<Octets> content,
-            Attributes attributes,
-            boolean creates,
-            boolean unlocks)
-            implements Supplier<List<Operation>> {
-        @Override
-        public List<Operation> get() {
-            Operation put = new Operation.PutContent(
-                    path, content.get(), attributes, creates ? Precondition.ABSENT : Precondition.EXISTS);
-            return unlocks
-                    ? List.of(
-                            new Operation.SetAttributes(
-                                    path, false, Attributes.NONE.mode(OWNER_WRITES), Precondition.NONE),
-                            put)
-                    : List.of(put);
-        }
     }
 
     // New entries
@@ -97,19 +82,22 @@ final class LocalChanges {
         EntryType type = target == null ? EntryType.DIRECTORY : EntryType.SYMLINK;
         return delegations.locally(
                 parent,
-                true,
+                Use.CREATES,
                 held -> freePath(held, parent, name, type, wanted).map(path -> {
                     Found found = add(held, parent, name, type, wanted, target);
                     Stat stat = found.stat();
                     Operation create = (target == null
                                     ? Operation.Create.directory(path)
                                     : Operation.Create.symlink(path, target))
-                            .with(attributes(stat));
-                    journal.add(new Step(
-                            new LeaseOperation.Stamp(held.lease, stat.inode(), stat.ctime()),
-                            path,
-                            (int) stat.size(),
-                            () -> List.of(create)));
+                            .with(owners.asNew(stat));
+                    log(
+                            held,
+                            new Step(
+                                    new LeaseOperation.Stamp(held.lease, stat.inode(), stat.ctime()),
+                                    path,
+                                    (int) stat.size(),
+                                    () -> List.of(create)),
+                            Subject.named(parent, found.node()));
                     return found;
                 }));
     }
@@ -118,21 +106,23 @@ final class LocalChanges {
     Optional<Found> create(Node parent, Octets name, Attributes wanted, Function<LocalFile, LocalOpen> open) {
         return delegations.locally(
                 parent,
-                true,
+                Use.CREATES,
                 held -> freePath(held, parent, name, EntryType.FILE, wanted)
                         .filter(path -> files.makeRoom())
                         .map(path -> {
                             Found found = add(held, parent, name, EntryType.FILE, wanted, null);
                             LocalFile file = files.add(found.node(), held);
                             files.add(open.apply(file), path);
-                            journal.add(put(
-                                    file,
-                                    path,
-                                    new LeaseOperation.Stamp(
-                                            held.lease,
-                                            file.node.inode,
-                                            found.stat().ctime()),
-                                    false));
+                            files.setContent(file, new byte[0]);
+                            file.node.pagesVersion = 0;
+                            log(
+                                    held,
+                                    new ContentChange(file.node, Kind.CREATES, path, held.lease, 0, owners)
+                                            .step(new LeaseOperation.Stamp(
+                                                    held.lease,
+                                                    file.node.inode,
+                                                    found.stat().ctime())),
+                                    Subject.named(parent, file.node));
                             return found;
                         }));
     }
@@ -140,7 +130,7 @@ final class LocalChanges {
     private Optional<MetroonPath> freePath(
             Delegation held, Node parent, Octets name, EntryType type, Attributes wanted) {
         int inherited = type == EntryType.DIRECTORY ? parent.stat.mode() & Stats.SET_GROUP : 0;
-        boolean plain = cache.lacks(parent, name)
+        boolean plain = reads.lacks(held, parent, name)
                 && !parent.stat.xattrs().containsKey(PosixAcl.Use.DEFAULT.inNamespace)
                 && (wanted.mode() == null || isPlain(type, wanted.mode() & ~inherited));
         return plain ? path(held, parent).map(path -> path.resolve(name)) : Optional.empty();
@@ -173,25 +163,48 @@ final class LocalChanges {
 
     // Content and attributes
 
-    /** Opens a file whose content is here. The rights are bits of a mode. */
-    boolean open(Node node, int rights, boolean truncates, Function<LocalFile, LocalOpen> open) {
+    /** Opens a file. A large one is not read through a local open, which reads nothing ahead. */
+    boolean open(Node node, int flags, Function<LocalFile, LocalOpen> open) {
+        int rights = FileHandles.rights(flags);
+        boolean truncates = (flags & FileHandles.O_TRUNC) != 0;
         return delegations
                 .locally(
                         node,
-                        false,
+                        truncates ? Use.CHANGES : Use.READS,
                         held -> path(held, node).filter(path -> {
-                            LocalFile file = files.makeRoom() ? files.of(node) : null;
-                            if (file == null
-                                    || !owners.allows(node.stat, rights)
-                                    || (truncates
-                                            && !rewrite(
-                                                    file, path, new byte[0], Attributes.NONE.mtime(Attributes.NOW)))) {
+                            Stat stat = node.stat;
+                            if (!((rights & WRITE) == 0 ? hasBytes(stat) : isWritable(stat))
+                                    || !owners.allows(stat, rights)
+                                    || (stat.size() > ContentChange.BYTES_MAX && (rights & READ) != 0 && !truncates)
+                                    || !files.makeRoom()) {
                                 return false;
                             }
+                            LocalFile file = Objects.requireNonNullElseGet(files.of(node), () -> files.add(node, held));
                             files.add(open.apply(file), path);
+                            if (truncates || stat.size() == 0) {
+                                files.setContent(file, new byte[0]);
+                            }
+                            if (truncates) {
+                                log(
+                                        held,
+                                        written(
+                                                new ContentChange(node, Kind.REPLACES, path, held.lease, 0, owners),
+                                                0,
+                                                stamp(held)),
+                                        Subject.changed(node));
+                            }
                             return true;
                         }))
                 .isPresent();
+    }
+
+    private static boolean hasBytes(Stat stat) {
+        return stat.type() == EntryType.FILE && !stat.contentAbsent() && stat.layout() == null && stat.holeBytes() == 0;
+    }
+
+    /** Quotas count a file once for each name, and the journal's bound doesn't. */
+    private boolean isWritable(Stat stat) {
+        return hasBytes(stat) && stat.nlink() == 1 && isPlain(stat, Attributes.NONE);
     }
 
     /** Writes at an offset, or at the end if that is negative. Leaves the buffer as it is. */
@@ -199,150 +212,249 @@ final class LocalChanges {
         return delegations
                 .locally(
                         file.node,
-                        false,
-                        held -> path(held, file.node).filter(path -> {
-                            long start = offset < 0 ? file.content.length : offset;
-                            if (file.leaving
-                                    || start > LocalFiles.CONTENT_BYTES_MAX - from.remaining()
-                                    || !files.makeRoom()) {
-                                return false;
-                            }
-                            byte[] content = Arrays.copyOf(
-                                    file.content, Math.max(file.content.length, (int) start + from.remaining()));
-                            from.get(from.position(), content, (int) start, from.remaining());
-                            return rewrite(file, path, content, Attributes.NONE.mtime(Attributes.NOW));
-                        }))
+                        Use.CHANGES,
+                        held -> path(held, file.node)
+                                .filter(path -> !file.leaving
+                                        && isWritable(file.node.stat)
+                                        && files.makeRoom()
+                                        && write(
+                                                file,
+                                                path,
+                                                offset < 0 ? file.node.stat.size() : offset,
+                                                from,
+                                                offset < 0)))
                 .isPresent();
+    }
+
+    private boolean write(LocalFile file, MetroonPath path, long start, ByteBuffer from, boolean appends) {
+        Delegation held = file.delegation;
+        Node node = file.node;
+        Inodes.requireSize(start, from.remaining());
+        long size = Math.max(node.stat.size(), start + from.remaining());
+        boolean large = size > LocalFiles.CONTENT_BYTES_MAX;
+        Step last = openStep(node);
+        ContentChange joined =
+                last != null && last.operations() instanceof ContentChange open && open.takes(start, from.remaining())
+                        ? open
+                        : null;
+        byte[] content = resized(file, size);
+        if ((large && start > node.stat.size()) || (content == null && !delegations.wide)) {
+            return false;
+        }
+        if ((large && !appends) || !delegations.wide) {
+            file.written += from.remaining();
+            if (file.written > ContentChange.BYTES_MAX || (joined == null && ++file.steps > STEPS_MAX)) {
+                return false;
+            }
+        }
+        if (content != null) {
+            from.get(from.position(), content, (int) start, from.remaining());
+        }
+        files.setContent(file, content);
+        if (last != null && joined != null) {
+            joined.append(from);
+            journal.replaceLast(written(joined, size, joined.kind == Kind.CREATES ? last.stamp() : stamp(held)));
+            return true;
+        }
+        // An older cluster takes only whole files.
+        ContentChange change = new ContentChange(
+                node,
+                delegations.wide ? Kind.WRITES : Kind.REPLACES,
+                path,
+                held.lease,
+                delegations.wide ? start : 0,
+                owners);
+        change.append(delegations.wide ? from : ByteBuffer.wrap(Objects.requireNonNull(content)));
+        log(held, written(change, size, stamp(held)), Subject.changed(node));
+        return true;
+    }
+
+    /** A copy of the content; null if it is not here or gets too large. */
+    private static byte @Nullable [] resized(LocalFile file, long size) {
+        byte[] content = file.content;
+        return content == null || size > LocalFiles.CONTENT_BYTES_MAX ? null : Arrays.copyOf(content, (int) size);
+    }
+
+    private Step written(ContentChange change, long size, LeaseOperation.Stamp stamp) {
+        cache.setLocal(
+                change.node,
+                Stats.changed(change.node.stat, Attributes.NONE.mtime(Attributes.NOW), size, stamp.time()));
+        return change.step(stamp);
+    }
+
+    /**
+     * The newest step, if a further change of this file can join it. Joining an earlier one would change the order. A create keeps its time,
+     * which its directory has too.
+     */
+    private @Nullable Step openStep(Node file) {
+        Step last = journal.last();
+        return last != null
+                        && last.operations() instanceof ContentChange change
+                        && change.node == file
+                        && (change.kind != Kind.CREATES
+                                || System.currentTimeMillis()
+                                                - last.stamp().time().toEpochMilli()
+                                        < TICK_MILLIS)
+                ? last
+                : null;
     }
 
     /** Changes attributes, and returns all. */
     Optional<Stat> set(Node node, Attributes wanted) {
+        return set(node, stat -> wanted);
+    }
+
+    /** The same for a change that depends on the attributes. */
+    Optional<Stat> set(Node node, Function<Stat, Attributes> change) {
         return delegations.locally(
                 node,
-                false,
+                Use.CHANGES,
                 held -> path(held, node)
-                        .filter(path -> wanted.equals(Attributes.NONE)
-                                || (isPlain(node.stat, wanted) && set(held, node, path, wanted)))
+                        .filter(path -> {
+                            Attributes wanted = change.apply(node.stat);
+                            return wanted.equals(Attributes.NONE)
+                                    || (isPlain(node.stat, wanted) && set(held, node, path, wanted));
+                        })
                         .map(path -> node.stat));
     }
 
     private boolean set(Delegation held, Node node, MetroonPath path, Attributes wanted) {
-        if (node.stat.isDirectory() && held.since != 0) {
-            // Its rights count in snapshots too, whose readers recall nothing.
+        Stat before = node.stat;
+        Step last = wanted.size() == null && wanted.xattrs().isEmpty() ? openStep(node) : null;
+        if (last != null && last.operations() instanceof ContentChange change && change.kind == Kind.CREATES) {
+            cache.setLocal(
+                    node,
+                    Stats.changed(before, wanted, before.size(), last.stamp().time()));
+            journal.replaceLast(change.step(last.stamp()));
+            return true;
+        }
+        Stat after = Stats.changed(before, wanted, Objects.requireNonNullElse(wanted.size(), before.size()), now());
+        List<Subject> subjects = Subject.changed(node);
+        if (before.isDirectory() && !KernelChecks.haveSameRights(before, after)) {
+            if (held.since != 0 && before.version() != 0) {
+                // Its rights count in snapshots too, whose readers recall nothing.
+                return false;
+            }
+            subjects.add(new Subject(node.inode, Subject.PASSAGE));
+        }
+        if (!fits(before, wanted, after)) {
             return false;
         }
-        LocalFile file = files.makeRoom() ? files.of(node) : null;
         if (wanted.size() != null) {
-            return file != null
-                    && wanted.size() <= LocalFiles.CONTENT_BYTES_MAX
-                    && owners.allows(node.stat, WRITE)
-                    && rewrite(
-                            file,
-                            path,
-                            Arrays.copyOf(file.content, wanted.size().intValue()),
-                            wanted);
+            Optional.ofNullable(files.of(node)).ifPresent(file -> files.setContent(file, resized(file, after.size())));
         }
-        if (file == null || openStep(file) == null || !rewrite(file, path, file.content, wanted)) {
-            Instant now = now();
-            cache.setLocal(node, Stats.changed(node.stat, wanted, node.stat.size(), now));
-            log(held, now, new Operation.SetAttributes(path, false, wanted, Precondition.NONE), 0);
-        }
+        cache.setLocal(node, after);
+        boolean counts = wanted.size() != null || !hasSameOwners(before, after);
+        log(
+                held,
+                after.ctime(),
+                new Operation.SetAttributes(path, false, wanted, Precondition.NONE),
+                Stats.extraBytes(after) + (counts ? (int) after.size() : 0),
+                subjects);
         return true;
+    }
+
+    /** Bytes that a quota gets must fit the journal's bound, and extended attributes their limit. */
+    private boolean fits(Stat before, Attributes wanted, Stat after) {
+        if (wanted.size() != null
+                && !(isWritable(before)
+                        && owners.allows(before, WRITE)
+                        && after.size()
+                                <= Math.max(
+                                        LocalFiles.CONTENT_BYTES_MAX, Math.min(before.size(), ContentChange.BYTES_MAX))
+                        && files.makeRoom())) {
+            return false;
+        }
+        return (hasSameOwners(before, after) || after.size() <= ContentChange.BYTES_MAX)
+                && (wanted.xattrs().isEmpty()
+                        || (owners.allows(before, WRITE) && Stats.extraBytes(after) <= XATTR_BYTES_MAX));
+    }
+
+    private static boolean hasSameOwners(Stat one, Stat other) {
+        return one.owner().equals(other.owner()) && one.group().equals(other.group());
     }
 
     private boolean isPlain(Stat stat, Attributes wanted) {
         boolean givesAway = (wanted.owner() != null && !wanted.owner().equals(stat.owner()))
                 || (wanted.group() != null && !wanted.group().equals(stat.group()));
-        return wanted.xattrs().isEmpty()
-                && stat.xattrs().isEmpty()
+        // The cluster shows extended attributes only to those who may read.
+        return Stream.concat(wanted.xattrs().keySet().stream(), stat.xattrs().keySet().stream())
+                        .allMatch(name -> PLAIN_XATTR.matcher(name).matches())
+                && (stat.version() == 0 || owners.allows(stat, READ))
                 && (stat.isDirectory() || isPlain(stat.type(), stat.mode()))
                 && (wanted.mode() == null || isPlain(stat.type(), wanted.mode()))
                 && (!givesAway || owners.isSuperuser());
     }
 
     private boolean isPlain(EntryType type, int mode) {
-        return (mode & ~PLAIN_BITS) == 0 && (type != EntryType.DIRECTORY || allowsAll(mode));
-    }
-
-    private boolean allowsAll(int mode) {
-        return owners.isSuperuser() || (mode & OWNER_BITS) == OWNER_BITS;
-    }
-
-    /** The newest step, if a further change of this file can join it. Joining an earlier one would change the order. */
-    private @Nullable Step openStep(LocalFile file) {
-        Step last = journal.last();
-        return last != null
-                        && last.operations() instanceof Put put
-                        && put.node == file.node
-                        && System.currentTimeMillis() - last.stamp().time().toEpochMilli() < TICK_MILLIS
-                ? last
-                : null;
-    }
-
-    private boolean rewrite(LocalFile file, MetroonPath path, byte[] content, Attributes wanted) {
-        Step joined = openStep(file);
-        if (joined == null && ++file.copies > COPIES_MAX) {
-            return false;
-        }
-        LeaseOperation.Stamp stamp =
-                joined == null ? new LeaseOperation.Stamp(file.delegation.lease, 0, now()) : joined.stamp();
-        Stat before = file.node.stat;
-        files.setContent(file, content);
-        cache.setLocal(file.node, Stats.changed(before, wanted, content.length, stamp.time()));
-        if (joined == null) {
-            journal.add(put(file, path, stamp, !owners.allows(before, WRITE)));
-        } else {
-            journal.replaceLast(put(file, path, stamp, ((Put) joined.operations()).unlocks));
-        }
-        return true;
-    }
-
-    private Step put(LocalFile file, MetroonPath path, LeaseOperation.Stamp stamp, boolean unlocks) {
-        byte[] content = file.content;
-        return new Step(
-                stamp,
-                path,
-                content.length,
-                new Put(
-                        file.node,
-                        path,
-                        () -> Octets.of(content),
-                        attributes(file.node.stat),
-                        stamp.inode() != 0,
-                        unlocks));
-    }
-
-    private Attributes attributes(Stat stat) {
-        boolean names = owners.isSuperuser();
-        return new Attributes(
-                stat.mode(),
-                names ? stat.owner() : null,
-                names ? stat.group() : null,
-                stat.atime(),
-                stat.mtime(),
-                null,
-                Map.of(),
-                null);
+        return (mode & ~PLAIN_BITS) == 0
+                && (type != EntryType.DIRECTORY || owners.isSuperuser() || (mode & OWNER_BITS) == OWNER_BITS);
     }
 
     // Names
 
-    boolean remove(Node parent, Octets name) {
+    Optional<Found> link(Node node, Node parent, Octets name) {
+        return delegations.locally(parent, Use.CHANGES, held -> {
+            Stat stat = node.stat;
+            if (!delegations.wide
+                    || !hasBytes(stat)
+                    || stat.nlink() >= KernelChecks.NAMES_MAX
+                    || stat.size() > ContentChange.BYTES_MAX
+                    || !reads.lacks(held, parent, name)) {
+                return Optional.empty();
+            }
+            return path(held, node)
+                    .flatMap(source -> path(held, parent).map(directory -> {
+                        MetroonPath target = directory.resolve(name);
+                        cache.setLocal(node, Stats.with(stat, stat.mtime(), now(), stat.nlink() + 1));
+                        Found found = cache.created(parent, name, node.stat, cache.localTicket());
+                        held.pathBytes =
+                                Math.max(held.pathBytes, target.encoded().length());
+                        log(
+                                held,
+                                node.stat.ctime(),
+                                new Operation.Link(source, target),
+                                target.encoded().length() + (int) stat.size(),
+                                Subject.named(parent, node));
+                        return found;
+                    }));
+        });
+    }
+
+    boolean remove(Node parent, Octets name, boolean isDirectory) {
         return delegations
-                .locally(parent, false, held -> {
-                    Node node = cache.child(parent, name);
-                    if (node == null || !parent.fresh || !isRemovable(node)) {
-                        return Optional.empty();
-                    }
-                    return path(held, parent, name).map(path -> {
-                        Instant now = now();
-                        int links = parent.stat.nlink() - (node.stat.isDirectory() && parent.stat.nlink() > 2 ? 1 : 0);
-                        files.drop(node);
-                        cache.removed(parent, name, Stats.with(parent.stat, now, now, links), cache.localTicket());
-                        log(held, now, new Operation.Delete(path, false, Precondition.NONE), 0);
-                        return path;
-                    });
-                })
+                .locally(
+                        parent,
+                        Use.CHANGES,
+                        held -> path(held, parent, name).filter(path -> {
+                            Node node = Objects.requireNonNull(cache.child(parent, name));
+                            if (isDirectory
+                                    && node.children != null
+                                    && node.children.values().stream().anyMatch(link -> link.trusted)) {
+                                // git tries to remove the directory of each file that it deletes.
+                                throw Errno.ENOTEMPTY.exception();
+                            }
+                            boolean stays = node.links.size() > 1;
+                            if (node.stat.isDirectory() != isDirectory || !(stays || isRemovable(node))) {
+                                return false;
+                            }
+                            Instant now = now();
+                            int links = parent.stat.nlink() - (isDirectory && parent.stat.nlink() > 2 ? 1 : 0);
+                            log(
+                                    held,
+                                    now,
+                                    new Operation.Delete(path, false, Precondition.NONE),
+                                    0,
+                                    Subject.named(parent, node));
+                            cache.removed(parent, name, Stats.with(parent.stat, now, now, links), cache.localTicket());
+                            parent.absent = new Node.Absent(name, held.lease);
+                            if (stays) {
+                                files.move(path, cache.path(node).anchored(null));
+                            } else {
+                                files.drop(node);
+                            }
+                            return true;
+                        }))
                 .isPresent();
     }
 
@@ -351,64 +463,96 @@ final class LocalChanges {
         return node.stat.isDirectory() ? node.complete && node.children == null : file == null || file.opens.isEmpty();
     }
 
-    /** Moves anything but a directory, whose ordinary opens would lose their paths. */
     boolean rename(Node from, Octets name, Node to, Octets toName, RenameMode mode) {
         return delegations
-                .locally(from, false, held -> {
+                .locally(from, Use.CHANGES, held -> {
                     Node node = cache.child(from, name);
                     Node replaced = cache.child(to, toName);
                     boolean free = replaced == null
-                            ? cache.lacks(to, toName)
+                            ? reads.lacks(held, to, toName)
                             : mode == RenameMode.REPLACE
+                                    && node != null
                                     && replaced != node
-                                    && !replaced.stat.isDirectory()
+                                    && replaced.stat.isDirectory() == node.stat.isDirectory()
                                     && isRemovable(replaced)
                                     && path(held, to, toName).isPresent();
-                    if (node == null || node.stat.isDirectory() || !free) {
+                    if (node == null || !free) {
                         return Optional.empty();
                     }
                     return path(held, from, name)
-                            .flatMap(source -> path(held, to).map(directory -> {
-                                MetroonPath target = directory.resolve(toName);
-                                Instant now = now();
-                                Optional.ofNullable(replaced).ifPresent(files::drop);
-                                Optional.ofNullable(files.of(node))
-                                        .filter(file -> !file.opens.isEmpty())
-                                        .ifPresent(file -> file.path = target);
-                                cache.setLocal(node, Stats.with(node.stat, node.stat.mtime(), now, 1));
-                                cache.renamed(from, name, to, toName, false, node.stat, cache.localTicket());
-                                log(
-                                        held,
-                                        now,
-                                        new Operation.Rename(source, target, mode),
-                                        target.encoded().length());
-                                return target;
-                            }));
+                            .flatMap(source -> path(held, to)
+                                    .map(directory -> directory.resolve(toName))
+                                    .filter(target -> {
+                                        if (node.stat.isDirectory() && !mayMove(held, node, source, target)) {
+                                            return false;
+                                        }
+                                        List<Subject> subjects = Subject.named(from, node);
+                                        if (replaced != null) {
+                                            subjects.addAll(Subject.named(to, replaced));
+                                            files.drop(replaced);
+                                        }
+                                        files.move(source, target);
+                                        cache.setLocal(
+                                                node,
+                                                Stats.with(node.stat, node.stat.mtime(), now(), node.stat.nlink()));
+                                        cache.renamed(from, name, to, toName, false, node.stat, cache.localTicket());
+                                        from.absent = new Node.Absent(name, held.lease);
+                                        subjects.addAll(Subject.named(to, node));
+                                        held.pathBytes = Math.max(
+                                                held.pathBytes, target.encoded().length());
+                                        log(
+                                                held,
+                                                node.stat.ctime(),
+                                                new Operation.Rename(source, target, mode),
+                                                target.encoded().length(),
+                                                subjects);
+                                        return true;
+                                    }));
                 })
                 .isPresent();
     }
 
-    private void log(Delegation held, Instant time, Operation operation, int moreBytes) {
-        journal.add(new Step(
-                new LeaseOperation.Stamp(held.lease, 0, time), operation.path(), moreBytes, () -> List.of(operation)));
+    /** No path below a directory may get too long, and ordinary opens there would read by a path that the cluster doesn't have yet. */
+    private boolean mayMove(Delegation held, Node directory, MetroonPath source, MetroonPath target) {
+        held.pathBytes += Math.max(0, bytes(target) - bytes(source));
+        return held.pathBytes < PATH_CHARS_MAX && !target.startsWith(source) && !ordinary.hasOpenBelow(directory);
+    }
+
+    private static int bytes(MetroonPath path) {
+        return path.names().stream().mapToInt(name -> name.length() + 1).sum();
+    }
+
+    private void log(Delegation held, Instant time, Operation operation, int moreBytes, List<Subject> subjects) {
+        log(
+                held,
+                new Step(
+                        new LeaseOperation.Stamp(held.lease, 0, time),
+                        operation.path(),
+                        moreBytes,
+                        () -> List.of(operation)),
+                subjects);
+    }
+
+    private void log(Delegation held, Step step, List<Subject> subjects) {
+        held.changes++;
+        held.changedNanos = System.nanoTime();
+        held.pathBytes = Math.max(held.pathBytes, step.path().encoded().length());
+        journal.add(step, subjects);
     }
 
     /** The path of a node that may be changed locally: the cache is sure of it and of the way there, and the cluster has no open of it. */
     private Optional<MetroonPath> path(Delegation held, Node node) {
         LocalFile file = files.of(node);
-        if (!node.fresh
-                || node.opens > 0
+        if (node.opens > 0
                 || (file != null && (file.leaving || file.delegation != held))
-                || !(node.stat.isDirectory() ? allowsAll(node.stat.mode()) : node.stat.nlink() == 1)) {
+                || !owners.controls(node.stat)
+                || !delegations.isCertain(held, node)) {
             return Optional.empty();
         }
         Deque<Octets> names = new ArrayDeque<>();
         for (Node at = node; at.inode != held.inode; ) {
-            Link link = at.bestLink();
-            if (link == null
-                    || !link.trusted
-                    || !allowsAll(link.directory.stat.mode())
-                    || names.size() > PATH_CHARS_MAX) {
+            Link link = Objects.requireNonNull(at.bestLink());
+            if (!owners.controls(link.directory.stat)) {
                 return Optional.empty();
             }
             names.push(link.name);
@@ -424,7 +568,16 @@ final class LocalChanges {
     /** The same for the node that has a name. */
     private Optional<MetroonPath> path(Delegation held, Node directory, Octets name) {
         Link link = directory.child(name);
-        return link != null && link == link.node.bestLink() ? path(held, link.node) : Optional.empty();
+        return link == null
+                ? Optional.empty()
+                : path(held, link.node)
+                        .flatMap(best -> link == link.node.bestLink()
+                                ? Optional.of(best)
+                                : path(held, directory).map(path -> path.resolve(name)));
+    }
+
+    private static LeaseOperation.Stamp stamp(Delegation held) {
+        return new LeaseOperation.Stamp(held.lease, 0, now());
     }
 
     /** In milliseconds, as the cluster stamps: with more digits, a later change there could look earlier. */

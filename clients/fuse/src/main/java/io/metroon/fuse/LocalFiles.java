@@ -12,10 +12,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of the small files that the mount has made under its delegations, and their opens, of which the cluster knows nothing.
+ * The opens under delegations, of which the cluster knows nothing, and the content of small files there.
  *
  * <p>Before such a file is used in any other way, it is <em>handed over</em>: its changes are stored, its opens become ordinary ones with
  * the same numbers, and its content is dropped. Guarded by the {@link Cache}, which {@link #handOver} and {@link #release} must not hold.
@@ -37,15 +38,17 @@ final class LocalFiles {
 
     static final class LocalFile {
         final Node node;
-        final Delegation delegation;
+        volatile Delegation delegation;
         final List<LocalOpen> opens = new ArrayList<>(1);
         private final Lock handingOver = new ReentrantLock();
-        /** Never changed in place, since the journal shares it. */
-        volatile byte[] content = {};
+        /** Null if it is not here. Never changed in place, since readers take no lock. */
+        volatile byte @Nullable [] content;
         /** Where it is while it is open. */
         MetroonPath path = MetroonPath.ROOT;
-        /** How often its whole content has gone into the journal. */
-        int copies;
+        /** The costly steps and the bytes that it has put into the journal since it was opened. */
+        int steps;
+
+        long written;
         /** Whether it is being handed over, or is lost. Nothing local may happen to it any more. */
         boolean leaving;
 
@@ -53,18 +56,26 @@ final class LocalFiles {
             this.node = node;
             this.delegation = delegation;
         }
+
+        private int contentBytes() {
+            byte[] known = content;
+            return known == null ? 0 : known.length;
+        }
     }
 
     static final class LocalOpen {
         final long handle;
         final LocalFile file;
+        final int flags;
+
         /** Makes it an ordinary open of the file at a path. */
         private final Consumer<MetroonPath> reopen;
 
         private boolean reopened;
         private volatile boolean broken;
 
-        LocalOpen(long handle, LocalFile file, Consumer<MetroonPath> reopen) {
+        LocalOpen(long handle, LocalFile file, int flags, Consumer<MetroonPath> reopen) {
+            this.flags = flags;
             this.handle = handle;
             this.file = file;
             this.reopen = reopen;
@@ -103,7 +114,7 @@ final class LocalFiles {
             LocalFile file = oldest.next();
             if (file.opens.isEmpty()) {
                 oldest.remove();
-                bytes -= OBJECT_BYTES + file.content.length;
+                bytes -= OBJECT_BYTES + file.contentBytes();
             }
         }
         return true;
@@ -117,22 +128,41 @@ final class LocalFiles {
     }
 
     void add(LocalOpen open, MetroonPath path) {
+        if (open.file.opens.isEmpty()) {
+            open.file.steps = 0;
+            open.file.written = 0;
+        }
         open.file.path = path;
         open.file.opens.add(open);
         opens.put(open.handle, open);
         bytes += OBJECT_BYTES;
     }
 
-    void setContent(LocalFile file, byte[] content) {
-        bytes += content.length - file.content.length;
+    void setContent(LocalFile file, byte @Nullable [] content) {
+        bytes -= file.contentBytes();
         file.content = content;
+        bytes += file.contentBytes();
+    }
+
+    /** Lets the open files at and below a path follow it. */
+    void move(MetroonPath from, MetroonPath to) {
+        opens.values().stream()
+                .map(open -> open.file)
+                .distinct()
+                .filter(file -> file.path.startsWith(from))
+                .forEach(file -> file.path = MetroonPath.ofEncoded(to.encoded()
+                        + file.path.encoded().substring(from.encoded().length())));
+    }
+
+    void move(Delegation from, Delegation to) {
+        files.values().stream().filter(file -> file.delegation == from).forEach(file -> file.delegation = to);
     }
 
     void drop(Node node) {
         LocalFile file = files.remove(node);
         if (file != null) {
             file.leaving = true;
-            bytes -= OBJECT_BYTES + file.content.length;
+            bytes -= OBJECT_BYTES + file.contentBytes();
         }
     }
 
@@ -158,10 +188,10 @@ final class LocalFiles {
         });
     }
 
-    /** Drops all content. The opens fail from now on. */
-    void loseAll() {
-        opens.values().forEach(open -> open.broken = true);
-        List.copyOf(files.keySet()).forEach(this::drop);
+    /** Drops the content of some files. Their opens fail from now on. */
+    void lose(Predicate<Node> lost) {
+        opens.values().stream().filter(open -> lost.test(open.file.node)).forEach(open -> open.broken = true);
+        files.keySet().stream().filter(lost).toList().forEach(this::drop);
     }
 
     /** Drops the content of a delegation's files, which must be closed. */
@@ -185,7 +215,8 @@ final class LocalFiles {
         LocalFile file;
         synchronized (cache) {
             file = files.get(node);
-            if (file == null) {
+            if (file == null || file.opens.isEmpty()) {
+                drop(node);
                 return;
             }
             file.leaving = true;

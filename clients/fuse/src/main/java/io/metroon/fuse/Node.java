@@ -74,6 +74,14 @@ final class Node {
     /** Whether this mount has made the directory, and has seen no other client's change in it. */
     volatile boolean onlyOurs;
 
+    /** The last name that was found missing in a directory under a delegation, which stays so until this mount makes it. */
+    @Nullable Absent absent;
+
+    /** The delegation under which its names or its content were last read ahead. That is tried once. */
+    long readAheadBy;
+
+    record Absent(Octets name, long lease) {}
+
     enum Fate {
         EXISTS,
         /** This mount has removed its last known name. */

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class NodeTable {
     static final Octets SNAPSHOTS = MetroonPath.SNAPSHOTS;
 
-    private static final int NODE_BYTES = 480;
+    private static final int NODE_BYTES = 496;
     private static final int LINK_BYTES = 110;
     private static final int DEPTH_MAX = 1024;
 
@@ -128,6 +128,9 @@ final class NodeTable {
         }
         Link link = new Link(directory, name, node);
         directory.children.put(name, link);
+        if (directory.absent != null && directory.absent.name().equals(name)) {
+            directory.absent = null;
+        }
         node.links.add(link);
         setStray(node, null, Fate.EXISTS);
         bytes += LINK_BYTES + name.length();

@@ -63,6 +63,7 @@ final class OpenDirectories implements Operations.Directories {
     public long open(Caller caller, long id, int flags) {
         Node node = cache.node(id);
         boolean asks = !remote.unsent.cover(node) && !cache.isRemoved(node);
+        Remote.checkGuard();
         Reading reading = new Reading(node);
         // An open must confirm its path, which the first page does too.
         boolean lists = asks

@@ -117,6 +117,24 @@ final class Owners {
                 : attributes;
     }
 
+    /** The attributes with which the cluster makes an entry such as this one. */
+    Attributes asNew(Stat stat) {
+        return new Attributes(
+                stat.mode(),
+                superuser ? stat.owner() : null,
+                superuser ? stat.group() : null,
+                stat.atime(),
+                stat.mtime(),
+                null,
+                Map.of(),
+                null);
+    }
+
+    /** Whether the cluster lets the mount's user do anything with an entry, and with the names in a directory. */
+    boolean controls(Stat stat) {
+        return mayActAsOwner(stat) && (!stat.isDirectory() || allows(stat, 7));
+    }
+
     /** The mode of a file after a caller has written to it or given it away. */
     int withoutSetId(Caller caller, Stat stat) {
         boolean keepsGroup = (stat.mode() & Stats.SET_GROUP) == 0

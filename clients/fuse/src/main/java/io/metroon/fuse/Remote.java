@@ -64,6 +64,9 @@ final class Remote {
     /** Sees each path that a request is about to send. It may add to the anchor, or end the request by throwing. */
     interface Guard {
         MetroonPath pass(Node node, MetroonPath path);
+
+        /** Takes the place of {@link #pass} for a request that the mount answers itself. */
+        default void check() {}
     }
 
     /** Serves a request of the kernel under a guard. */
@@ -74,6 +77,11 @@ final class Remote {
         } finally {
             GUARD.remove();
         }
+    }
+
+    /** See {@link Guard#check}. */
+    static void checkGuard() {
+        GUARD.get().check();
     }
 
     /** Calls with the anchored path of a node. */
@@ -198,7 +206,7 @@ final class Remote {
 
     /** The same, from the cluster. */
     Stat refresh(Node node) {
-        return unsent.asking(node, () -> {
+        return unsent.reading(node, Subject.ITSELF, () -> {
             Ticket ticket = cache.ticket();
             Outcome.Done done = atFile(node, path -> client.execute(new Operation.GetStat(path, false)));
             cache.read(node, done.entry(), ticket.answeredAt(done.revision()));

@@ -30,14 +30,15 @@ final class Stats {
                 .owner(stat.owner().intern())
                 .group(stat.group().intern())
                 .atime(stat.atime().equals(mtime) ? mtime : stat.atime())
-                .mtime(mtime)
-                .removeLayout();
+                .mtime(mtime);
+// It only matters whether there is one.
+ shared = stat.layout() == null ? shared : shared.layout(Octets.of(""));
         return stat.with(MetroonPath.ROOT, shared, ctime.equals(mtime) ? mtime : ctime, nlink, stat.holeBytes());
     }
 
-    /** After a change at a time, of anything but extended attributes. */
+    /** After a change at a time. */
     static Stat changed(Stat stat, Attributes set, long size, Instant time) {
-        return stat.with(MetroonPath.ROOT, set.size(size).removeLayout(), time, stat.nlink(), stat.holeBytes());
+        return stat.with(MetroonPath.ROOT, set.size(size), time, stat.nlink(), stat.holeBytes());
     }
 
     /** The heap that its parts of variable size take. */

@@ -1,5 +1,6 @@
 package io.metroon.fuse;
 
+import io.metroon.client.Octets;
 import java.util.function.Supplier;
 
 /** What the reads of a mount must know of changes that it has answered and not yet sent. Only {@link Delegations} has any. */
@@ -15,6 +16,14 @@ interface Unsent {
     default <T> T asking(Node node, Supplier<T> request) {
         return request.get();
     }
+
+    /** The same if it reads only one {@linkplain Subject subject}. */
+    default <T> T reading(Node node, Octets name, Supplier<T> request) {
+        return request.get();
+    }
+
+    /** The feed has told its progress, as it does at once after a recall. */
+    default void progressed() {}
 
     /** The same for a page of a directory's names. */
     default <T> T listing(Node directory, Supplier<T> request) {

@@ -29,8 +29,8 @@ final class Volume {
     /** With delegations: for changes to send, and as much for the content of small files. */
     private static final double DELEGATED_SHARE = 0.05;
 
-    /** The feed, the journal and the keeper of delegations. */
-    private static final int LOOPS = 3;
+    /** The feed, the journal, the keeper of delegations and the request for one. */
+    private static final int LOOPS = 4;
 
     final Cache cache;
     final Operations operations;
@@ -68,7 +68,11 @@ final class Volume {
                 invalidator);
         delegations = settings.delegates()
                 ? new Delegations(
-                        client.blocking(), cache, settings.label(), share(settings, DELEGATED_SHARE), failures)
+                        client.blocking(),
+                        cache,
+                        new Demand(cache, owners, System::nanoTime),
+                        share(settings, DELEGATED_SHARE),
+                        failures)
                 : null;
         Remote remote =
                 new Remote(client.blocking(), files, cache, delegations == null ? Unsent.NONE : delegations, failures);
@@ -80,12 +84,11 @@ final class Volume {
                 inodes,
                 handles,
                 new OpenDirectories(cache, remote, inodes, share(settings, LISTINGS_SHARE)),
-                new ExtendedAttributes(cache, remote, inodes));
+                new ExtendedAttributes(cache, remote, inodes, inodes::update));
         Operations all = plain;
         if (delegations != null) {
-            LocalChanges local = new LocalChanges(cache, delegations, owners);
             all = new DelegatedFileSystem(
-                    plain, delegations, local, new DelegatedFiles(cache, inodes, delegations, local, handles));
+                    plain, new Grants(client.blocking(), cache, delegations, settings.label(), files::lease, threads));
             delegations.start(threads);
         }
         all = new KernelPages(all, new WholeAppends(all.files(), WriteCalls::length), cache, kernel);

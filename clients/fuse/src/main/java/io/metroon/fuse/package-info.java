@@ -20,7 +20,7 @@
  *
  * <ol>
  *   <li>an open directory
- *   <li>{@code Delegation.turns} or {@code Delegation.returning}
+ *   <li>{@code Delegation.turns}, then {@code Delegation.returning}
  *   <li>the lock of a local file that is handed over
  *   <li>the gate of a node, then that of renames ({@code Gates})
  *   <li>the {@code Cache}, which also guards the delegations, the journal and the local files

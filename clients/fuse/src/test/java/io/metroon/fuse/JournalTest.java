@@ -49,11 +49,13 @@ class JournalTest {
     private void add(String... paths) {
         synchronized (monitor) {
             for (String path : paths) {
-                journal.add(new Journal.Step(
-                        new LeaseOperation.Stamp(1, 0, Instant.EPOCH),
-                        MetroonPath.of(path),
-                        600_000,
-                        () -> List.of(new Operation.Delete(path))));
+                journal.add(
+                        new Journal.Step(
+                                new LeaseOperation.Stamp(1, 0, Instant.EPOCH),
+                                MetroonPath.of(path),
+                                600_000,
+                                () -> List.of(new Operation.Delete(path))),
+                        List.of());
             }
         }
     }

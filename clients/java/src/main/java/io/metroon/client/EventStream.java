@@ -37,8 +37,7 @@ final class EventStream {
             if (piece[at] == '\n') {
                 line.write(piece, start, at - start);
                 start = at + 1;
-                WatchEvent complete =
-                        endLine(line.toString(StandardCharsets.UTF_8).replaceFirst("\r$", ""));
+                WatchEvent complete = endLine(line.toString(StandardCharsets.UTF_8));
                 line.reset();
                 if (complete != null) {
                     events.add(complete);
@@ -57,7 +56,7 @@ final class EventStream {
             event = text.substring("event:".length()).strip();
         } else if (text.startsWith("data:")) {
             data.append(text, "data:".length(), text.length());
-        } else if (text.isEmpty()) {
+        } else if (text.isEmpty() || text.equals("\r")) {
             WatchEvent complete = event(event, data.toString());
             event = "";
             data.setLength(0);

@@ -43,8 +43,17 @@ public sealed interface LeaseOperation extends Operation {
      * Begins a lease to which a directory is delegated: requests of others for anything in it wait until the lease has ended. Its holder
      * must keep asking with {@link Get} whether it is recalled. Returns {@link Outcome.Done#lease()}; refused with {@code EBUSY} if the
      * directory can't be delegated now.
+     *
+     * @param wide for a tree of any size. The holder must then answer nothing about entries of other users, or files with names outside.
+     *     Needs the feature {@code wide-delegations}
+     * @param files with {@code wide}, one's own lease whose open files may be in the tree; 0 for none
      */
-    record Delegate(MetroonPath path, String label) implements LeaseOperation {}
+    record Delegate(MetroonPath path, String label, boolean wide, long files) implements LeaseOperation {
+        /** For a small tree of this user, without open files and hard links. */
+        public Delegate(MetroonPath path, String label) {
+            this(path, label, false, 0);
+        }
+    }
 
     /**
      * In a transaction that begins with one, precedes changes that the holder of a delegation has answered. These return no attributes.

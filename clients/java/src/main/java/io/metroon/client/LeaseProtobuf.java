@@ -34,7 +34,9 @@ final class LeaseProtobuf {
         } else if (operation instanceof LeaseOperation.Delegate delegate) {
             return message.setDelegate(DelegateMessage.newBuilder()
                     .setPath(OperationProtobuf.bytes(delegate.path()))
-                    .setLabel(delegate.label()));
+                    .setLabel(delegate.label())
+                    .setWide(delegate.wide())
+                    .setFiles(delegate.files()));
         } else if (operation instanceof LeaseOperation.Stamp stamp) {
             return message.setStamp(StampMessage.newBuilder()
                     .setLease(stamp.lease())

@@ -1,5 +1,6 @@
 package io.metroon.client;
 
+import java.util.HashMap;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
@@ -109,8 +110,9 @@ public record Stat(
         return "\"" + inode + "-" + contentVersion + "\"";
     }
 
-    /** A copy after a change at {@code newCtime}. The extended attributes in {@code set} are ignored. */
-    public Stat with(MetroonPath newPath, Attributes set, Instant newCtime, int newNlink, long newHoleBytes) {
+    /** A copy after a change at {@code newCtime}.  */
+    public Stat with(MetroonPath newPath, Attributes set, Instant newCtime, int newNlink, long newHoleBytes) { Map<String, Octets> newXattrs = set.xattrs().isEmpty() ? xattrs : new HashMap<>(xattrs);
+ set.xattrs().forEach((name, setting) -> newXattrs.compute(name, (same, old) -> setting.value()));
         return new Stat(
                 newPath,
                 inode,
@@ -127,8 +129,7 @@ public record Stat(
                 newNlink,
                 contentAbsent,
                 target,
-                xattrs.isEmpty() ? Map.of() : xattrs,
-                set.layout() == null ? layout : set.layout().value(),
+                newXattrs.isEmpty() ? Map.of() : newXattrs, set.layout() == null ? layout : set.layout().value(),
                 device,
                 newHoleBytes);
     }

@@ -85,6 +85,7 @@ final class BatchRoutes {
                                     changes.stream().map(Operation.class::cast).toList();
                             call.hold(operations);
                             return call.execute(new Command.Transaction(changes), body)
+                                    .compose(answer -> rooms.recallIfLow(call, answer))
                                     .compose(answer -> respond(call, operations, answer));
                         }));
     }

@@ -116,6 +116,7 @@ final class ChangeStream {
         upToDate = false;
         changedMeanwhile = false;
         watch.rearm();
+        progressDue |= watch.takeNudge();
         Future.fromCompletionStage(service.query(new Query.GetChanges(path, told), RECENT, TIMEOUT), context)
                 .compose(this::messages)
                 .onSuccess(text -> write(text, ChangeStreams.MESSAGE_BYTES_MAX, !upToDate))

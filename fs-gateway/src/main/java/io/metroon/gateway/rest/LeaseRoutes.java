@@ -154,7 +154,10 @@ final class LeaseRoutes {
 
     static Command.Lease delegate(StrictJsonObject members) {
         return new Command.Lease(new LeaseChange.Delegate(
-                members.path("path", "anchor"), Objects.requireNonNullElse(members.text("label"), "")));
+                members.path("path", "anchor"),
+                Objects.requireNonNullElse(members.text("label"), ""),
+                members.flag("wide"),
+                members.count("files", 0)));
     }
 
     static Command.Lease stamp(StrictJsonObject members) {

@@ -156,7 +156,9 @@ final class OperationProtobuf {
             case DELEGATE ->
                 new Command.Lease(new LeaseChange.Delegate(
                         paths.first(known(message.getDelegate(), index).getPath()),
-                        message.getDelegate().getLabel()));
+                        message.getDelegate().getLabel(),
+                        message.getDelegate().getWide(),
+                        count("files", message.getDelegate().getFiles())));
             case ACQUIRE, RENEW, END, CLOSE, LOCK, CONFLICT, STAMP, LEASE -> LeaseProtobuf.withoutPath(message, index);
             case OPERATION_NOT_SET ->
                 throw HttpErrors.invalid("operation " + index

@@ -49,7 +49,8 @@ final class VersionRoute {
             "read:stale");
 
     /** Listed when all nodes have them. */
-    private static final List<String> OF_LEVEL_12 = List.of("anchor-rights", "successors", "temporary-files");
+    private static final List<String> OF_LEVEL_12 =
+            List.of("anchor-rights", "successors", "temporary-files", "wide-delegations");
 
     private final String version;
 

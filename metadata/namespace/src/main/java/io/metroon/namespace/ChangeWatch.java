@@ -11,6 +11,11 @@ public interface ChangeWatch extends AutoCloseable {
     /** Asks to be told of the next change. Call it right before the query. */
     void rearm();
 
+    /** Whether a delegation at or below the path was granted or recalled since the last call. Its holder waits for a sign of that. */
+    default boolean takeNudge() {
+        return false;
+    }
+
     @Override
     void close();
 }

@@ -176,7 +176,7 @@ final class CommandLevel implements Command.Handler<Integer> {
         if (command.change() instanceof LeaseChange.Open open) {
             return open.access() == LeaseChange.Access.TEMPORARY ? Feature.TEMPORARY_FILES.level() : posix(open.path());
         } else if (command.change() instanceof LeaseChange.Delegate delegate) {
-            return posix(delegate.path());
+            return delegate.wide() ? Feature.WIDE_DELEGATIONS.level() : posix(delegate.path());
         } else if (command.change() instanceof LeaseChange.Recover recover) {
             return posix(recover.path());
         }

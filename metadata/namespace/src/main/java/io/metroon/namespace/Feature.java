@@ -74,7 +74,9 @@ public enum Feature {
     /** Content that changes in place is listed for packing. */
     PACKING(12),
     /** A chunk that loses its last reference never gets another, and waits in a list for its deletion. */
-    DEAD_CHUNKS(12);
+    DEAD_CHUNKS(12),
+    /** A tree of any size can be delegated, also with hard links and its holder's open files. Stamps cover links and writes in place. */
+    WIDE_DELEGATIONS(12);
 
     private final int level;
 

@@ -61,12 +61,19 @@ public sealed interface LeaseChange {
     /**
      * Takes a new lease, to which a directory and everything below it are delegated until it ends. The reply is {@link Reply.Leases}
      * with it. EBUSY if the directory can't be delegated now.
+     *
+     * @param wide whether the holder itself looks out for entries of other users, and for files with names outside
+     * @param files with {@code wide}, the holder's lease whose open files may be in the tree; 0 for none
      */
-    record Delegate(FilePath path, String label) implements LeaseChange {}
+    record Delegate(FilePath path, String label, boolean wide, long files) implements LeaseChange {
+        public Delegate(FilePath path, String label) {
+            this(path, label, false, 0);
+        }
+    }
 
     /**
      * In a transaction: the commands up to the next stamp are changes that the holder of a delegation has answered already. They may
-     * create, write whole files, set attributes, delete and rename in its directory. Their replies are {@link Reply.Done}.
+     * create, write, set attributes, link, delete and rename in its directory. Their replies are {@link Reply.Done}.
      *
      * @param inode the number of the next new entry, above those that the holder has used; 0 for none
      * @param timeNanos when they were answered. The time of the log entry counts instead if the two are more than a minute apart

@@ -30,7 +30,9 @@ final class LeaseMessages {
         } else if (change instanceof LeaseChange.Delegate delegate) {
             message.setDelegate(DelegateMessage.newBuilder()
                     .setPath(OperationMessages.path(delegate.path()))
-                    .setLabel(delegate.label()));
+                    .setLabel(delegate.label())
+                    .setWide(delegate.wide())
+                    .setFiles(delegate.files()));
         } else if (change instanceof LeaseChange.Stamp stamp) {
             message.setStamp(StampMessage.newBuilder()
                     .setLease(stamp.lease())
@@ -60,7 +62,9 @@ final class LeaseMessages {
             case DELEGATE ->
                 new LeaseChange.Delegate(
                         OperationMessages.path(message.getDelegate().getPath()),
-                        message.getDelegate().getLabel());
+                        message.getDelegate().getLabel(),
+                        message.getDelegate().getWide(),
+                        message.getDelegate().getFiles());
             case STAMP ->
                 new LeaseChange.Stamp(
                         message.getStamp().getLease(),

@@ -20,6 +20,8 @@ import io.metroon.namespace.model.object.ObjectQuery;
 import io.metroon.namespace.snapshot.VisibleTree;
 import io.metroon.namespace.store.View;
 import io.metroon.namespace.tree.Checks;
+import io.metroon.namespace.tree.Dentry;
+import io.metroon.namespace.tree.FileNames;
 import io.metroon.namespace.tree.LookupResult;
 import io.metroon.namespace.tree.PathGuard;
 import io.metroon.namespace.tree.PathWalk;
@@ -27,9 +29,11 @@ import io.metroon.namespace.tree.Permissions;
 import io.metroon.namespace.tree.Tree;
 import io.metroon.namespace.tree.TreeView;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -48,9 +52,13 @@ public record Barrier(
         @Nullable FilePath snapshotted,
         @Nullable DelegationRow stamped)
         implements PathGuard {
+    private static final int DIRECTORIES_MAX = 4_096;
+
     /** The delegations that a request concerns if its path ends at a directory, by their depth below that. */
     enum Reach {
         NONE(1, 0),
+        /** None below, but those above any name of a file. A handle would still lead there when the names outside are gone. */
+        OTHER_NAMES(1, 0),
         /** A listing shows their attributes. */
         ENTRIES(1, 1),
         BELOW(1, LeaseChange.Recall.ALL),
@@ -197,6 +205,25 @@ public record Barrier(
         }
         if (reach != Reach.NONE && place.dentry() != null && place.dentry().isDirectory()) {
             requireNoneAt(place.dentry().inode(), place.path().equals(snapshotted) ? Reach.ANSWERING : reach);
+        } else if (reach == Reach.OTHER_NAMES && place.dentry() != null) {
+            passOtherNames(place.path(), place.dentry());
+        }
+    }
+
+    private void passOtherNames(FilePath path, Dentry file) {
+        TreeView tree = new TreeView(view);
+        if (!tree.has(Feature.WIDE_DELEGATIONS) || !tree.inode(file).isLinked()) {
+            return;
+        }
+        Set<Long> passed = new HashSet<>(List.of(TreeView.ROOT));
+        for (LookupResult name : new FileNames(view).of(path, file.inode())) {
+            if (passed.size() > DIRECTORIES_MAX) {
+                requireNoneAt(TreeView.ROOT, Reach.WHOLE);
+                return;
+            }
+            for (long at = name.directory(); passed.add(at) && !tree.isDetached(at); at = tree.parent(at)) {
+                reached(path, at);
+            }
         }
     }
 

@@ -154,7 +154,7 @@ final class CommandReach implements Command.Handler<Reach> {
                 LeaseChange.Delegate.class,
                 LeaseChange.Stamp.class,
                 LeaseChange.Recall.class);
-        return Reach.NONE;
+        return command.change() instanceof LeaseChange.Open ? Reach.OTHER_NAMES : Reach.NONE;
     }
 
     @Override

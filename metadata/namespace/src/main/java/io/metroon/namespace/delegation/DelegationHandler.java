@@ -1,5 +1,7 @@
 package io.metroon.namespace.delegation;
 
+import static io.metroon.namespace.delegation.Obstacles.require;
+
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.LeaseChange;
@@ -12,30 +14,24 @@ import io.metroon.namespace.lease.LeaseKey;
 import io.metroon.namespace.lease.Leases;
 import io.metroon.namespace.lock.LockRules;
 import io.metroon.namespace.model.Anchor;
-import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
-import io.metroon.namespace.run.Row;
-import io.metroon.namespace.snapshot.Schedules;
-import io.metroon.namespace.snapshot.Snapshots;
+import io.metroon.namespace.model.Name;
 import io.metroon.namespace.snapshot.VisibleTree;
 import io.metroon.namespace.store.Rows;
 import io.metroon.namespace.tree.Checks;
-import io.metroon.namespace.tree.Dentry;
 import io.metroon.namespace.tree.Inode;
 import io.metroon.namespace.tree.LookupResult;
 import io.metroon.namespace.tree.Tree;
 import io.metroon.namespace.tree.TreeObserver;
 import io.metroon.namespace.tree.TreeView;
 import io.metroon.namespace.usage.Standings;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Grants, recalls and ends delegations, and executes commands behind their {@link Barrier}. Apply thread only, except where it says so. */
@@ -43,8 +39,7 @@ public final class DelegationHandler implements TreeObserver {
 
     /** Each directory above a delegation has a row for it. */
     private static final int DEPTH_MAX = 64;
-    /** A grant reads every entry that is there already. */
-    private static final int ENTRIES_MAX = 10_000;
+
     /** Unused numbers are lost, so a delegation begins with few. */
     private static final int FIRST_NUMBERS = 256;
 
@@ -55,10 +50,13 @@ public final class DelegationHandler implements TreeObserver {
     private final Tree tree;
     private final Rows rows;
     private final Delegations delegations;
+    private final Consumer<List<Name>> nudge;
     /** No state from this revision on has a delegation. So a cluster without any reads no row for them. */
     private volatile long noneFrom = Long.MAX_VALUE;
 
-    public DelegationHandler(Tree tree) {
+    /** {@code nudge} gets the path of a delegation whose holder should hear of the current log entry at once. */
+    public DelegationHandler(Tree tree, Consumer<List<Name>> nudge) {
+        this.nudge = nudge;
         this.tree = tree;
         rows = tree.rows();
         delegations = new Delegations(rows);
@@ -120,7 +118,9 @@ public final class DelegationHandler implements TreeObserver {
             boolean plausible = stamp.timeNanos() >= now - SKEW_NANOS_MAX && stamp.timeNanos() <= now + SKEW_NANOS_MAX;
             tree.stamped(stamp.inode(), plausible ? stamp.timeNanos() : now, () -> {
                 for (Command change : changes) {
-                    requireStampable(change);
+                    if (!(tree.has(Feature.WIDE_DELEGATIONS) && linksOrWritesInPlace(change, held.lease()))) {
+                        requireStampable(change);
+                    }
                     tree.guarded(Barrier.of(change, tree, held), () -> change.dispatch(handler));
                 }
             });
@@ -145,6 +145,21 @@ public final class DelegationHandler implements TreeObserver {
         return held.afterUseOf(inode);
     }
 
+    /** Bytes that don't fit into a transaction go through a handle of the delegation's lease, which fences them. */
+    private static boolean linksOrWritesInPlace(Command change, long lease) {
+        if (change instanceof Command.Lease of) {
+            return of.change() instanceof LeaseChange.Open open
+                    ? open.handle().lease() == lease
+                            && open.access() == LeaseChange.Access.WRITE
+                            && open.path().anchor() == null
+                    : of.change() instanceof LeaseChange.Close close
+                            && close.handle().lease() == lease;
+        }
+        return change instanceof Command.Link link
+                ? link.from().anchor() == null
+                : change instanceof Command.Write write && write.path().anchor() == null;
+    }
+
     private static void requireStampable(Command change) {
         boolean plain = (change instanceof Command.Create create && !create.parents())
                 || change instanceof Command.PutContent
@@ -158,7 +173,8 @@ public final class DelegationHandler implements TreeObserver {
     }
 
     /** Delegates a directory to a new lease. */
-    public void grant(long lease, FilePath path, LockRules locks) {
+    public void grant(long lease, LeaseChange.Delegate wanted, LockRules locks) {
+        FilePath path = wanted.path();
         LookupResult place = tree.open(path, false);
         Checks.requireName(place);
         Inode directory = tree.inode(Checks.requireDirectory(place));
@@ -188,7 +204,7 @@ public final class DelegationHandler implements TreeObserver {
         require(!new Pauses(rows, tree.clockMillis()).cover(directories), path, "another client is using it");
         require(new Standings(tree).hasRoom(directories, Delegations.QUOTA_MARGIN), path, "a quota is nearly used up");
         locks.requireRemovable(place, directory);
-        requirePlainTree(path, directory);
+        new Obstacles(tree, wanted, directory).requireNone();
 
         new Shares(tree).spend(Pool.DELEGATED_NUMBERS, FIRST_NUMBERS);
         long first = tree.reserve(FIRST_NUMBERS);
@@ -199,41 +215,22 @@ public final class DelegationHandler implements TreeObserver {
         held.marks().forEach(rows::mark);
         rows.putNumber(new LeaseKey.Delegated(held.directory()), lease);
         rows.add(new LeaseKey.DelegationCount(), 1);
+        if (wanted.wide()) {
+            tellHolder(held);
+        }
     }
 
-    /** Requires that only paths lead into a tree, and that nothing in it would refuse a change for a reason that the holder can't see. */
-    private void requirePlainTree(FilePath path, Inode top) {
-        Deque<Inode> directories = new ArrayDeque<>(List.of(top));
-        int entries = 0;
-        while (!directories.isEmpty()) {
-            tree.permissions().requireListable(path, directories.element());
-            long directory = directories.remove().number();
-            require(
-                    !new Snapshots(rows).existIn(directory)
-                            && new Schedules(rows).of(directory).isEmpty()
-                            && !new Standings(tree).isLimited(directory),
-                    path,
-                    "it has snapshots or quotas");
-            for (Iterator<Row> children = tree.children(directory, new byte[0]); children.hasNext(); ) {
-                Inode child = tree.inode(Dentry.decode(children.next().value()));
-                require(++entries <= ENTRIES_MAX, path, "it has too many entries");
-                require(tree.permissions().isOwner(child), path, "it has entries of others");
-                if (child.isDirectory()) {
-                    directories.add(child);
-                } else {
-                    require(
-                            child.nlink() == 1 && !new Leases(rows).isOpen(child.number()),
-                            path,
-                            "it has open files or hard links");
-                }
+    private void tellHolder(DelegationRow held) {
+        TreeView uncounted = new TreeView(rows.uncounted());
+        List<Name> names = new ArrayList<>();
+        for (long directory : held.directories()) {
+            // A directory of the first release may not know its name. The holder also asks by itself.
+            byte[] name = uncounted.directory(directory).name();
+            if (name != null && name.length > 0) {
+                names.add(0, Name.of(name));
             }
         }
-    }
-
-    private static void require(boolean condition, FilePath path, String otherwise) {
-        if (!condition) {
-            throw Checks.refused(ErrorCode.EBUSY, path, "not delegated: " + otherwise);
-        }
+        nudge.accept(names);
     }
 
     /** Whether a lease may be renewed. Gives its delegation more inode numbers if it has none left. */
@@ -259,6 +256,7 @@ public final class DelegationHandler implements TreeObserver {
                     tree.has(Feature.SILENT_HOLDERS) ? held.afterRecall(tree.clockMillis()) : held.afterRecall();
             if (!recalled.equals(held)) {
                 save(recalled);
+                tellHolder(held);
             }
         }
         new Pauses(rows, tree.clockMillis()).add(recall);

@@ -10,6 +10,7 @@ import io.metroon.namespace.tree.TreeView;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The recent recalls. Nothing is delegated where they reach, or new delegations could keep a request waiting for ever. */
 record Pauses(Rows rows, long clockMillis) {
@@ -53,5 +54,10 @@ record Pauses(Rows rows, long clockMillis) {
             int depth = directories.indexOf(recall.directory());
             return depth >= 0 && depth <= recall.depth();
         });
+    }
+
+    /** The directories that they name. */
+    Stream<Long> directories() {
+        return current().keySet().stream().map(LeaseChange.Recall::directory);
     }
 }

@@ -120,10 +120,11 @@ public final class Namespace implements AutoCloseable {
         copyOnWrite = new CopyOnWrite(tree);
         keys = new IdempotencyTable(rows, limits, tree::clockMillis);
         sums = new SumKeeper(tree);
-        delegations = new DelegationHandler(tree);
+        changes = new ChangeFeed(tree);
+        delegations = new DelegationHandler(tree, changes::nudge);
         commands = new CommandHandler(tree, copyOnWrite, sums, keys, delegations);
         clock = new LogClock(nanoTime);
-        changes = new ChangeFeed(tree);
+
         tree.observe(
                 copyOnWrite,
                 new NewNames(rows, copyOnWrite),
@@ -240,6 +241,7 @@ public final class Namespace implements AutoCloseable {
         // First the changes: a reader of the new state may ask for all changes up to its revision.
         changes.add(rows.revision());
         state = store.publish(new StateHeader(rows.revision(), tree.clockMillis(), rows.counters(), rows.digest()));
+        changes.published();
     }
 
     /**

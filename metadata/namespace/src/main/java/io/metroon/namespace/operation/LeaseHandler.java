@@ -67,7 +67,7 @@ public final class LeaseHandler {
             return reply(acquire(acquire.label()));
         } else if (change instanceof LeaseChange.Delegate delegate) {
             LeaseRow lease = acquire(delegate.label());
-            delegations.grant(lease.id(), delegate.path(), locks);
+            delegations.grant(lease.id(), delegate, locks);
             return reply(lease);
         } else if (change instanceof LeaseChange.Recall recall) {
             for (long id : delegations.recall(recall)) {

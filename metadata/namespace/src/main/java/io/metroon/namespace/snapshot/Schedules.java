@@ -11,6 +11,7 @@ import io.metroon.namespace.store.View;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The schedules of snapshots at one revision. As thread-safe as its view. */
@@ -63,5 +64,10 @@ public record Schedules(View view) {
         return view.scan(new SnapshotKey.Schedule(directory, new byte[0]), PREFIX_BYTES).stream()
                 .map(Schedules::decode)
                 .toList();
+    }
+
+    /** The directory of each schedule. */
+    public Stream<Long> directories() {
+        return rows().stream().map(Schedules::directory);
     }
 }

@@ -46,6 +46,11 @@ public record Snapshots(View view) {
         return row.key().length > Long.BYTES && row.keyNumber(0) > 0;
     }
 
+    /** Whether a directory below this one has any. */
+    public boolean existBelow(long directory) {
+        return view.scan(new SnapshotKey.Branch(directory, 0), Long.BYTES).hasNext();
+    }
+
     /** Whether a directory has any. */
     public boolean existIn(long directory) {
         return view.contains(new SnapshotKey.Changed(directory));

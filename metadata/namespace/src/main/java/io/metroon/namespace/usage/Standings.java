@@ -32,6 +32,7 @@ import java.util.DoubleSummaryStatistics;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Tells a caller about usage and quotas at one revision. As thread-safe as its tree. */
@@ -275,6 +276,12 @@ public record Standings(TreeView tree) {
     /** The quota of a user. */
     public Quota quotaOf(String user) {
         return sum(new UsageKey.OfOwner(false, user)).quota();
+    }
+
+    /** The directories that have a quota, also deleted ones. */
+    public Stream<Long> limitedDirectories() {
+        return tree.view().scan(new UsageKey.Limited(new UsageKey.OfDirectory(0)), 2).stream()
+                .map(Row::lastKeyNumber);
     }
 
     /** Whether a directory has a quota of its own. */

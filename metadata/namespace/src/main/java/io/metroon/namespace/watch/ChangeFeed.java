@@ -4,9 +4,11 @@ import io.metroon.namespace.ChangeWatch;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Name;
 import io.metroon.namespace.tree.Tree;
 import io.metroon.namespace.tree.TreeObserver;
 import io.metroon.namespace.tree.TreeView;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +27,7 @@ public final class ChangeFeed {
     private final ChangeRecorder recorder;
     private final ChangeLog log = new ChangeLog(Runtime.getRuntime().maxMemory() / HEAP_SHARE);
     private final WatchedPaths watched = new WatchedPaths(log);
+    private final List<List<Name>> nudges = new ArrayList<>();
 
     public ChangeFeed(Tree tree) {
         this.tree = tree;
@@ -51,6 +54,17 @@ public final class ChangeFeed {
         } else {
             log.add(revision, TimeUnit.NANOSECONDS.toMillis(tree.nowNanos()), changes, recorder.heapBytes());
         }
+    }
+
+    /** Has the watchers at and above a path told of the current log entry, although it changes nothing there. */
+    public void nudge(List<Name> path) {
+        nudges.add(path);
+    }
+
+    /** To be called when readers see the state after the entry. */
+    public void published() {
+        nudges.forEach(watched::nudge);
+        nudges.clear();
     }
 
     /** Answers a question of the caller whom the newest state serves. */

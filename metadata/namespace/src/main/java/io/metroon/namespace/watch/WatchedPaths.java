@@ -8,8 +8,11 @@ import io.metroon.namespace.watch.ChangeEvent.Spot;
 import io.metroon.namespace.watch.ChangeLog.LoggedRevision;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -26,6 +29,9 @@ final class WatchedPaths {
     private final Node root = new Node(null, null);
     private final AtomicBoolean looking = new AtomicBoolean();
     private volatile int watchers;
+
+    /** A nudge only saves time, so those that don't fit are dropped. */
+    private final Queue<List<Name>> nudges = new ArrayBlockingQueue<>(1_024);
     /** All changes up to this revision were looked up. */
     private volatile long through;
 
@@ -72,6 +78,7 @@ final class WatchedPaths {
 
         private final Node node;
         private final Runnable onChange;
+        private final AtomicBoolean nudged = new AtomicBoolean();
         private volatile long changed = NONE;
 
         Watcher(Node node, Runnable onChange) {
@@ -91,6 +98,17 @@ final class WatchedPaths {
             // In this order: a change is noted before its revision counts as looked up.
             long lookedUp = through;
             return Math.min(lookedUp, changed - 1);
+        }
+
+        void nudge() {
+            if (!nudged.getAndSet(true)) {
+                onChange.run();
+            }
+        }
+
+        @Override
+        public boolean takeNudge() {
+            return nudged.getAndSet(false);
         }
 
         @Override
@@ -145,6 +163,21 @@ final class WatchedPaths {
         looking.set(false);
         while (through < log.newest()) {
             lookFurther();
+        }
+        for (List<Name> path = nudges.poll(); path != null; path = nudges.poll()) {
+            nudgeAlong(path.iterator());
+        }
+    }
+
+    void nudge(List<Name> path) {
+        if (watchers > 0) {
+            nudges.offer(path);
+        }
+    }
+
+    private synchronized void nudgeAlong(Iterator<Name> names) {
+        for (Node node = root; node != null; node = names.hasNext() ? node.below.get(names.next()) : null) {
+            node.watchers.forEach(Watcher::nudge);
         }
     }
 

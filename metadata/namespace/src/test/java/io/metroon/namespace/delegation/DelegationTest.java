@@ -44,6 +44,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DelegationTest {
     private final Tester tester = new Tester();
@@ -208,6 +210,47 @@ class DelegationTest {
         assertThat(tester.refused(delegate("/other")).detail()).contains("open files");
         end();
         tester.must(delegate("/other"));
+    }
+
+    private static Command.Lease wide(String directory, long files) {
+        return new Command.Lease(new LeaseChange.Delegate(path(directory), "mount", true, files));
+    }
+
+    private Command.Lease open(String file) {
+        return new Command.Lease(new LeaseChange.Open(
+                new Anchor.Handle(lease, 1), path(file), LeaseChange.Access.WRITE, null, false, false));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 10_001})
+    void aWideGrant_takesATreeOfAnySize_unlessOthersUseOrLimitAPart(int files) {
+        tester.must(
+                directory("/other/top"), directory("/other/top/in"), file("/other/top/in/f"), open("/other/top/in/f"));
+        for (int i = 0; i < files; i++) {
+            tester.must(file("/other/top/" + i));
+        }
+        assertThat(tester.refused(wide("/other", 0)).detail()).contains("open files");
+        tester.must(quota("/other/top", Quota.UNLIMITED, 1L << 40));
+        assertThat(tester.refused(wide("/other", lease)).detail()).contains("quotas");
+        tester.must(quota("/other/top", Quota.UNLIMITED, Quota.UNLIMITED), take("/other/top", "s"));
+        assertThat(tester.refused(wide("/other", lease)).detail()).contains("snapshots");
+
+        tester.must(quota("/other/top", Quota.UNLIMITED, 1L << 40), wide("/other/top", lease));
+    }
+
+    @Test
+    void anOpenByANameOutside_recallsAWideDelegation() {
+        tester.must(file("/f"), hardLink("/f", "/other/f"), wide("/other", 0));
+
+        assertThat(tester.run(open("/f"))).isInstanceOf(Reply.Delegated.class);
+    }
+
+    @Test
+    void aRecalledHolder_doesNotGetTheDirectoryAboveInstead() {
+        tester.must(new Command.Lease(((Reply.Delegated) tester.run(file("/a/b/d/f"))).recall()));
+        end();
+
+        assertThat(tester.refused(wide("/a/b", 0)).detail()).contains("another client");
     }
 
     @Test

@@ -55,6 +55,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -157,20 +159,21 @@ class AllCommandsTest {
             String wanted = random.nextBoolean() ? existing() : free();
             if (delegations().size() < 2) {
                 apply(by(user, directory(wanted)), null);
-                if (apply(by(user, Tester.delegate(wanted)), null) instanceof Reply.Leases granted) {
+                Command delegate = new Command.Lease(new LeaseChange.Delegate(path(wanted), "mount", step % 2 == 0, 0));
+                if (apply(by(user, delegate), null) instanceof Reply.Leases granted) {
                     held.put(granted.leases().get(0).id(), realPath(wanted));
                 }
                 look();
             }
-            Map<FilePath, List<String>> before = new HashMap<>();
-            delegations().forEach(lease -> before.computeIfAbsent(held.get(lease.id()), this::versions));
+            Map<FilePath, List<Stat>> before = new HashMap<>();
+            delegations().forEach(lease -> before.computeIfAbsent(held.get(lease.id()), this::below));
             Command command = by(pick(USERS), withAmpleQuota(command()));
             IdempotencyKey key = random.nextInt(4) == 0 ? Tester.key("k" + step) : null;
             Reply reply = apply(command, key);
             assertThat(apply(new Command.Reclaim(1 + random.nextInt(8), 0, random.nextBoolean()), null))
                     .isInstanceOf(Reply.Done.class);
-            before.forEach((top, versions) ->
-                    assertThat(versions(top)).as("%s", command).isEqualTo(versions));
+            before.forEach((top, entries) ->
+                    assertThat(versions(below(top), entries)).as("%s", command).isEqualTo(versions(entries, entries)));
             for (Lease lease : delegations()) {
                 changeUnseen(lease, Objects.requireNonNull(held.get(lease.id())));
             }
@@ -210,9 +213,17 @@ class AllCommandsTest {
                 .leases().stream().filter(lease -> lease.delegation() != null).toList();
     }
 
-    private List<String> versions(FilePath top) {
-        return below(top).stream()
-                .map(entry -> entry.path() + " " + entry.inode() + " " + entry.version())
+    /** A file that had names outside may be changed by these. */
+    private static List<String> versions(List<Stat> entries, List<Stat> before) {
+        Map<Long, Long> inside = before.stream().collect(Collectors.groupingBy(Stat::inode, Collectors.counting()));
+        Set<Long> shared = before.stream()
+                .filter(entry ->
+                        entry.type() != EntryType.DIRECTORY && entry.nlink() > inside.getOrDefault(entry.inode(), 0L))
+                .map(Stat::inode)
+                .collect(Collectors.toSet());
+        return entries.stream()
+                .map(entry -> entry.path() + " " + entry.inode() + " "
+                        + (shared.contains(entry.inode()) ? 0 : entry.version()))
                 .toList();
     }
 

@@ -184,7 +184,7 @@ final class ModelKernel implements KernelCache, Host {
     }
 
     String read(Descriptor file) {
-        ByteBuffer bytes = ByteBuffer.allocate(4_096);
+        ByteBuffer bytes = ByteBuffer.allocate(1 << 20);
         mount.get().files().read(file.handle, 0, bytes);
         return UTF_8.decode(bytes.flip()).toString();
     }
@@ -262,8 +262,37 @@ final class ModelKernel implements KernelCache, Host {
             mount.get().rename(caller, source.directory, source.bytes(), target.directory, target.bytes(), 0);
             names.remove(source);
             names.put(target, entry);
+            Optional.ofNullable(replaced).map(Entry::node).ifPresent(this::dropAttributes);
             List.of(source.directory, target.directory, entry.node()).forEach(this::dropAttributes);
             return entry;
+        });
+    }
+
+    void link(Caller caller, String from, String to) {
+        call(Intent.CREATES, from + "/" + to, () -> {
+            long node = walk(caller, from);
+            Name name = last(caller, to);
+            if (find(caller, name, true) != null) {
+                throw refusal(Errno.EEXIST);
+            }
+            return added(name, mount.get().link(caller, node, name.directory, name.bytes()));
+        });
+    }
+
+    void truncate(Caller caller, String path, long size) {
+        call(Intent.SETS, path, () -> {
+            long node = walk(caller, path);
+            return keep(node, mount.get().change(caller, node, new Changes(null, null, null, size, null, null, false)));
+        });
+    }
+
+    void setXattr(Caller caller, String path, String name, String value, int flags) {
+        call(Intent.SETS, path, () -> {
+            long node = walk(caller, path);
+            require(caller, node, 2);
+            mount.get().xattrs().set(node, name.getBytes(UTF_8), value.getBytes(UTF_8), flags, false);
+            dropAttributes(node);
+            return node;
         });
     }
 

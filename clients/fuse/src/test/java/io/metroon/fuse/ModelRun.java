@@ -90,6 +90,7 @@ final class ModelRun implements AutoCloseable {
         add(1, SIGNALS, () -> signalInAPause(bug));
         add(1, WAITS, this::hungHolder);
         add(1, WAITS, this::twoUpgrades);
+        add(1, RestedTree.RULE, () -> new RestedTree(here, rest, random, "rested-" + names++).play(40));
         FileScenes.BY_RULE.forEach(scene -> add(1, scene.getKey(), () -> {
             machines.forEach(machine -> machine.feed.release());
             scene.getValue().accept(new FileScenes(here, other(), rest, stage()));

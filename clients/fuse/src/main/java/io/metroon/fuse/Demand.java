@@ -1,0 +1,150 @@
+package io.metroon.fuse;
+
+import io.metroon.fuse.Node.Link;
+import io.metroon.fuse.kernel.Operations;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the existing directories that are worth a delegation. Guarded by the {@link Cache}.
+ *
+ * <p>After a few changes in a row it proposes the lowest directory above all of them. When the work goes on beside a delegation, it proposes
+ * the lowest above both. It never climbs to a directory of another owner, or to the mounted one: a mount that dies would hold up people
+ * who have nothing to do with its work.
+ *
+ * <p>A directory that is refused, or recalled before it has saved anything, is left alone for a time that doubles. So are those above it.
+ */
+final class Demand {
+    private static final int CHANGES_MIN = 4;
+    private static final int CHANGES_MAX = 64;
+
+    /** So many local changes pay for a grant and a recall. */
+    private static final int CHANGES_THAT_PAY = 16;
+
+    private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final int DOUBLINGS_MAX = 5;
+    private static final int SETBACKS_OF_SHARED = 4;
+    private static final int SETBACKS_KEPT = 1_024;
+
+    private final Cache cache;
+    private final Owners owners;
+    private final LongSupplier nanoClock;
+    private final Deque<Work> recent = new ArrayDeque<>();
+    private final Map<Long, Setbacks> setbacks = new LinkedHashMap<>();
+
+    /** Grows with each refusal in a row, as near a quota, where no directory is granted. */
+    private int changesNeeded = CHANGES_MIN;
+
+    /** Changes at or below a directory, and the time of the last. */
+    record Work(Node directory, long changes, long nanos) {}
+
+    private record Setbacks(int count, long nanos) {}
+
+    Demand(Cache cache, Owners owners, LongSupplier nanoClock) {
+        this.cache = cache;
+        this.owners = owners;
+        this.nanoClock = nanoClock;
+    }
+
+    /** Notes a change or a read in a directory that is not delegated. Returns the directory to ask for; null for none. */
+    @Nullable Node note(Node directory, boolean changes, List<Work> delegated) {
+        long now = nanoClock.getAsLong();
+        if (changes) {
+            recent.add(new Work(directory, 1, now));
+            if (recent.size() > changesNeeded) {
+                recent.remove();
+            }
+        }
+        List<Node> candidates = cache.way(directory).stream()
+                .takeWhile(above -> isCandidate(above, directory))
+                .toList();
+        int top = 0;
+        long count = 0;
+        for (Work work : Stream.concat(recent.stream(), delegated.stream()).toList()) {
+            int common = now - work.nanos < RECENT_NANOS ? lowestAbove(work.directory, candidates) : -1;
+            if (common >= 0) {
+                top = Math.max(top, common);
+                count += work.changes;
+            }
+        }
+        if (count < changesNeeded) {
+            return null;
+        }
+        recent.clear();
+        return candidates.get(top);
+    }
+
+    private int lowestAbove(Node directory, List<Node> candidates) {
+        return cache.way(directory).stream()
+                .filter(above -> above == directory || above.id != Operations.ROOT)
+                .mapToInt(candidates::indexOf)
+                .filter(index -> index >= 0)
+                .findFirst()
+                .orElse(-1);
+    }
+
+    private boolean isCandidate(Node above, Node directory) {
+        Link link = above.bestLink();
+        Setbacks known = setbacks.get(above.inode);
+        return above.stat.owner().equals(directory.stat.owner())
+                && owners.controls(above.stat)
+                && (link != null
+                        ? owners.mayActAsOwner(link.directory.stat)
+                        : above == directory
+                                && above.id == Operations.ROOT
+                                && !cache.path(above).names().isEmpty())
+                && (known == null || age(known) > RECENT_NANOS << Math.min(known.count - 1, DOUBLINGS_MAX));
+    }
+
+    private long age(Setbacks known) {
+        return nanoClock.getAsLong() - known.nanos;
+    }
+
+    /** Whether others keep recalling what is in a directory, so that they would recall a new directory there too. */
+    boolean isShared(Node directory) {
+        Setbacks known = setbacks.get(directory.inode);
+        return known != null && known.count >= SETBACKS_OF_SHARED && age(known) < RECENT_NANOS;
+    }
+
+    void granted() {
+        changesNeeded = CHANGES_MIN;
+    }
+
+    void refused(Node directory) {
+        changesNeeded = Math.min(CHANGES_MAX, 2 * changesNeeded);
+        avoid(directory);
+    }
+
+    /** For a delegation that another client has needed. The cluster grants none there for a moment in any case. */
+    void recalled(Work done) {
+        for (Node above : cache.way(done.directory)) {
+            if (done.changes >= CHANGES_THAT_PAY) {
+                setbacks.remove(above.inode);
+            }
+            avoid(above);
+        }
+    }
+
+    /** For one that was in the way of this mount. */
+    void returned(Work done) {
+        if (done.changes < CHANGES_THAT_PAY) {
+            avoid(done.directory);
+        }
+    }
+
+    private void avoid(Node directory) {
+        Setbacks known = setbacks.remove(directory.inode);
+        int before = known == null || age(known) > 2 * (RECENT_NANOS << DOUBLINGS_MAX) ? 0 : known.count;
+        setbacks.put(directory.inode, new Setbacks(before + 1, nanoClock.getAsLong()));
+        if (setbacks.size() > SETBACKS_KEPT) {
+            setbacks.remove(setbacks.keySet().iterator().next());
+        }
+    }
+}

@@ -1,0 +1,173 @@
+package io.metroon.fuse;
+
+import static io.metroon.fuse.Machine.ROOT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Operation;
+import io.metroon.embedded.InMemoryNode;
+import io.metroon.fuse.ModelKernel.Descriptor;
+import io.metroon.fuse.kernel.Operations;
+import io.metroon.testing.Effort;
+import io.metroon.testing.Seeds;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+/** What work in an existing tree costs with delegations, and what happens at their end. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "owners come from the C library of Linux")
+class DelegatedWorkTest {
+    private final InMemoryNode node = InMemoryNode.start();
+    private final BlockingMetroonClient rest = node.client().blocking();
+    private final Machine here = new Machine(node, rest.createDirectory("/m").path(), true, Bug.NONE);
+    private final ModelKernel kernel = here.kernel;
+
+    @AfterEach
+    void close() throws IOException {
+        try (node) {
+            here.close();
+        }
+    }
+
+    private long revision() {
+        return rest.execute(new Operation.GetStat(MetroonPath.ROOT, false)).revision();
+    }
+
+    /** Makes the directory {@code d} with so many files, and works there until it is delegated. */
+    private void delegated(int files) {
+        rest.createDirectory("/m/d");
+        for (int first = 0; first < files; first += 500) {
+            rest.batch(IntStream.range(first, Math.min(files, first + 500))
+                    .mapToObj(i -> new Operation.PutContent("/m/d/" + i, "old"))
+                    .toList());
+        }
+        here.catchUp();
+        await().pollInSameThread()
+                .pollInterval(Duration.ofMillis(1))
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> {
+                    kernel.writeFile(ROOT, "d/work", "");
+                    return rest.leases().list().stream()
+                            .anyMatch(lease -> lease.delegation().isPresent());
+                });
+        here.catchUp();
+        here.sync();
+    }
+
+    @Tag(Effort.SCALED)
+    @Test
+    void randomWork_isStoredAsItWasAnswered() {
+        Random random = new Random(Seeds.one("mount"));
+        for (int i = 0; i < Effort.of(2, 10); i++) {
+            new RestedTree(here, rest, random, "tree-" + i).play(150);
+        }
+        assertThat(here.volume.counters()).extractingByKey("recalls_total").isNotEqualTo(0L);
+    }
+
+    @Test
+    void changesOfEveryKind_shareLogEntries_alsoInADirectoryOfSeveralPages() {
+        delegated(1_100);
+        long before = revision();
+        for (int i = 900; i < 960; i++) {
+            String file = "d/" + i;
+            kernel.writeFile(ROOT, file, kernel.readFile(ROOT, file) + " and new");
+            Descriptor log = kernel.open(ROOT, "d/0", ModelKernel.O_WRONLY | FileHandles.O_APPEND);
+            kernel.write(log, 0, "line");
+            kernel.close(log);
+            kernel.setXattr(ROOT, file, "user.a", "b", 0);
+            kernel.mkdir(ROOT, "d/temporary");
+            kernel.link(ROOT, file, "d/temporary/f");
+            kernel.remove(ROOT, file, false);
+            kernel.rename(ROOT, "d/temporary", file);
+        }
+        here.sync();
+
+        assertThat(revision() - before).isLessThanOrEqualTo(40);
+        assertThat(rest.readString("/m/d/959/f")).isEqualTo("old and new");
+    }
+
+    @Test
+    void smallFiles_areReadAhead_andAgainWithoutTheCluster() {
+        delegated(100);
+        List<String> names = kernel.list(ROOT, "d");
+        long before = here.client.requestsSent();
+        names.forEach(name -> kernel.readFile(ROOT, "d/" + name));
+        assertThat(here.client.requestsSent() - before).isLessThan(25);
+
+        here.network.hold();
+        assertThat(kernel.readFile(ROOT, "d/50")).isEqualTo("old");
+    }
+
+    @Test
+    void aReader_keepsItsFile_whenTheRecallIsForItsRemoval() {
+        delegated(0);
+        kernel.writeFile(ROOT, "d/large", "x".repeat(900_000));
+        Descriptor reader = kernel.open(ROOT, "d/large", ModelKernel.O_RDONLY);
+        rest.delete("/m/d/large");
+
+        assertThat(kernel.read(reader).length()).isEqualTo(900_000);
+    }
+
+    @Test
+    void aLostBatch_failsOneFsyncOfEachProgramThatItConcerns() {
+        delegated(3);
+        Descriptor bystander = kernel.open(ROOT, "d/2", ModelKernel.O_RDWR);
+        List<Long> directory = List.of(kernel.openDirectory(ROOT, "d"), kernel.openDirectory(ROOT, "d"));
+        kernel.list(ROOT, "d");
+        // The journal can't take a batch meanwhile.
+        synchronized (here.volume.cache) {
+            List.of("d/0", "d/1", "d/new").forEach(file -> kernel.writeFile(ROOT, file, "lost"));
+            rest.leases().list().stream()
+                    .filter(lease -> lease.delegation().isPresent())
+                    .forEach(lease -> rest.leases().evict(lease.id()));
+        }
+
+        for (long handle : directory) {
+            assertThatThrownBy(() -> here.operations().directories().sync(handle))
+                    .hasMessage("EIO");
+            here.operations().directories().sync(handle);
+        }
+        for (String file : List.of("d/0", "d/1")) {
+            Descriptor later = kernel.open(ROOT, file, ModelKernel.O_RDONLY);
+            assertThat(kernel.keptPages).isFalse();
+            assertThat(kernel.read(later)).isEqualTo("old");
+            assertThatThrownBy(() -> here.operations().files().sync(later.handle()))
+                    .hasMessage("EIO");
+        }
+        kernel.write(bystander, 0, "new");
+        kernel.close(bystander);
+        assertThat(rest.readString("/m/d/2")).isEqualTo("new");
+    }
+
+    @Test
+    void aDirectoryThatOthersKeepRecalling_isAskedForLessAndLess() {
+        rest.createDirectory("/m/d");
+        Cache cache = here.volume.cache;
+        Node directory = cache.node(here.operations()
+                .lookup(ROOT, Operations.ROOT, new byte[] {'d'})
+                .node());
+        AtomicLong clock = new AtomicLong();
+        Demand demand = new Demand(cache, new Owners(rest.accounts().caller(), 0, 0), clock::get);
+        List<Long> seconds = new ArrayList<>();
+        while (clock.addAndGet(10_000_000) < Duration.ofSeconds(200).toNanos()) {
+            if (demand.note(directory, true, List.of()) != null) {
+                seconds.add(Duration.ofNanos(clock.get()).toSeconds());
+                demand.recalled(new Demand.Work(directory, 1, clock.get()));
+            }
+        }
+
+        assertThat(seconds).containsExactly(0L, 2L, 6L, 14L, 30L, 62L, 126L, 190L);
+    }
+}
