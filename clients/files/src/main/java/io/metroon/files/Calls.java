@@ -1,26 +1,105 @@
 package io.metroon.files;
 
+import io.metroon.client.Anchor;
+import io.metroon.client.LeaseOperation;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonException;
 import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
+import io.metroon.client.RefusedException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Starts requests, and handles their answers under the monitor. A handler may run before the method that got it returns. */
 final class Calls {
+    private static final int SHARED_IN_FLIGHT_MAX = 2;
+
+    /** With 64 KiB in each, and in each answer. */
+    private static final int SHARED_OPERATIONS_MAX = 32;
+
     final MetroonClient client;
     final Object monitor = new Object();
     /** Whether the cluster has told the room of a file. It then has feature level 12, and can also put writes in order. */
     boolean tellsRoom;
 
-    Calls(MetroonClient client) {
+    private final LongSupplier nanoClock;
+    private final Deque<Call> gathered = new ArrayDeque<>();
+    private int sharedInFlight;
+
+    private record Call(List<Operation> operations, Consumer<List<Outcome>> handler) {}
+
+    Calls(MetroonClient client, LongSupplier nanoClock) {
+        this.nanoClock = nanoClock;
         this.client = client;
+    }
+
+    /** Tells the time since now. The monotonic clock stands still while the machine is suspended, so the wall clock counts too. */
+    LongSupplier stopwatch() {
+        long nanos = nanoClock.getAsLong();
+        long millis = System.currentTimeMillis();
+        return () -> Math.max(
+                nanoClock.getAsLong() - nanos, TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis() - millis));
+    }
+
+    /**
+     * As {@link #send}, but small writes through handles share a request with those of other files while earlier ones are in flight. Unlike a
+     * path, a handle never waits for a recall, so none holds up the others.
+     */
+    void sendShared(List<Operation> operations, Consumer<List<Outcome>> handler) {
+        boolean shares = operations.size() <= SHARED_OPERATIONS_MAX
+                && operations.get(0) instanceof Operation.Write first
+                && first.content().remaining() <= WriteQueue.SMALL_BYTES_MAX
+                && operations.stream()
+                        .allMatch(one -> one instanceof LeaseOperation.Close
+                                || one.path().anchor() instanceof Anchor.Opened);
+        if (shares) {
+            gathered.add(new Call(operations, handler));
+            sendGathered();
+        } else {
+            send(operations, handler);
+        }
+    }
+
+    private void sendGathered() {
+        while (!gathered.isEmpty()
+                && (sharedInFlight < SHARED_IN_FLIGHT_MAX || gathered.size() >= SHARED_OPERATIONS_MAX)) {
+            List<Call> together = new ArrayList<>();
+            List<Operation> all = new ArrayList<>();
+            while (!gathered.isEmpty()
+                    && all.size() + gathered.element().operations.size() <= SHARED_OPERATIONS_MAX) {
+                all.addAll(gathered.element().operations);
+                together.add(gathered.remove());
+            }
+            sharedInFlight++;
+            send(all, outcomes -> {
+                sharedInFlight--;
+                distribute(together, outcomes);
+                sendGathered();
+            });
+        }
+    }
+
+    private void distribute(List<Call> together, List<Outcome> outcomes) {
+        if (together.size() > 1 && outcomes.stream().allMatch(one -> failure(one) instanceof RefusedException)) {
+            // One malformed operation has its whole request refused.
+            together.forEach(call -> send(call.operations, call.handler));
+            return;
+        }
+        int first = 0;
+        for (Call call : together) {
+            call.handler.accept(outcomes.subList(first, first + call.operations.size()));
+            first += call.operations.size();
+        }
     }
 
     /** Sends operations in one request. The handler gets an outcome for each. */

@@ -7,12 +7,13 @@ import java.util.function.LongSupplier;
 
 /**
  * Decides whether a write may be buffered, which is a promise that it fits. The cluster tells a file's room with its open, and when asked.
- * For a second from then on, this client buffers for that file while all its writes together stay below a quarter of this room. The rest
- * is left for other clients, since nothing is reserved. Writes to all files count, because any of them may share the quota.
+ * For a second from then on, this client buffers for that file while all its writes together stay below a sixteenth of this room. The rest
+ * is left for other clients, since nothing is reserved, and the last mebibytes are promised to nobody. Writes to all files count, because any of them may share the quota.
  */
 final class Credits {
     static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final int PARTS = 4;
+    private static final int PARTS = 16;
+    private static final long UNPROMISED_BYTES = 4 << 20;
 
     private final LongSupplier nanoClock;
     private final LongSupplier unstored;
@@ -26,7 +27,7 @@ final class Credits {
             long room = answer instanceof Outcome.Done done
                     ? done.room().map(Room::bytes).orElse(0L)
                     : 0;
-            return new Credit(room / PARTS, mark, askedNanos);
+            return new Credit(Math.max(0, room - UNPROMISED_BYTES) / PARTS, mark, askedNanos);
         }
     }
 

@@ -616,6 +616,11 @@ public final class OpenFile implements AutoCloseable {
         return Optional.ofNullable(handle).filter(held -> held.lease().fenced() == null);
     }
 
+    /** The handle of an open that ends with its lease. */
+    Optional<OpenHandle> fence() {
+        return lasting || closed ? Optional.empty() : Optional.ofNullable(handle);
+    }
+
     void writeFailed(LeaseKeeper.Held lease, MetroonException failure) {
         OpenHandle held = handle;
         if (options.writes()

@@ -122,7 +122,7 @@ public final class OpenFiles implements AutoCloseable {
     /** Without a timer, the caller must call {@link #tick}. */
     OpenFiles(
             MetroonClient client, Settings settings, LongSupplier nanoClock, @Nullable ScheduledExecutorService timer) {
-        this.calls = new Calls(client);
+        this.calls = new Calls(client, nanoClock);
         this.leases = new LeaseKeeper(calls, settings.label(), nanoClock, this::tickSoon);
         this.budget = new WriteBuffer.Budget(settings.writeBytes());
         this.cache = new ReadCache(settings.readBytes());
@@ -427,6 +427,16 @@ public final class OpenFiles implements AutoCloseable {
                     .flatMap(open -> open.liveHandle().stream())
                     .map(OpenHandle::path)
                     .findFirst();
+        }
+    }
+
+    /** The same with a fence: if the lease of all its writers has ended, a path that is refused for that. */
+    public Optional<MetroonPath> fencedPath(long inode) {
+        synchronized (calls.monitor) {
+            return opensOf(inode).stream()
+                    .flatMap(open -> open.fence().stream())
+                    .min(Comparator.comparing(held -> held.lease().fenced() != null))
+                    .map(OpenHandle::path);
         }
     }
 

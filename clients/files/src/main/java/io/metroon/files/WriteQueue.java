@@ -6,6 +6,7 @@ import io.metroon.client.MetroonException;
 import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
 import io.metroon.client.Precondition;
+import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
 import io.metroon.files.WriteBuffer.Range;
 import java.nio.ByteBuffer;
@@ -13,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +42,9 @@ final class WriteQueue {
 
     private static final int BATCH_RANGES_MAX = 256;
 
+    /** Buffers go after a second. One that is older than a lease belongs to a client that was stopped. */
+    static final long OVERSLEPT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     private final Calls calls;
     private final WriteBuffer.Budget budget;
     private final WriteBuffer buffer;
@@ -50,6 +56,13 @@ final class WriteQueue {
     private Attributes deferred = Attributes.NONE;
 
     private int inFlightMax = IN_FLIGHT_MAX;
+    private LongSupplier bufferAge = () -> 0;
+
+    /** The version of the content on which the buffered bytes were meant to land. */
+    private long baseVersion;
+
+    /** That after the last change by this queue. */
+    private long ownVersion;
 
     /** Hears the answers. */
     interface Listener {
@@ -140,8 +153,14 @@ final class WriteQueue {
     /** Buffers at most one run of bytes. */
     void write(OpenHandle handle, long offset, ByteBuffer from, int length) {
         // A write must not travel under a later lease, or overtake attributes that were set before it.
-        if ((writer != null && !writer.lease().equals(handle.lease())) || !deferred.equals(Attributes.NONE)) {
+        if ((writer != null && !writer.lease().equals(handle.lease()))
+                || !deferred.equals(Attributes.NONE)
+                || hasOverslept()) {
             seal();
+        }
+        if (buffer.isEmpty()) {
+            bufferAge = calls.stopwatch();
+            baseVersion = listener.known().contentVersion();
         }
         writer = handle;
         for (Range full : buffer.put(offset, from, length)) {
@@ -174,6 +193,9 @@ final class WriteQueue {
 
     /** Queues what is buffered, and behind it these operations. Completes with their outcomes, under the monitor. */
     CompletableFuture<List<Outcome>> barrier(List<Operation> operations) {
+        if (hasOverslept()) {
+            requireUnchanged(Objects.requireNonNull(writer));
+        }
         List<Range> small = new ArrayList<>();
         long bytes = 0;
         for (Range range : buffer.take()) {
@@ -197,6 +219,31 @@ final class WriteQueue {
         return last.answered;
     }
 
+    private boolean hasOverslept() {
+        return !buffer.isEmpty() && bufferAge.getAsLong() >= OVERSLEPT_NANOS;
+    }
+
+    /** Drops the writes behind this point if another client has changed the file. That client has taken this one for dead. */
+    private void requireUnchanged(OpenHandle handle) {
+        long base = baseVersion;
+        Request check =
+                new Request(null, List.of(), Attributes.NONE, List.of(new Operation.GetStat(handle.path(), false)));
+        CompletableFuture<?> unused = check.answered.thenAccept(outcomes -> {
+            MetroonException failure = Calls.failure(outcomes.get(0));
+            if (failure == null && outcomes.get(0).entry().contentVersion() > Math.max(base, ownVersion)) {
+                failure = new RefusedException(
+                        ErrorCode.ESTALE,
+                        410,
+                        handle.path(),
+                        handle.path() + " was changed while this client was away");
+            }
+            if (failure != null) {
+                drop(handle.lease(), failure);
+            }
+        });
+        requests.add(check);
+    }
+
     /** Queues what is buffered. Completes when all requests so far have ended, well or not. */
     CompletableFuture<Void> flush() {
         seal();
@@ -212,7 +259,7 @@ final class WriteQueue {
             if (operations.isEmpty()) {
                 finish(request, List.of());
             } else {
-                calls.send(operations, outcomes -> {
+                calls.sendShared(operations, outcomes -> {
                     if (request.minSize > 0
                             && !request.abandoned
                             && Waits.isRefusal(Calls.failure(outcomes.get(0)), ErrorCode.ECONDITION)) {
@@ -262,6 +309,12 @@ final class WriteQueue {
             MetroonException failure = Calls.failure(outcomes.get(i));
             if (failure == null) {
                 outcomes.get(i).done().stat().ifPresent(listener::changed);
+                if (i < own || request.behind.get(i - own).changes()) {
+                    outcomes.get(i)
+                            .done()
+                            .stat()
+                            .ifPresent(stat -> ownVersion = Math.max(ownVersion, stat.contentVersion()));
+                }
                 if (i < request.ranges.size()) {
                     budget.reuse(request.ranges.get(i));
                 }

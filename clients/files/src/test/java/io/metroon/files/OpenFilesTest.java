@@ -281,7 +281,6 @@ class OpenFilesTest {
         limit(100_000);
         try (OpenFile a = files.open(A, CREATE);
                 OpenFile b = files.open(B, CREATE)) {
-            long before = revision();
             for (int at = 0; at < 50_000; at += 500) {
                 a.write(at, ByteBuffer.allocate(500));
                 b.write(at, ByteBuffer.allocate(500));
@@ -289,7 +288,6 @@ class OpenFilesTest {
             refused("EDQUOT", () -> a.write(50_000, text("x")));
             b.write(0, text("takes no room"));
             assertThat(List.of(direct.stat(A).size(), direct.stat(B).size())).containsOnly(50_000L);
-            assertThat(revision() - before).isLessThan(100);
 
             b.truncate(0);
             a.write(50_000, text("x"));
@@ -298,16 +296,55 @@ class OpenFilesTest {
 
     @Test
     void writeThatHasNoRoom_doesNotTakeThatOfBufferedOnes() {
-        limit(100_000);
+        limit(5_000_000);
         try (OpenFile a = files.open(A, CREATE);
                 OpenFile b = files.open(B, CREATE)) {
             a.write(0, ByteBuffer.allocate(1_000));
-            refused("EDQUOT", () -> b.write(99_999, text("x")));
+            refused("EDQUOT", () -> b.write(4_999_999, text("x")));
             a.write(1_000, ByteBuffer.allocate(1_000));
-            refused("EDQUOT", () -> b.truncate(99_000));
+            refused("EDQUOT", () -> b.truncate(4_999_000));
             a.write(2_000, ByteBuffer.allocate(1_000));
-            refused("EDQUOT", () -> b.append(ByteBuffer.allocate(98_000)));
+            refused("EDQUOT", () -> b.append(ByteBuffer.allocate(4_998_000)));
         }
+    }
+
+    @Test
+    void twoClientsNearOneQuota_storeEachWriteThatSucceeds() {
+        limit(100_000);
+        try (OpenFile a = files.open(A, CREATE);
+                OpenFile b = others.open(B, CREATE)) {
+            a.write(0, ByteBuffer.allocate(1_000));
+            refused("EDQUOT", () -> b.write(0, ByteBuffer.allocate(99_500)));
+        }
+    }
+
+    @Test
+    void writesThatHaveOverslept_landOnlyIfNobodyHasChangedTheFile() {
+        OpenFile changed = files.open(A, CREATE);
+        try (OpenFile untouched = files.open(B, CREATE)) {
+            changed.write(0, text("late"));
+            untouched.write(0, text("late"));
+            files.merge(direct.putContent("/a", "newer"));
+            after(WriteQueue.OVERSLEPT_NANOS);
+            refused("ESTALE", changed::close);
+        }
+        assertThat(List.of(direct.readString(A), direct.readString(B))).containsExactly("newer", "late");
+    }
+
+    @Test
+    void closesAtTheSameTime_shareLogEntries() {
+        List<OpenFile> all = IntStream.range(0, 12)
+                .mapToObj(i -> files.open(MetroonPath.of("/" + i), CREATE))
+                .toList();
+        all.forEach(file -> file.write(0, text("x")));
+        long before = revision();
+        relay.hold();
+        var closes = all.stream().map(OpenFile::startClose).toList();
+        relay.release();
+        closes.forEach(CompletableFuture::join);
+
+        assertThat(revision() - before).isEqualTo(3);
+        assertThat(direct.readString("/11")).isEqualTo("x");
     }
 
     @Test

@@ -175,6 +175,12 @@ final class Cache {
         return link != null && link.trusted && link.node.fresh ? handOut(link) : null;
     }
 
+    /** The same for an entry of a snapshot that was looked up since a time. */
+    synchronized @Nullable Found findPast(Node directory, Octets name, long sinceNanos) {
+        Link link = directory.child(name);
+        return link != null && link.node.lookedUp.isAfter(sinceNanos) ? handOut(link) : null;
+    }
+
     private Found handOut(Link link) {
         Node node = link.node;
         node.lookups++;
@@ -278,6 +284,9 @@ final class Cache {
         if (old != null && old.node != node) {
             noteTaken(old);
             outdated.name(directory, name, false);
+        }
+        if (!node.isLive()) {
+            node.lookedUp = Moment.now();
         }
         Link link = link(directory, name, node);
         link.seen = Math.max(link.seen, ticket.time());

@@ -2,6 +2,7 @@ package io.metroon.fuse;
 
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
+import io.metroon.client.Stat;
 import io.metroon.fuse.Cache.Found;
 import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.Errno;
@@ -10,6 +11,7 @@ import io.metroon.fuse.kernel.Operations;
 import io.metroon.fuse.kernel.SystemCall.Intent;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +45,14 @@ final class CurrentPaths extends Forwarding {
     private final Retries retries;
     private volatile @Nullable Made lastMade;
 
-    private record Made(Caller caller, long nanos) {}
+    /** The last entry that a program has made in the directories with each hash. */
+    private final AtomicReferenceArray<@Nullable Made> lastMadeIn = new AtomicReferenceArray<>(64);
+
+    private record Made(Caller caller, long directory, long nanos) {
+        boolean isRecentBy(Caller other) {
+            return caller.equals(other) && System.nanoTime() - nanos < FILLING_NANOS;
+        }
+    }
 
     CurrentPaths(
             Operations next, EarlyOpens files, Inodes inodes, KernelChecks checks, Invalidator invalidator, Host host) {
@@ -72,11 +81,7 @@ final class CurrentPaths extends Forwarding {
                 }
                 Supplier<Entry> request = () -> super.lookup(caller, directory, name);
                 return retry
-                        ? files.lookup(
-                                caller,
-                                stat -> !checks.concern(caller)
-                                        || inodes.owners().allows(caller, stat, READ),
-                                request)
+                        ? files.lookup(caller, (stat, flags) -> mayOpen(caller, stat, flags), request)
                         : request.get();
             } catch (ErrnoException failed) {
                 boolean maybeElsewhere = failed.errno() == Errno.ENOENT
@@ -90,10 +95,19 @@ final class CurrentPaths extends Forwarding {
     /** Null if the cluster must be asked; ENOENT if the name may be taken to be missing. */
     private @Nullable Found cached(Caller caller, Node parent, byte[] bytes, boolean retry) {
         Octets name = FileSystem.name(bytes);
+        if (!parent.isLive() || name.equals(NodeTable.SNAPSHOTS)) {
+            return retry
+                    ? null
+                    : cache.findPast(
+                            parent, name, System.nanoTime() - TimeUnit.SECONDS.toNanos(Inodes.SNAPSHOT_SECONDS));
+        }
         boolean covered = remote.unsent.cover(parent);
         boolean lacks = cache.lacks(parent, name);
         if (!covered) {
             if (retry || (!lacks && cache.child(parent, name) == null)) {
+                if (!retry && createsAnother(caller, parent, bytes)) {
+                    throw Errno.ENOENT.exception();
+                }
                 return null;
             }
             boolean suffices = switch (host.intent(caller, bytes)) {
@@ -119,10 +133,21 @@ final class CurrentPaths extends Forwarding {
     /** Programs such as cp give up if stat finds nothing, so it asks the cluster. But git examines each name before it creates it. */
     private boolean isFilling(Caller caller, Node directory) {
         Made made = lastMade;
-        return directory.onlyOurs
-                && made != null
-                && made.caller.equals(caller)
-                && System.nanoTime() - made.nanos < FILLING_NANOS;
+        return directory.onlyOurs && made != null && made.isRecentBy(caller);
+    }
+
+    /** A program that has just made an entry here has the right to, and its next name is probably free too. If not, its create finds out. */
+    private boolean createsAnother(Caller caller, Node directory, byte[] name) {
+        Made made = lastMadeIn.get(slot(directory.id));
+        return made != null
+                && made.directory == directory.id
+                && made.isRecentBy(caller)
+                && !directory.rightsChanged.happened()
+                && host.intent(caller, name) == Intent.CREATES;
+    }
+
+    private int slot(long directory) {
+        return (int) (directory % lastMadeIn.length());
     }
 
     @Override
@@ -139,12 +164,84 @@ final class CurrentPaths extends Forwarding {
     @Override
     public Status change(Caller caller, long id, Changes changes) {
         Node node = cache.node(id);
-        // The kernel can't repeat a call through a descriptor.
-        if (remote.unsent.cover(node) || host.intent(caller, new byte[0]) != Intent.SETS) {
-            return set(caller, node, changes);
+        return changes.handle() != 0
+                ? set(caller, node, changes)
+                : setting(caller, new End(node, changes.size() == null ? 0 : WRITE), () -> set(caller, node, changes));
+    }
+
+    private <T> T setting(Caller caller, End end, Supplier<T> request) {
+        if (end.node.opens == 0 && remote.unsent.cover(end.node) && !hasChanged(caller, end, unsureSince())) {
+            return request.get();
         }
-        return resolving(
-                caller, List.of(new End(node, changes.size() == null ? 0 : WRITE)), () -> set(caller, node, changes));
+        // The kernel can't repeat a call through a descriptor.
+        return host.intent(caller, new byte[0]) == Intent.SETS
+                ? resolving(caller, List.of(end), request)
+                : fenced(end.node, request);
+    }
+
+    /** Only ftruncate(2) tells its descriptor, so the other calls get the fence of any open of the file. */
+    private <T> T fenced(Node file, Supplier<T> request) {
+        try {
+            return remote.guarded(
+                    (node, path) -> node == file && file.isLive()
+                            ? remote.files.fencedPath(file.inode).orElse(path)
+                            : path,
+                    request);
+        } catch (ErrnoException failed) {
+            if (failed.errno() != Errno.EBADF) {
+                throw failed;
+            }
+            // That open was another program's, or may not write.
+            return request.get();
+        }
+    }
+
+    @Override
+    public Xattrs xattrs() {
+        Xattrs next = super.xattrs();
+        return new Xattrs() {
+            @Override
+            public byte[] get(Caller caller, long node, byte[] name) {
+                byte[] value = next.get(caller, node, name);
+                requireNow(caller, end(node, name, READ));
+                return value;
+            }
+
+            @Override
+            public byte[] names(Caller caller, long node) {
+                return next.names(caller, node);
+            }
+
+            @Override
+            public void set(Caller caller, long node, byte[] name, byte[] value, int flags, boolean clearsSetGroupId) {
+                change(
+                        caller,
+                        end(node, name, WRITE),
+                        () -> next.set(caller, node, name, value, flags, clearsSetGroupId));
+            }
+
+            @Override
+            public void remove(Caller caller, long node, byte[] name) {
+                change(caller, end(node, name, WRITE), () -> next.remove(caller, node, name));
+            }
+
+            private void change(Caller caller, End end, Runnable request) {
+                requireNow(caller, end);
+                setting(caller, end, returning(request));
+            }
+
+            /** The mode counts only for attributes in {@code user.}, and at each call, also through a descriptor. */
+            private End end(long node, byte[] name, int rights) {
+                return new End(cache.node(node), Octets.of(name).toString().startsWith("user.") ? rights : 0);
+            }
+
+            private void requireNow(Caller caller, End end) {
+                if (end.rights != 0 && checks.concern(caller)) {
+                    checks.confirm(caller, end);
+                    checks.repeat(caller, end, unsureSince());
+                }
+            }
+        };
     }
 
     private Status set(Caller caller, Node node, Changes changes) {
@@ -216,7 +313,26 @@ final class CurrentPaths extends Forwarding {
 
             @Override
             public Created create(Caller caller, NewName name, int flags) {
-                return creating(caller, name.directory(), () -> super.create(caller, name, flags));
+                boolean retry = retries.isRetry(caller);
+                files.cancel(caller);
+                try {
+                    return creating(
+                            caller,
+                            name.directory(),
+                            () -> retry
+                                    ? files.createOrOpen(
+                                            caller,
+                                            name,
+                                            flags,
+                                            stat -> mayOpen(caller, stat, flags)
+                                                    && !isProtected(caller, name.directory(), stat))
+                                    : super.create(caller, name, flags));
+                } catch (ErrnoException failed) {
+                    if (failed.errno() == Errno.ESTALE) {
+                        files.expect(caller, flags);
+                    }
+                    throw failed;
+                }
             }
         };
     }
@@ -238,6 +354,16 @@ final class CurrentPaths extends Forwarding {
         }
     }
 
+    private boolean mayOpen(Caller caller, Stat file, int flags) {
+        return !checks.concern(caller) || inodes.owners().allows(caller, file, checkedRights(flags));
+    }
+
+    /** As with fs.protected_regular, O_CREAT opens no file that another user has put into a sticky directory. */
+    private boolean isProtected(Caller caller, long directory, Stat file) {
+        return (cache.node(directory).stat.mode() & KernelChecks.STICKY) != 0
+                && caller.uid() != inodes.owners().idOrUnknown(true, file.owner());
+    }
+
     /** A program can be run without the right to read it. */
     private static int checkedRights(int flags) {
         int rights = FileHandles.rights(flags);
@@ -257,8 +383,11 @@ final class CurrentPaths extends Forwarding {
     }
 
     private <T> T creating(Caller caller, long directory, Supplier<T> request) {
+        lastMadeIn.set(slot(directory), null);
         T made = resolving(caller, List.of(new End(cache.node(directory), WRITE_AND_SEARCH)), request);
-        lastMade = new Made(caller, System.nanoTime());
+        Made now = new Made(caller, directory, System.nanoTime());
+        lastMade = now;
+        lastMadeIn.set(slot(directory), now);
         return made;
     }
 

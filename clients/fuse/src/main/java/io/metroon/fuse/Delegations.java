@@ -7,7 +7,6 @@ import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
-import io.metroon.client.PosixAcl;
 import io.metroon.client.ReadMode;
 import io.metroon.client.Stat;
 import io.metroon.client.Transaction;

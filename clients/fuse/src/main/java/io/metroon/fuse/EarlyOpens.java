@@ -6,18 +6,22 @@ import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.kernel.Operations.Changes;
+import io.metroon.fuse.kernel.Operations.Created;
 import io.metroon.fuse.kernel.Operations.Entry;
+import io.metroon.fuse.kernel.Operations.NewName;
 import io.metroon.fuse.kernel.Operations.Opened;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a program read a name that other machines keep replacing. After ESTALE the kernel walks only once more, and the file could be gone
+ * Lets a program open a name that other machines keep replacing. After ESTALE the kernel walks only once more, and the file could be gone
  * again between that lookup and the open. So the lookup of the second walk opens the file already, and the open gets that handle.
  */
 final class EarlyOpens extends Forwarding.OfFiles {
@@ -25,6 +29,10 @@ final class EarlyOpens extends Forwarding.OfFiles {
     /** The kernel may never send the open. */
     private static final long KEPT_SECONDS = 5;
 
+    /** The flags of open(2) that an early open leaves out. */
+    private static final int CHANGING = FileHandles.O_CREAT | FileHandles.O_TRUNC;
+
+    private final Operations names;
     private final Cache cache;
     private final ScheduledExecutorService threads;
     private final Map<Caller, Early> expected = new ConcurrentHashMap<>();
@@ -32,16 +40,19 @@ final class EarlyOpens extends Forwarding.OfFiles {
     /** The open that a caller will repeat. Node and handle are 0 until its lookup. */
     private record Early(int flags, long node, long handle, long sinceNanos) {}
 
-    EarlyOpens(Operations.Files next, Cache cache, ScheduledExecutorService threads) {
+    EarlyOpens(Operations.Files next, Operations names, Cache cache, ScheduledExecutorService threads) {
         super(next);
+        this.names = names;
         this.cache = cache;
         this.threads = threads;
     }
 
     /** Notes an open that has got ESTALE. */
     void expect(Caller caller, int flags) {
-        if (caller.pid() != 0 && (flags & (FileHandles.O_ACCMODE | FileHandles.O_TRUNC)) == 0) {
-            keep(caller, new Early(flags, 0, 0, System.nanoTime()));
+        if (caller.pid() != 0
+                && (flags & FileHandles.O_EXCL) == 0
+                && (flags & (FileHandles.O_ACCMODE | FileHandles.O_TRUNC)) != FileHandles.O_TRUNC) {
+            keep(caller, new Early(flags & ~CHANGING, 0, 0, System.nanoTime()));
         }
     }
 
@@ -63,14 +74,14 @@ final class EarlyOpens extends Forwarding.OfFiles {
     }
 
     /** Serves a lookup of a second walk. A file that the kernel will refuse to the caller is not opened. */
-    Entry lookup(Caller caller, Predicate<Stat> readable, Supplier<Entry> request) {
+    Entry lookup(Caller caller, BiPredicate<Stat, Integer> allowed, Supplier<Entry> request) {
         Early early = expected.get(caller);
         for (int replaced = 0; ; replaced++) {
             Entry entry = request.get();
             if (early == null
                     || early.node == entry.node()
                     || Stats.type(entry.status().mode()) != EntryType.FILE
-                    || !readable.test(cache.node(entry.node()).stat)) {
+                    || !allowed.test(cache.node(entry.node()).stat, early.flags)) {
                 return entry;
             }
             try {
@@ -90,10 +101,57 @@ final class EarlyOpens extends Forwarding.OfFiles {
     @Override
     public Opened open(Caller caller, long node, int flags, boolean clearsSetId) {
         Early early = expected.remove(caller);
-        if (early != null && early.node == node && early.flags == flags) {
+        if (early != null && early.node == node && early.flags == (flags & ~CHANGING)) {
+            try {
+                if ((flags & FileHandles.O_TRUNC) != 0) {
+                    names.change(
+                            caller, node, new Changes(null, null, null, 0L, null, null, clearsSetId, early.handle));
+                }
+            } catch (ErrnoException failed) {
+                discard(early);
+                throw failed;
+            }
             return FileHandles.opened(early.handle, flags, false);
         }
         discard(early);
         return super.open(caller, node, flags, clearsSetId);
+    }
+
+    /** Serves a create of a second walk. If another machine is faster again, its file is opened here, since the kernel has no third walk. */
+    Created createOrOpen(Caller caller, NewName name, int flags, Predicate<Stat> allowed) {
+        for (int replaced = 0; ; replaced++) {
+            try {
+                return replaced % 2 == 0 ? create(caller, name, flags) : openExisting(caller, name, flags, allowed);
+            } catch (ErrnoException failed) {
+                boolean overtaken =
+                        failed.errno() == Errno.ESTALE || (failed.errno() == Errno.ENOENT && replaced % 2 == 1);
+                if (!overtaken || (flags & FileHandles.O_EXCL) != 0 || replaced == REPLACEMENTS_MAX) {
+                    throw failed;
+                }
+            }
+        }
+    }
+
+    private Created openExisting(Caller caller, NewName name, int flags, Predicate<Stat> allowed) {
+        Entry entry = names.lookup(caller, name.directory(), name.name());
+        try {
+            Stat stat = cache.node(entry.node()).stat;
+            if (stat.type() != EntryType.FILE) {
+                throw (stat.isDirectory() ? Errno.EISDIR : Errno.ESTALE).exception();
+            }
+            if (!allowed.test(stat)) {
+                throw Errno.EACCES.exception();
+            }
+            Opened opened = super.open(caller, entry.node(), flags & ~FileHandles.O_CREAT, caller.uid() != 0);
+            try {
+                return new Created(new Entry(entry.node(), names.status(caller, entry.node()), 0), opened);
+            } catch (ErrnoException failed) {
+                release(opened.handle());
+                throw failed;
+            }
+        } catch (ErrnoException failed) {
+            cache.forget(entry.node(), 1);
+            throw failed;
+        }
     }
 }

@@ -31,7 +31,7 @@ record ExtendedAttributes(Cache cache, Remote remote, Inodes inodes, Setter sett
     }
 
     @Override
-    public byte[] get(long node, byte[] name) {
+    public byte[] get(Caller caller, long node, byte[] name) {
         String stored = stored(name);
         Octets value = remote.stat(cache.node(node)).xattrs().get(stored);
         if (value == null) {
@@ -56,7 +56,7 @@ record ExtendedAttributes(Cache cache, Remote remote, Inodes inodes, Setter sett
     }
 
     @Override
-    public void set(long id, byte[] name, byte[] value, int flags, boolean clearsSetGroupId) {
+    public void set(Caller caller, long id, byte[] name, byte[] value, int flags, boolean clearsSetGroupId) {
         Node node = inodes.writable(id);
         String stored = stored(name);
         try {
@@ -84,7 +84,7 @@ record ExtendedAttributes(Cache cache, Remote remote, Inodes inodes, Setter sett
     }
 
     @Override
-    public void remove(long id, byte[] name) {
+    public void remove(Caller caller, long id, byte[] name) {
         Node node = inodes.writable(id);
         String stored = stored(name);
         Stat stat = remote.stat(node);

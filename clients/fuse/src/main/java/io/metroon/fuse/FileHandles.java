@@ -37,7 +37,8 @@ import java.util.function.Function;
  */
 final class FileHandles implements Operations.Files {
     static final int O_ACCMODE = 3;
-    private static final int O_EXCL = 0200;
+    static final int O_CREAT = 0100;
+    static final int O_EXCL = 0200;
     static final int O_TRUNC = 01000;
     static final int O_APPEND = 02000;
     /** O_SYNC includes it. */

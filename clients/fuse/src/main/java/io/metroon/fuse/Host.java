@@ -2,11 +2,10 @@ package io.metroon.fuse;
 
 import io.metroon.client.Octets;
 import io.metroon.fuse.kernel.Caller;
+import io.metroon.fuse.kernel.Session;
 import io.metroon.fuse.kernel.SystemCall;
 import io.metroon.fuse.kernel.SystemCall.Intent;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
+import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,7 +24,7 @@ interface Host {
     void walk(List<List<Octets>> paths);
 
     /** This machine. */
-    record Linux(Path directory) implements Host {
+    record Linux(Path directory, Session session) implements Host {
         @Override
         public SystemCall callOf(Caller caller) {
             return SystemCall.of(caller);
@@ -41,28 +40,20 @@ interface Host {
             return Duration.ofSeconds(1);
         }
 
-        /** In another process: one that waits for its own mount can't be killed. */
         @Override
         public void walk(List<List<Octets>> paths) {
-            try {
-                Process stat = new ProcessBuilder("xargs", "-0", "stat")
-                        .redirectErrorStream(true)
-                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                        .start();
-                try (OutputStream out = stat.getOutputStream()) {
-                    for (List<Octets> path : paths) {
-                        out.write(directory.toString().getBytes(StandardCharsets.UTF_8));
-                        for (Octets name : path) {
-                            out.write('/');
-                            out.write(name.toBytes());
-                        }
-                        out.write(0);
-                    }
-                }
-                stat.onExit().join();
-            } catch (IOException failed) {
-                throw new UncheckedIOException(failed);
+            session.walk(paths.stream().map(this::absolute).toList());
+        }
+
+        private byte[] absolute(List<Octets> names) {
+            ByteArrayOutputStream path = new ByteArrayOutputStream();
+            path.writeBytes(directory.toString().getBytes(StandardCharsets.UTF_8));
+            for (Octets name : names) {
+                path.write('/');
+                path.writeBytes(name.toBytes());
             }
+            path.write(0);
+            return path.toByteArray();
         }
     }
 }

@@ -24,7 +24,7 @@ record Inodes(Cache cache, Remote remote, Owners owners) {
     /** The feed ends what the kernel caches. This limit is for the rare reply that overtakes it. */
     private static final int TRUSTED_SECONDS = 60;
 
-    private static final int SNAPSHOT_SECONDS = 1;
+    static final int SNAPSHOT_SECONDS = 1;
     private static final String CAPABILITY = "security.capability";
     private static final int BLOCK_BYTES = 512;
 
@@ -52,6 +52,8 @@ record Inodes(Cache cache, Remote remote, Owners owners) {
         // The request at the end of a path confirms nothing about the symlinks that led there.
         boolean unconfirmed = found.stat().type() == EntryType.SYMLINK
                 || (!found.stat().isDirectory() && found.stat().nlink() > KernelChecks.NAMES_MAX);
+        // In a snapshot, each lookup checks whether its directory is still open to the caller.
+        unconfirmed |= !node.isLive() && owners.servesManyUsers();
         return new Entry(
                 node.id,
                 status(node, remote.merged(node, found.stat()), found.fresh()),

@@ -33,7 +33,7 @@ record KernelChecks(Cache cache, Remote remote, Owners owners, KernelCache kerne
     /** The kernel caches no name of a file that has more, so that an open doesn't have to confirm them all. */
     static final int NAMES_MAX = 16;
 
-    private static final int STICKY = 01000;
+    static final int STICKY = 01000;
     private static final int BATCH_MAX = 500;
 
     boolean concern(Caller caller) {

@@ -142,7 +142,7 @@ public final class Mount {
         try {
             ended = session.start(
                     flags.contains(Flag.DEFAULT_PERMISSIONS),
-                    kernel -> fileSystem(kernel, root),
+                    kernel -> fileSystem(session, kernel, root),
                     activity,
                     settings.failures());
         } catch (IOException | RuntimeException failed) {
@@ -151,9 +151,9 @@ public final class Mount {
         }
     }
 
-    private Operations fileSystem(KernelCache kernel, Outcome.Done root) {
-        Volume made =
-                new Volume(client, settings, root, owners, kernel, new Host.Linux(settings.directory()), client::watch);
+    private Operations fileSystem(Session session, KernelCache kernel, Outcome.Done root) {
+        Volume made = new Volume(
+                client, settings, root, owners, kernel, new Host.Linux(settings.directory(), session), client::watch);
         volume = made;
         return made.operations;
     }

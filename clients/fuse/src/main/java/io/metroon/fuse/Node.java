@@ -82,6 +82,9 @@ final class Node {
 
     record Absent(Octets name, long lease) {}
 
+    /** When the cluster last showed it under its name in a snapshot. */
+    volatile Moment lookedUp = Moment.NEVER;
+
     enum Fate {
         EXISTS,
         /** This mount has removed its last known name. */

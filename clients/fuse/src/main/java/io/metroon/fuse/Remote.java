@@ -110,7 +110,8 @@ final class Remote {
             } catch (MetroonException failure) {
                 if (failure instanceof RefusedException refused
                         && refused.isConditionFailed()
-                        && paths.stream().anyMatch(path -> anchor(path).rights() != 0)) {
+                        && paths.stream()
+                                .anyMatch(path -> path.anchor() instanceof Anchor.Inode inode && inode.rights() != 0)) {
                     throw Errno.ESTALE.exception();
                 }
                 ErrnoException error = errno(failure);

@@ -31,8 +31,8 @@ final class Stats {
                 .group(stat.group().intern())
                 .atime(stat.atime().equals(mtime) ? mtime : stat.atime())
                 .mtime(mtime);
-// It only matters whether there is one.
- shared = stat.layout() == null ? shared : shared.layout(Octets.of(""));
+        // It only matters whether there is one.
+        shared = stat.layout() == null ? shared : shared.layout(Octets.of(""));
         return stat.with(MetroonPath.ROOT, shared, ctime.equals(mtime) ? mtime : ctime, nlink, stat.holeBytes());
     }
 

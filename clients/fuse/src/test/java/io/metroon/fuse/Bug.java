@@ -97,15 +97,19 @@ enum Bug {
             });
         }
     },
-    /** An ftruncate goes by the path. */
+    /** An ftruncate goes through a new open. */
     TRUNCATES_BY_PATH(FileScenes.DESCRIPTORS) {
         @Override
         Operations plant(Volume volume) {
             return new Forwarding(volume.operations) {
                 @Override
                 public Status change(Caller caller, long node, Changes changes) {
+                    long handle = files().open(caller, node, ModelKernel.O_WRONLY, false)
+                            .handle();
                     return super.change(
-                            caller, node, new Changes(changes.mode(), null, null, changes.size(), null, null, false));
+                            caller,
+                            node,
+                            new Changes(changes.mode(), null, null, changes.size(), null, null, false, handle));
                 }
             };
         }
@@ -131,6 +135,32 @@ enum Bug {
         }
     },
 
+    /** A lease ends when its time is over. That is the cluster's decision, so the scene plants this one too. */
+    ENDS_LAPSED_LEASES(ModelRun.PAUSES) {
+        @Override
+        Operations plant(Volume volume) {
+            return volume.operations;
+        }
+    },
+    /** An append lands at the beginning of its file. */
+    MISPLACES_APPENDS(RestedTree.RULE) {
+        @Override
+        Operations plant(Volume volume) {
+            return withFiles(volume, new Forwarding.OfFiles(volume.operations.files()) {
+                @Override
+                public void write(
+                        Caller caller, long handle, long offset, ByteBuffer from, int flags, boolean clearsSetId) {
+                    super.write(
+                            caller,
+                            handle,
+                            (flags & FileHandles.O_APPEND) == 0 ? offset : 0,
+                            from,
+                            flags & ~FileHandles.O_APPEND,
+                            clearsSetId);
+                }
+            });
+        }
+    },
     /** A flock upgrade keeps its shared lock while it waits. */
     KEEPS_SHARED_LOCK(ModelRun.WAITS) {
         @Override

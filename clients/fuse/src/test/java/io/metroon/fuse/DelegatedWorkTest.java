@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Operation;
+import io.metroon.client.RenameMode;
 import io.metroon.embedded.InMemoryNode;
 import io.metroon.fuse.ModelKernel.Descriptor;
 import io.metroon.fuse.kernel.Operations;
@@ -25,6 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What work in an existing tree costs with delegations, and what happens at their end. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "owners come from the C library of Linux")
@@ -110,14 +113,28 @@ class DelegatedWorkTest {
         assertThat(kernel.readFile(ROOT, "d/50")).isEqualTo("old");
     }
 
-    @Test
-    void aReader_keepsItsFile_whenTheRecallIsForItsRemoval() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReader_keepsItsFile_whenTheRecallIsForItsRemoval(boolean replaced) {
+        rest.createFile("/other");
         delegated(0);
         kernel.writeFile(ROOT, "d/large", "x".repeat(900_000));
         Descriptor reader = kernel.open(ROOT, "d/large", ModelKernel.O_RDONLY);
-        rest.delete("/m/d/large");
+        rest.execute(
+                replaced
+                        ? new Operation.Rename("/other", "/m/d/large", RenameMode.REPLACE)
+                        : new Operation.Delete("/m/d/large"));
 
         assertThat(kernel.read(reader).length()).isEqualTo(900_000);
+    }
+
+    @Test
+    void aRecall_arrivesAlsoWhileTheFeedHangs() {
+        delegated(0);
+        here.feed.hold();
+        kernel.writeFile(ROOT, "d/f", "answered");
+
+        assertThat(rest.readString("/m/d/f")).isEqualTo("answered");
     }
 
     @Test

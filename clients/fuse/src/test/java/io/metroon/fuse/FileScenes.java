@@ -109,13 +109,14 @@ record FileScenes(Machine here, Machine there, BlockingMetroonClient rest, Strin
 
     private void evictedWriter() {
         rest.createFile(stored());
-        Descriptor old = open(O_WRONLY);
+        Descriptor old = open(O_WRONLY | FileHandles.O_DSYNC);
         rest.leases().list().stream()
                 .filter(lease -> lease.delegation().isEmpty())
                 .forEach(lease -> rest.batch(List.of(new LeaseOperation.End(lease.id()))));
         there.kernel.writeFile(Machine.ROOT, file(), "next");
         Changes cut = new Changes(null, null, null, 0L, null, null, false, old.handle());
         fails(Errno.EIO, () -> here.operations().change(Machine.ROOT, old.node(), cut));
+        fails(Errno.EIO, () -> here.kernel.chmod(old, 0));
         here.kernel.close(old);
         assertThat(rest.readString(stored())).isEqualTo("next");
     }

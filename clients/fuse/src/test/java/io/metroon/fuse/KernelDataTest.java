@@ -10,7 +10,10 @@ import io.metroon.embedded.InMemoryNode;
 import io.metroon.fuse.ModelKernel.Descriptor;
 import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.kernel.Operations.Created;
+import io.metroon.fuse.kernel.Operations.NewName;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -106,5 +109,37 @@ class KernelDataTest {
         long second = lookUpAndReplace("third");
         long handle = files.open(Machine.ROOT, second, 0, false).handle();
         assertThat(kernel.read(new Descriptor(Machine.ROOT, second, handle, 0))).isEqualTo("second");
+    }
+
+    @Test
+    void aNameThatIsReplacedDuringBothWalks_isOpenedForWritingToo() {
+        int flags = ModelKernel.O_RDWR | ModelKernel.O_TRUNC;
+        kernel.writeFile(Machine.ROOT, "f", "first");
+        long first = lookUpAndReplace("second");
+        assertThatThrownBy(() -> files.open(Machine.ROOT, first, flags, false)).hasMessage("ESTALE");
+        long second = lookUpAndReplace("third");
+
+        long handle = files.open(Machine.ROOT, second, flags, false).handle();
+
+        assertThat(kernel.read(new Descriptor(Machine.ROOT, second, handle, flags)))
+                .isEmpty();
+        assertThat(rest.readString("/f")).isEqualTo("third");
+    }
+
+    @Test
+    void aCreateThatLosesDuringBothWalks_opensTheWinnersFile_withItsRights() {
+        int flags = ModelKernel.O_RDWR | ModelKernel.O_CREAT;
+        NewName name = new NewName(Operations.ROOT, new byte[] {'f'}, 0100666, 0);
+        rest.putContent("/f", "theirs");
+        for (String errno : List.of("ESTALE", "EACCES")) {
+            assertThatThrownBy(() -> files.create(Machine.NOBODY, name, flags)).hasMessage(errno);
+        }
+        assertThatThrownBy(() -> files.create(Machine.ROOT, name, flags)).hasMessage("ESTALE");
+
+        Created opened = files.create(Machine.ROOT, name, flags);
+
+        assertThat(kernel.read(new Descriptor(
+                        Machine.ROOT, opened.entry().node(), opened.opened().handle(), flags)))
+                .isEqualTo("theirs");
     }
 }

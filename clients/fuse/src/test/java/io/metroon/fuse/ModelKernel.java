@@ -279,6 +279,10 @@ final class ModelKernel implements KernelCache, Host {
         });
     }
 
+    void chmod(Descriptor file, int mode) {
+        call(() -> mount.get().change(file.caller, file.node, new Changes(mode, null, null, null, null, null, false)));
+    }
+
     void truncate(Caller caller, String path, long size) {
         call(Intent.SETS, path, () -> {
             long node = walk(caller, path);
@@ -290,7 +294,7 @@ final class ModelKernel implements KernelCache, Host {
         call(Intent.SETS, path, () -> {
             long node = walk(caller, path);
             require(caller, node, 2);
-            mount.get().xattrs().set(node, name.getBytes(UTF_8), value.getBytes(UTF_8), flags, false);
+            mount.get().xattrs().set(caller, node, name.getBytes(UTF_8), value.getBytes(UTF_8), flags, false);
             dropAttributes(node);
             return node;
         });

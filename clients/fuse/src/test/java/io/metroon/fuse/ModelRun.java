@@ -14,6 +14,7 @@ import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
 import io.metroon.client.Quota;
 import io.metroon.embedded.InMemoryNode;
+import io.metroon.embedded.NodeClock;
 import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
@@ -43,6 +44,7 @@ final class ModelRun implements AutoCloseable {
     static final String PATHS = "a call resolves the path as it is now";
     static final String RIGHTS = "nobody gets more than through REST";
     static final String SIGNALS = "a handled signal is no error";
+    static final String PAUSES = "a pause is only a pause";
     static final String WAITS = "a call that waits holds up no other";
     private static final String OK = "ok";
     /** A call that takes so long may be waiting for the feed, and gets it. */
@@ -88,6 +90,7 @@ final class ModelRun implements AutoCloseable {
         add(2, RIGHTS, this::closedMeanwhile);
         add(1, RIGHTS, this::closedInSnapshots);
         add(1, SIGNALS, () -> signalInAPause(bug));
+        add(1, PAUSES, () -> pauseBeyondTheLease(bug));
         add(1, WAITS, this::hungHolder);
         add(1, WAITS, this::twoUpgrades);
         add(1, RestedTree.RULE, () -> new RestedTree(here, rest, random, "rested-" + names++).play(40));
@@ -297,6 +300,10 @@ final class ModelRun implements AutoCloseable {
         MetroonPath closed = stored(top + any(List.of("", "/d", "/d/f")));
         rest.setAttributes(
                 closed, Attributes.NONE.mode(0770).owner("user-elsewhere").group("group-elsewhere"));
+        if (random.nextBoolean()) {
+            assertThat(outcome(ok(() -> here.kernel.setXattr(Machine.NOBODY, top + "/d/f", "user.a", "b", 0))))
+                    .isEqualTo("EACCES");
+        }
         expectRead("read after " + closed + " was closed", Errno.EACCES, Machine.NOBODY, top + "/d/f");
         rest.setAttributes(closed, Attributes.NONE.mode(0777));
         expectRead("read after " + closed + " was opened", "old", Machine.NOBODY, top + "/d/f");
@@ -308,6 +315,7 @@ final class ModelRun implements AutoCloseable {
         rest.snapshots().create(stored(top), Octets.of("s"), false);
         expectRead("read of a snapshot", "old", Machine.NOBODY, past);
         rest.setAttributes(stored(top + "/d"), Attributes.NONE.mode(0700));
+        assertThat(outcome(() -> here.kernel.stat(Machine.NOBODY, past))).isEqualTo("EACCES");
         expectRead("after its directory was closed", Errno.EACCES, Machine.NOBODY, past);
         rest.rename(stored(top + "/d"), stored(top + "/moved"));
         expectRead("and moved", Errno.EACCES, Machine.NOBODY, past);
@@ -320,6 +328,40 @@ final class ModelRun implements AutoCloseable {
         assertThat(outcome(
                         () -> Signals.handled(ok(this::stage), here.network::release, bug == Bug.OVERLOOKS_HANDLERS)))
                 .isEqualTo(OK);
+    }
+
+    private void pauseBeyondTheLease(Bug bug) {
+        String path = stage() + "/f";
+        boolean taken = random.nextBoolean();
+        var file = here.kernel.open(Machine.ROOT, path, ModelKernel.O_RDWR | ModelKernel.O_CREAT);
+        assertThat(flock(here, file, LockType.EXCLUSIVE)).isEqualTo(OK);
+        // Recalls all delegations. Their holders look at clocks that this scene doesn't move.
+        rest.setAttributes(MetroonPath.ROOT, Attributes.NONE);
+        here.network.hold();
+        // A renewal may still be on its way.
+        do {
+            new NodeClock(node).outlastLeases();
+        } while (rest.leases().list().stream()
+                .anyMatch(lease -> !lease.remaining().isZero()));
+        if (bug == Bug.ENDS_LAPSED_LEASES) {
+            evict();
+        }
+        if (taken) {
+            var rival = other().kernel.open(Machine.ROOT, path, ModelKernel.O_RDWR);
+            taken = flock(other(), rival, LockType.EXCLUSIVE).equals(OK);
+            other().kernel.close(rival);
+        }
+        here.network.release();
+
+        assertThat(outcome(ok(() -> {
+                    try {
+                        here.kernel.write(file, 0, "awake");
+                    } finally {
+                        here.kernel.close(file);
+                    }
+                })))
+                .isEqualTo(taken ? "EIO" : OK);
+        assertThat(rest.readString(stored(path))).isEqualTo(taken ? "" : "awake");
     }
 
     /** Lookups wait for a delegation whose holder never answers. */

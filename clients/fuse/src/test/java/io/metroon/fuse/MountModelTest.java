@@ -38,7 +38,7 @@ class MountModelTest {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     void aDeliberateBug_isCaught(Bug bug) {
-        assertThatThrownBy(() -> run(1, false, bug, 5_000))
+        assertThatThrownBy(() -> run(1, bug.rule.equals(RestedTree.RULE), bug, 5_000))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining(bug.rule);
     }

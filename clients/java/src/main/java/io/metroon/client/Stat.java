@@ -1,7 +1,7 @@
 package io.metroon.client;
 
-import java.util.HashMap;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -111,8 +111,9 @@ public record Stat(
     }
 
     /** A copy after a change at {@code newCtime}.  */
-    public Stat with(MetroonPath newPath, Attributes set, Instant newCtime, int newNlink, long newHoleBytes) { Map<String, Octets> newXattrs = set.xattrs().isEmpty() ? xattrs : new HashMap<>(xattrs);
- set.xattrs().forEach((name, setting) -> newXattrs.compute(name, (same, old) -> setting.value()));
+    public Stat with(MetroonPath newPath, Attributes set, Instant newCtime, int newNlink, long newHoleBytes) {
+        Map<String, Octets> newXattrs = set.xattrs().isEmpty() ? xattrs : new HashMap<>(xattrs);
+        set.xattrs().forEach((name, setting) -> newXattrs.compute(name, (same, old) -> setting.value()));
         return new Stat(
                 newPath,
                 inode,
@@ -129,7 +130,8 @@ public record Stat(
                 newNlink,
                 contentAbsent,
                 target,
-                newXattrs.isEmpty() ? Map.of() : newXattrs, set.layout() == null ? layout : set.layout().value(),
+                newXattrs.isEmpty() ? Map.of() : newXattrs,
+                set.layout() == null ? layout : set.layout().value(),
                 device,
                 newHoleBytes);
     }

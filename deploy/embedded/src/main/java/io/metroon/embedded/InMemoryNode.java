@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class InMemoryNode implements AutoCloseable {
     private final Vertx vertx;
-    private final UnreplicatedNamespace namespace;
+    final UnreplicatedNamespace namespace;
     private final Gateway gateway;
     private final String url;
     private @Nullable MetroonClient client;

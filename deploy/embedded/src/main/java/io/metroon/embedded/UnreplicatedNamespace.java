@@ -25,6 +25,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +35,9 @@ final class UnreplicatedNamespace implements NamespaceService, AutoCloseable {
     private static final long RETENTION_MILLIS = TimeUnit.MINUTES.toMillis(10);
     private static final int RECLAIMED_ENTRIES_MAX = 1_000;
 
-    private final Namespace namespace = new Namespace(NamespaceStore.inMemory(), Limits.DEFAULT);
+    private final AtomicLong skippedNanos = new AtomicLong();
+    private final Namespace namespace =
+            new Namespace(NamespaceStore.inMemory(), Limits.DEFAULT, () -> System.nanoTime() + skippedNanos.get());
     private final ScheduledExecutorService applyThread = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "metroon-in-memory");
         thread.setDaemon(true);
@@ -55,6 +58,12 @@ final class UnreplicatedNamespace implements NamespaceService, AutoCloseable {
     /** The clock by which locks and uploads end. */
     long clockMillis() {
         return Feature.LOG_CLOCK.isIn(namespace.featureLevel()) ? namespace.nowMillis() : System.currentTimeMillis();
+    }
+
+    /** Moves that clock forward, and waits for the housekeeping that is then due. */
+    void skip(Duration time) {
+        skippedNanos.addAndGet(time.toNanos());
+        CompletableFuture.runAsync(this::reclaim, applyThread).join();
     }
 
     private void reclaim() {

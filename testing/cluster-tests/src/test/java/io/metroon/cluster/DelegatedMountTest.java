@@ -142,18 +142,32 @@ class DelegatedMountTest {
         assertThat(exists("/clone")).isFalse();
     }
 
-    /**
-     * Runs a script that changes 600 files, each of which takes one or two log entries without a delegation. With one, the mount sends a
-     * batch every 50 ms, and a few changes go alone.
-     */
+    @Test
+    void gitInATreeThatHasRested_needsAtMost40LogEntriesAJob() throws Exception {
+        String git = "git -c user.name=n -c user.email=n@localhost ";
+        String edit = "for f in */*/*; do read -r line < $f; echo \"$line more\" > $f; done; ";
+        mounts.sh(
+                "mkdir origin; cd origin; mkdir -p a/1 a/2 b/1 b/2; for d in */*; do for f in $(seq 50); do echo $d $f > $d/$f; done; done; "
+                        + "git init -qb other; git add .; " + git + "commit -qm first; git checkout -qb main; " + edit
+                        + git + "commit -qam second; "
+                        + "git clone -q file://$PWD ../fast/rested");
+        for (String job : List.of("git checkout -q other; ", edit + edit, "git add .; " + git + "commit -qm third; ")) {
+            // Gives back all delegations, as five seconds of rest do.
+            mounts.sh("touch fast");
+            requireBatched("cd fast/rested; " + job + "sync .");
+        }
+        assertThat(mounts.sh("git -C plain/rested show HEAD:b/2/50; cat plain/rested/a/1/1"))
+                .isEqualTo("b/2 50 more more\na/1 1 more more\n");
+    }
+
+    /** Runs a script that changes hundreds of files, each of which takes one or more log entries without a delegation. */
     private static void requireBatched(String script) throws Exception {
         long before = revision();
-        long began = System.nanoTime();
+
         mounts.sh(script);
         long entries = revision() - before;
-        long batches = Duration.ofNanos(System.nanoTime() - began).toMillis() / 50;
-        Report.line("delegated mount: %d log entries in the time of %d batches", entries, batches);
-        assertThat(entries).as(script).isLessThan(60 + batches);
+        Report.line("delegated mount: %d log entries", entries);
+        assertThat(entries).as(script).isLessThanOrEqualTo(40);
     }
 
     @Test

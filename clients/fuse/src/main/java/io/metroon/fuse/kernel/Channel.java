@@ -2,6 +2,7 @@ package io.metroon.fuse.kernel;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /** The connection to the kernel, which carries whole messages. Thread-safe. */
 interface Channel {
@@ -20,4 +21,7 @@ interface Channel {
     }
 
     Slot slot(int bytes);
+
+    /** Makes the kernel walk paths that lead into this file system. Each ends with a NUL. */
+    default void walk(List<byte[]> paths) {}
 }

@@ -6,15 +6,40 @@ import com.sun.jna.Pointer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * A descriptor of {@code /dev/fuse}. Not a {@code FileChannel}: that would let one thread at a time read or write, and an
  * interrupt would close it.
  */
 record Device(int descriptor) implements Channel {
+    private static final int CLONE_FILES = 0x400;
+
     @Override
     public Slot slot(int bytes) {
         return new NativeSlot(descriptor, new Memory(bytes));
+    }
+
+    /**
+     * A thread that waits for its own file system can't be killed, and would keep the device open, so the wait would never end. Therefore a new
+     * thread takes its own table of descriptors, without the device.
+     */
+    @Override
+    public void walk(List<byte[]> paths) {
+        CompletableFuture.runAsync(
+                        () -> {
+                            if (Syscalls.unshare(CLONE_FILES) != 0) {
+                                throw new IllegalStateException(
+                                        "unshare(2): " + Syscalls.strerror(Native.getLastError()));
+                            }
+                            Syscalls.close(descriptor);
+                            for (byte[] path : paths) {
+                                Syscalls.access(path, 0);
+                            }
+                        },
+                        task -> new Thread(task, "fuse-walk").start())
+                .join();
     }
 
     private static final class NativeSlot implements Slot {

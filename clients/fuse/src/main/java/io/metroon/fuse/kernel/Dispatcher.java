@@ -150,7 +150,7 @@ record Dispatcher(Operations operations, Handshake agreed) {
                                 in.getLong(),
                                 in.getLong(),
                                 new Replies.Dirents(room(in, in.getInt()), header.opcode() == Opcode.READDIRPLUS));
-            case GETXATTR -> sized(in, operations.xattrs().get(node, name(in, 8)));
+            case GETXATTR -> sized(in, operations.xattrs().get(caller, node, name(in, 8)));
             case LISTXATTR -> sized(in, operations.xattrs().names(caller, node));
             case STATFS -> Replies.space(Replies.begin(in), operations.space(node));
             default -> {
@@ -178,8 +178,8 @@ record Dispatcher(Operations operations, Handshake agreed) {
                 operations.files().allocate(in.getLong(), in.getInt(BODY + 24), in.getLong(), in.getLong());
             case SETLK -> operations.files().lock(in.getLong(), lock(in));
             case ACCESS -> operations.access(node, in.getInt());
-            case SETXATTR -> setXattr(node, in);
-            case REMOVEXATTR -> operations.xattrs().remove(node, name(in));
+            case SETXATTR -> setXattr(caller, node, in);
+            case REMOVEXATTR -> operations.xattrs().remove(caller, node, name(in));
             case DESTROY -> {}
             case IOCTL -> throw Errno.ENOTTY.exception();
             default -> throw Errno.ENOSYS.exception();
@@ -195,13 +195,13 @@ record Dispatcher(Operations operations, Handshake agreed) {
         Replies.begin(in).putInt(length).putInt(0);
     }
 
-    private void setXattr(long node, ByteBuffer in) {
+    private void setXattr(Caller caller, long node, ByteBuffer in) {
         byte[] value = new byte[in.getInt()];
         int flags = in.getInt();
         boolean clears = agreed.hasLongSetxattr() && (in.getInt() & SETXATTR_ACL_KILL_SGID) != 0;
         byte[] name = name(in, agreed.hasLongSetxattr() ? 16 : 8);
         in.get(value);
-        operations.xattrs().set(node, name, value, flags, clears);
+        operations.xattrs().set(caller, node, name, value, flags, clears);
     }
 
     private static Changes changes(ByteBuffer in) {

@@ -212,14 +212,14 @@ public interface Operations {
 
     /** Extended attributes. */
     interface Xattrs {
-        byte[] get(long node, byte[] name);
+        byte[] get(Caller caller, long node, byte[] name);
 
         /** The names, each with a NUL at its end. */
         byte[] names(Caller caller, long node);
 
         /** The flags are those of setxattr(2). */
-        void set(long node, byte[] name, byte[] value, int flags, boolean clearsSetGroupId);
+        void set(Caller caller, long node, byte[] name, byte[] value, int flags, boolean clearsSetGroupId);
 
-        void remove(long node, byte[] name);
+        void remove(Caller caller, long node, byte[] name);
     }
 }

@@ -3,6 +3,7 @@ package io.metroon.fuse.kernel;
 import io.metroon.fuse.kernel.Interrupts.Call;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -73,6 +74,11 @@ public final class Session {
 
     Session(Channel channel) {
         this.channel = channel;
+    }
+
+    /** Makes the kernel walk absolute paths, each with a NUL at its end, and waits for that. */
+    public void walk(List<byte[]> paths) {
+        channel.walk(paths);
     }
 
     /**

@@ -23,6 +23,10 @@ final class Syscalls {
 
     static native int umount2(byte[] target, int flags);
 
+    static native int unshare(int flags);
+
+    static native int access(byte[] path, int mode);
+
     static native int chdir(byte[] path);
 
     static native int statfs(byte[] path, byte[] result);

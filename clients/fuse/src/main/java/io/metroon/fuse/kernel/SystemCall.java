@@ -40,7 +40,7 @@ public record SystemCall(int pid, List<String> words) {
     /** Calls with the same arguments. Those are counted from 1, and 0 is none. */
     private enum Kind {
         STAT(0, 0, "4 5 6 21 89 191 192 194 195 262 267 269 332 439", "8 9 11 12 48 78 79 80 291 439"),
-        SET(0, 0, "76 90 92 94 132 235 260 268 452", "45 53 54 452"),
+        SET(0, 0, "76 90 92 94 132 188 189 197 198 235 260 268 452", "5 6 14 15 45 53 54 452"),
         UTIMENSAT(0, 0, "280", "88"),
         OPEN(1, 0, "2", ""),
         OPENAT(2, 0, "257", "56"),

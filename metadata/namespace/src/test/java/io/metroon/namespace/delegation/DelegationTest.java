@@ -16,6 +16,7 @@ import static io.metroon.namespace.machine.Tester.stamped;
 import static io.metroon.namespace.machine.Tester.take;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.metroon.namespace.ChangeWatch;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Query;
@@ -236,6 +237,17 @@ class DelegationTest {
         assertThat(tester.refused(wide("/other", lease)).detail()).contains("snapshots");
 
         tester.must(quota("/other/top", Quota.UNLIMITED, 1L << 40), wide("/other/top", lease));
+    }
+
+    @Test
+    void aRecall_wakesOnlyTheWatchersAtAndAboveItsDirectory() {
+        List<ChangeWatch> watches = Stream.of("/a", "/a/b/d", "/other")
+                .map(at -> tester.namespace.changes().watch(path(at), () -> {}))
+                .toList();
+        tester.must(new Command.Lease(EVERYTHING));
+        tester.namespace.changes().tell(Runnable::run);
+
+        assertThat(watches).map(ChangeWatch::takeNudge).containsExactly(true, true, false);
     }
 
     @Test
