@@ -1,7 +1,5 @@
 package io.metroon.files;
 
-import io.metroon.client.Anchor;
-import io.metroon.client.LeaseOperation;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonException;
 import io.metroon.client.Operation;
@@ -51,18 +49,9 @@ final class Calls {
                 nanoClock.getAsLong() - nanos, TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis() - millis));
     }
 
-    /**
-     * As {@link #send}, but small writes through handles share a request with those of other files while earlier ones are in flight. Unlike a
-     * path, a handle never waits for a recall, so none holds up the others.
-     */
-    void sendShared(List<Operation> operations, Consumer<List<Outcome>> handler) {
-        boolean shares = operations.size() <= SHARED_OPERATIONS_MAX
-                && operations.get(0) instanceof Operation.Write first
-                && first.content().remaining() <= WriteQueue.SMALL_BYTES_MAX
-                && operations.stream()
-                        .allMatch(one -> one instanceof LeaseOperation.Close
-                                || one.path().anchor() instanceof Anchor.Opened);
-        if (shares) {
+    /** Sends operations, perhaps in one request with those of other calls. One that may wait for a recall must not share: it would hold these up. */
+    void send(boolean shares, List<Operation> operations, Consumer<List<Outcome>> handler) {
+        if (shares && operations.size() <= SHARED_OPERATIONS_MAX) {
             gathered.add(new Call(operations, handler));
             sendGathered();
         } else {

@@ -40,6 +40,11 @@ final class LeaseKeeper {
     private final Runnable activated;
     private @Nullable Held current;
 
+    /** When this client last created a file in some directories, by their hash. Nobody gets the delegation of one while that file is open. */
+    private final @Nullable Created[] created = new Created[64];
+
+    private record Created(String directory, long nanos) {}
+
     /** One lease, from the request for it to its end. */
     static final class Held {
         private final CompletableFuture<Long> id = new CompletableFuture<>();
@@ -129,6 +134,9 @@ final class LeaseKeeper {
             MetroonException failure = Calls.failure(outcome);
             lease.saw(failure);
             if (failure == null) {
+                if (options.mustBeNew()) {
+                    created[slot(path)] = new Created(path.parent().encoded(), nanoClock.getAsLong());
+                }
                 opened.complete(new Opened(handle, outcome.done()));
                 return;
             }
@@ -158,12 +166,28 @@ final class LeaseKeeper {
         List<Operation> operations = new ArrayList<>();
         closing.forEach(handle -> operations.add(handle.close()));
         operations.addAll(behind);
-        calls.send(operations, outcomes -> {
+        calls.send(!behind.isEmpty() && createsAnother(behind.get(0)), operations, outcomes -> {
             for (int i = 0; i < closing.size(); i++) {
                 closed(closing.get(i), outcomes.get(i));
             }
             outcomes.subList(closing.size(), outcomes.size()).forEach(handler);
         });
+    }
+
+    private int slot(MetroonPath file) {
+        return Math.floorMod(file.parent().encoded().hashCode(), created.length);
+    }
+
+    /** Whether an operation creates a file beside one of a moment ago, and so meets no dead client's delegation on its way. */
+    private boolean createsAnother(Operation operation) {
+        Created last = operation instanceof LeaseOperation.Open open
+                        && open.exclusive()
+                        && !open.path().names().isEmpty()
+                ? created[slot(open.path())]
+                : null;
+        return last != null
+                && last.directory.equals(operation.path().parent().encoded())
+                && nanoClock.getAsLong() - last.nanos < 2 * CLOSE_NANOS;
     }
 
     void closeSoon(OpenHandle handle) {

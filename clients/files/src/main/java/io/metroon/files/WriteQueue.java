@@ -1,7 +1,9 @@
 package io.metroon.files;
 
+import io.metroon.client.Anchor;
 import io.metroon.client.Attributes;
 import io.metroon.client.ErrorCode;
+import io.metroon.client.LeaseOperation;
 import io.metroon.client.MetroonException;
 import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
@@ -259,7 +261,7 @@ final class WriteQueue {
             if (operations.isEmpty()) {
                 finish(request, List.of());
             } else {
-                calls.sendShared(operations, outcomes -> {
+                calls.send(isSmallWrite(operations), operations, outcomes -> {
                     if (request.minSize > 0
                             && !request.abandoned
                             && Waits.isRefusal(Calls.failure(outcomes.get(0)), ErrorCode.ECONDITION)) {
@@ -272,6 +274,15 @@ final class WriteQueue {
                 });
             }
         }
+    }
+
+    /** Unlike a path, a handle never waits for a recall. */
+    private static boolean isSmallWrite(List<Operation> operations) {
+        return operations.get(0) instanceof Operation.Write first
+                && first.content().remaining() <= SMALL_BYTES_MAX
+                && operations.stream()
+                        .allMatch(one -> one instanceof LeaseOperation.Close
+                                || one.path().anchor() instanceof Anchor.Opened);
     }
 
     /** The first unsent request, if it may go now. */

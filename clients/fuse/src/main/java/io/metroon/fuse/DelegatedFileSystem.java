@@ -64,7 +64,9 @@ final class DelegatedFileSystem extends Forwarding {
         Node node = inodes.writable(id);
         // Fails for a descriptor whose file is lost.
         var unused = delegations.files.open(changes.handle());
-        grants.note(node, true);
+        if (!node.stat.isDirectory()) {
+            grants.note(node, true);
+        }
         reads.confirm(node);
         return local.set(node, inodes.wanted(caller, node, changes))
                 .map(stat -> inodes.status(node, stat))

@@ -72,6 +72,7 @@ record Inodes(Cache cache, Remote remote, Owners owners) {
         }
         // The cache's copy takes no more memory.
         node.shownToKernel = KernelChecks.haveSameRights(known, stat) ? known : stat;
+        node.sizeShown = Math.max(node.sizeShown, stat.size());
         long stored = Math.max(0, stat.size() - stat.holeBytes());
         return new Status(
                 node.shown(node.inode),

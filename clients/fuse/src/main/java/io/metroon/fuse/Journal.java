@@ -32,10 +32,10 @@ import org.jspecify.annotations.Nullable;
  * wait behind it are dropped, and the next {@link #sync} says so.
  */
 final class Journal implements Runnable {
-    /** Changes go when there has been none for a moment, when they fill a batch, or after a second. */
-    private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    private static final long GATHER_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** Between two batches that are not full, and for which nobody waits. */
+    private static final long APART_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** A change has at most three operations with its stamp, a large write a few more, and a transaction 1,000. */
     private static final int BATCH_CHANGES_MAX = 330;
 
@@ -66,8 +66,8 @@ final class Journal implements Runnable {
     private long finished;
     private long awaited;
     private long dueNanos;
-    private long quietNanos;
-    private long sentNanos;
+
+    private long sentNanos = System.nanoTime() - APART_NANOS;
     private long losses;
     private long reported;
     private @Nullable LostChangesException lastLoss;
@@ -105,7 +105,7 @@ final class Journal implements Runnable {
         if (waiting.isEmpty()) {
             dueNanos = System.nanoTime() + GATHER_NANOS;
         }
-        quietNanos = System.nanoTime() + QUIET_NANOS;
+
         waiting.add(step);
         bytes += step.bytes();
         added++;
@@ -140,7 +140,7 @@ final class Journal implements Runnable {
     }
 
     void replaceLast(Step step) {
-        quietNanos = System.nanoTime() + QUIET_NANOS;
+
         bytes += step.bytes() - waiting.removeLast().bytes();
         waiting.add(step);
     }
@@ -239,14 +239,14 @@ final class Journal implements Runnable {
                 batch.add(waiting.remove());
             }
             sentNanos = System.nanoTime();
-            dueNanos = sentNanos + GATHER_NANOS;
+
             return batch;
         }
     }
 
     private long nanosLeft() {
         long now = System.nanoTime();
-        return Math.min(dueNanos - now, quietNanos - now);
+        return Math.max(dueNanos - now, sentNanos + APART_NANOS - now);
     }
 
     private void send(List<Step> batch) {

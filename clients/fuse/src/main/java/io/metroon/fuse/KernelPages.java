@@ -1,9 +1,9 @@
 package io.metroon.fuse;
 
+import com.sun.jna.Platform;
 import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
-import io.metroon.fuse.kernel.KernelCache;
 import io.metroon.fuse.kernel.Operations;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -25,20 +25,24 @@ import org.jspecify.annotations.Nullable;
  * <p>A drop waits for running reads, so no lock of the mount is held here.
  */
 final class KernelPages extends Forwarding {
+    private static final int O_DIRECT = Platform.isARM() ? 0200000 : Platform.isPPC() ? 0400000 : 040000;
+
     private final Cache cache;
-    private final KernelCache kernel;
+    private final ShortReads kernel;
     private final Files files;
+    private final Files nextFiles;
     private final Map<Long, Paged> byNode = new ConcurrentHashMap<>();
     private final Map<Long, Open> byHandle = new ConcurrentHashMap<>();
 
     /** An open file. The kernel knows a size of at least {@code end}, and has no padding before that. */
     private record Paged(int opens, AtomicLong end, Set<Long> readers) {}
 
-    private record Open(long node, boolean direct) {}
+    private record Open(long node, boolean direct, boolean padded) {}
 
-    KernelPages(Operations next, Files nextFiles, Cache cache, KernelCache kernel) {
+    KernelPages(Operations next, Files nextFiles, Cache cache, ShortReads kernel) {
         super(next);
         this.cache = cache;
+        this.nextFiles = nextFiles;
         this.kernel = kernel;
         files = new PagedFiles(nextFiles);
     }
@@ -57,16 +61,17 @@ final class KernelPages extends Forwarding {
         ByteBuffer last = ByteBuffer.allocate(1);
         for (long reader : paged.readers) {
             try {
-                files.read(reader, size - 1, last);
+                nextFiles.read(reader, size - 1, last);
                 break;
             } catch (ErrnoException closedOrFenced) {
                 // Another may work. If none does, nobody can read the new bytes.
             }
         }
         if (!last.hasRemaining()) {
+            shown(node, size);
             kernel.grow(node, size, last.get(0));
+            paged.end.accumulateAndGet(size, Math::max);
         }
-        paged.end.accumulateAndGet(size, Math::max);
     }
 
     private Status announced(long node, Supplier<Status> request) {
@@ -78,6 +83,11 @@ final class KernelPages extends Forwarding {
         }
         announce(node, status.size());
         return status;
+    }
+
+    private void shown(long id, long size) {
+        Node node = cache.node(id);
+        node.sizeShown = Math.max(node.sizeShown, size);
     }
 
     /** Notes a size that the kernel sets itself. */
@@ -110,6 +120,7 @@ final class KernelPages extends Forwarding {
         // A truncation holds back the writing of pages, for which a drop would wait.
         Status status = super.change(caller, node, changes);
         resized(node, end -> status.size());
+        cache.node(node).sizeShown = status.size();
         return status;
     }
 
@@ -169,6 +180,7 @@ final class KernelPages extends Forwarding {
             add(node, opened, flags, file.outgrewKernel ? 0 : file.stat.size());
             if ((flags & FileHandles.O_TRUNC) != 0) {
                 resized(node, end -> 0);
+                file.sizeShown = 0;
             } else if (reads(flags)) {
                 catchUp(file);
             }
@@ -218,13 +230,30 @@ final class KernelPages extends Forwarding {
         }
 
         private void add(long node, Opened opened, int flags, long size) {
-            byHandle.put(opened.handle(), new Open(node, opened.direct()));
+            byHandle.put(opened.handle(), new Open(node, opened.direct(), !opened.direct() && (flags & O_DIRECT) == 0));
             Paged paged = byNode.merge(
                     node,
                     new Paged(1, new AtomicLong(size), ConcurrentHashMap.newKeySet()),
                     (old, first) -> new Paged(old.opens + 1, old.end, old.readers));
+            kernel.opened(node);
             if (reads(flags)) {
                 paged.readers.add(opened.handle());
+            }
+        }
+
+        @Override
+        public void read(long handle, long offset, ByteBuffer into) {
+            Open open = Optional.ofNullable(byHandle.get(handle)).orElseThrow(Errno.EBADF::exception);
+            Node file = cache.node(open.node);
+            long began = System.nanoTime();
+            long before = file.sizeShown;
+            int start = into.position();
+            super.read(handle, offset, into);
+            long size = offset + into.position() - start;
+            if (open.padded && into.hasRemaining() && size < Math.min(before, file.sizeShown)) {
+                kernel.admit(open.node, began);
+                file.sizeShown = size;
+                resized(open.node, end -> Math.min(end, size));
             }
         }
 
@@ -234,6 +263,7 @@ final class KernelPages extends Forwarding {
             Open open = byHandle.get(handle);
             if (open != null && (mode & FileHandles.KEEP_SIZE) == 0) {
                 resized(open.node, end -> Math.max(end, offset + length));
+                shown(open.node, offset + length);
             }
         }
 
@@ -244,9 +274,11 @@ final class KernelPages extends Forwarding {
             if (!open.direct || flags == 0) {
                 resized(open.node, end -> Math.max(end, written));
                 super.write(caller, handle, offset, from, flags, clearsSetId);
+                shown(open.node, written);
                 return;
             }
             super.write(caller, handle, offset, from, flags, clearsSetId);
+            shown(open.node, written);
             Paged paged = byNode.get(open.node);
             if (paged != null && !paged.readers.isEmpty()) {
                 kernel.dropPagesFrom(open.node, offset);
@@ -263,6 +295,9 @@ final class KernelPages extends Forwarding {
             if (open != null) {
                 byNode.computeIfPresent(open.node, (node, old) -> {
                     old.readers.remove(handle);
+                    if (old.opens == 1) {
+                        kernel.closed(node);
+                    }
                     return old.opens == 1 ? null : new Paged(old.opens - 1, old.end, old.readers);
                 });
             }

@@ -108,7 +108,7 @@ final class LocalChanges {
                 parent,
                 Use.CREATES,
                 held -> freePath(held, parent, name, EntryType.FILE, wanted)
-                        .filter(path -> files.makeRoom())
+                        .filter(path -> files.makeRoomForOpen())
                         .map(path -> {
                             Found found = add(held, parent, name, EntryType.FILE, wanted, null);
                             LocalFile file = files.add(found.node(), held);
@@ -176,7 +176,7 @@ final class LocalChanges {
                             if (!((rights & WRITE) == 0 ? hasBytes(stat) : isWritable(stat))
                                     || !owners.allows(stat, rights)
                                     || (stat.size() > ContentChange.BYTES_MAX && (rights & READ) != 0 && !truncates)
-                                    || !files.makeRoom()) {
+                                    || !files.makeRoomForOpen()) {
                                 return false;
                             }
                             LocalFile file = Objects.requireNonNullElseGet(files.of(node), () -> files.add(node, held));

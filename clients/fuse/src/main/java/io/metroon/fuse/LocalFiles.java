@@ -27,6 +27,9 @@ final class LocalFiles {
     /** The objects of a file or an open, with a path. */
     private static final int OBJECT_BYTES = 512;
 
+    /** A recall waits while each is opened in the cluster. */
+    private static final int OPENS_MAX = 256;
+
     private final Cache cache;
     private final Journal journal;
     private final long bytesMax;
@@ -103,6 +106,10 @@ final class LocalFiles {
             throw Errno.EIO.exception();
         }
         return open;
+    }
+
+    boolean makeRoomForOpen() {
+        return opens.size() < OPENS_MAX && makeRoom();
     }
 
     /** Drops closed files until another one fits. False if the open ones take all the room. */

@@ -21,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,7 @@ final class LocalReads {
     private static final int AHEAD_FILES_MAX = 64;
     private static final int AHEAD_BYTES_MAX = 512 << 10;
     private static final int SORTED_NAMES_MAX = 4_096;
+    private static final long WALK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Cache cache;
     private final Remote remote;
@@ -39,8 +41,8 @@ final class LocalReads {
     private final LocalFiles files;
     private final Owners owners;
 
-    /** The directory of the last small file that was fetched. Guarded by the cache. */
-    private long lastDirectory;
+    /** When a small file was last fetched. Guarded by the cache. */
+    private Moment fetched = Moment.NEVER;
 
     LocalReads(Inodes inodes, Delegations delegations) {
         this.delegations = delegations;
@@ -228,33 +230,35 @@ final class LocalReads {
         }
     }
 
-    /** From the second file of a directory on, the program is taken to read them all. */
+    /** From its second file on, a program is taken to read all of a directory, most likely in the order of their names. */
     private List<LocalFile> withFollowing(Delegation held, LocalFile first) {
         List<LocalFile> all = new ArrayList<>(List.of(first));
         Link name = first.node.bestLink();
-        long before = lastDirectory;
-        lastDirectory = name == null ? 0 : name.directory.inode;
+        boolean walks = fetched.isAfter(System.nanoTime() - WALK_NANOS);
+        fetched = Moment.now();
         Map<Octets, Link> siblings = name == null ? null : name.directory.children;
-        if (name == null || siblings == null || before != lastDirectory || siblings.size() > SORTED_NAMES_MAX) {
+        if (name == null || siblings == null || !walks || siblings.size() > SORTED_NAMES_MAX) {
             return all;
         }
         long bytes = 0;
         for (Link link : siblings.values().stream()
-                .filter(other -> other.node.readAheadBy != held.lease && other.name.compareTo(name.name) > 0)
-                .sorted(Comparator.comparing(other -> other.name))
+                .filter(other -> other.node.readAheadBy != held.lease
+                        && other.node.stat.type() == EntryType.FILE
+                        && other.node.stat.size() <= LocalFiles.CONTENT_BYTES_MAX)
+                .sorted(Comparator.comparing((Link other) -> other.name.compareTo(name.name) < 0)
+                        .thenComparing(other -> other.name))
                 .limit(AHEAD_FILES_MAX)
                 .toList()) {
             Node node = link.node;
+            LocalFile known = files.of(node);
             if (bytes < AHEAD_BYTES_MAX
-                    && node.stat.type() == EntryType.FILE
-                    && node.stat.size() <= LocalFiles.CONTENT_BYTES_MAX
                     && node.opens == 0
-                    && files.of(node) == null
+                    && (known == null || (known != first && known.content == null))
                     && delegations.isCertain(held, node)
                     && files.makeRoom()) {
                 node.readAheadBy = held.lease;
                 bytes += node.stat.size();
-                all.add(files.add(node, held));
+                all.add(known == null ? files.add(node, held) : known);
             }
         }
         return all;

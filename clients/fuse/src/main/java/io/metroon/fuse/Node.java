@@ -33,6 +33,9 @@ final class Node {
     /** Whether it may have grown without the kernel since its last open. */
     volatile boolean outgrewKernel;
 
+    /** The largest size that the kernel may have. It ignores a smaller one in a reply that a notification overtakes. */
+    volatile long sizeShown;
+
     /** How often the kernel has got it, less what it has forgotten. */
     long lookups;
 

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class NodeTable {
     static final Octets SNAPSHOTS = MetroonPath.SNAPSHOTS;
 
-    private static final int NODE_BYTES = 496;
+    private static final int NODE_BYTES = 512;
     private static final int LINK_BYTES = 110;
     private static final int DEPTH_MAX = 1024;
 

@@ -51,10 +51,11 @@ final class Volume {
             Mount.Settings settings,
             Outcome.Done root,
             Owners owners,
-            KernelCache kernel,
+            KernelCache notified,
             Host host,
             Feed.Source feed) {
         BiConsumer<String, Throwable> failures = settings.failures();
+        ShortReads kernel = new ShortReads(notified);
         files = OpenFiles.over(
                 client,
                 new OpenFiles.Settings(settings.label(), share(settings, WRITES_SHARE), share(settings, READS_SHARE)));

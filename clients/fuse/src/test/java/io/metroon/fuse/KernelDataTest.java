@@ -57,6 +57,31 @@ class KernelDataTest {
     }
 
     @Test
+    void aFileThatAReadFoundCut_losesItsPaddingWhenItGrowsAgain() {
+        kernel.writeFile(Machine.ROOT, "f", "long");
+        Descriptor reader = open(ModelKernel.O_RDONLY);
+        rest.putContent("/f", "a");
+        machine.catchUp();
+        assertThat(kernel.read(reader)).isEqualTo("a");
+
+        rest.putContent("/f", "abc");
+        machine.catchUp();
+        machine.operations().statusForSize(Machine.ROOT, reader.node());
+        assertThat(kernel.pageNotices).endsWith("drop from 1", "size 3, ending in c");
+    }
+
+    @Test
+    void aShortReadThatANotificationHasOvertaken_failsOnce() {
+        ShortReads reads = new ShortReads(kernel);
+        reads.opened(2);
+        long began = System.nanoTime();
+        reads.dropAttributes(2);
+
+        assertThatThrownBy(() -> reads.admit(2, began)).hasMessage("ESTALE");
+        reads.admit(2, System.nanoTime());
+    }
+
+    @Test
     void anAppend_dropsTheLastPageOfItsReaders_beforeItReturns() {
         Descriptor writer = open(APPENDS);
         kernel.write(writer, 0, "one");

@@ -185,7 +185,11 @@ final class ModelKernel implements KernelCache, Host {
 
     String read(Descriptor file) {
         ByteBuffer bytes = ByteBuffer.allocate(1 << 20);
-        mount.get().files().read(file.handle, 0, bytes);
+        try {
+            mount.get().files().read(file.handle, 0, bytes);
+        } catch (ErrnoException readAhead) {
+            mount.get().files().read(file.handle, 0, bytes.clear());
+        }
         return UTF_8.decode(bytes.flip()).toString();
     }
 

@@ -44,7 +44,7 @@ final class FuseOptions {
     @Option(
             names = "--delegate",
             description =
-                    "Answer changes in new directories, and rm -r, at once and store them later. Only fsync then means durable.")
+                    "Answer changes in directories that only this mount works in at once, and store them later. Only fsync then means durable.")
     private boolean delegate;
 
     @Option(names = "--trace", description = "Log each request of the kernel, with its path, caller, result and time.")
