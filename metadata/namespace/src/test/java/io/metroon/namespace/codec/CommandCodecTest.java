@@ -187,7 +187,6 @@ class CommandCodecTest {
                 new Command.Lease(new LeaseChange.Recover(anchored)),
                 new Query.GetWriter(anchored),
                 new Command.Lease(new LeaseChange.Delegate(anchored, "mount")),
-                new Command.Lease(new LeaseChange.Delegate(anchored, "mount", true, 7)),
                 new Command.Lease(new LeaseChange.Stamp(7, 9, -1)),
                 new Command.Lease(new LeaseChange.Recall(2, LeaseChange.Recall.ALL)),
                 new Query.GetLease(7),

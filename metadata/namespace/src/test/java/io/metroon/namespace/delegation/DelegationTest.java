@@ -139,7 +139,7 @@ class DelegationTest {
                         stamped(lease, inode, time, file("/a/b/d/g")),
                         stamped(lease, state(renew()).endInode(), time, file("/a/b/d/g")),
                         stamped(lease, 0, time, file("/a/b/d/out/g")),
-                        stamped(lease, 0, time, hardLink("/a/b/d/f", "/a/b/d/g")),
+                        stamped(lease, 0, time, hardLink("/a/b/d/f", "/other/g")),
                         new Command.Lease(new LeaseChange.Stamp(lease, 0, time))))
                 .allMatch(command -> tester.refused(command).code() == ErrorCode.EINVAL);
         assertThat(tester.refused(by("ada", stamped(lease, 0, time, file("/a/b/d/g"))))
