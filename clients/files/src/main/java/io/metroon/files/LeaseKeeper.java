@@ -92,7 +92,11 @@ final class LeaseKeeper {
     }
 
     private CompletableFuture<Opened> attempt(MetroonPath path, OpenOptions options) {
-        Held lease = current == null || current.fenced != null ? acquire() : current;
+        return openUnder(current == null || current.fenced != null ? acquire() : current, path, options);
+    }
+
+    /** Opens a handle of this lease, and of no later one. */
+    CompletableFuture<Opened> openUnder(Held lease, MetroonPath path, OpenOptions options) {
         lease.handles++;
         CompletableFuture<Opened> opened = new CompletableFuture<>();
         calls.start(() -> lease.id, (id, failure) -> {

@@ -192,6 +192,9 @@ public final class OpenFile implements AutoCloseable {
         requireRange(offset, from.remaining());
         if (!from.hasRemaining() || takeCredit(offset, from.remaining())) {
             buffer(offset, from);
+            if (ExitFlush.isExiting()) {
+                drain();
+            }
         } else {
             files.flushAll();
             Stat unused = writeThrough(offset, from);
@@ -542,6 +545,11 @@ public final class OpenFile implements AutoCloseable {
             }
             Waits.atMost(changed, pause);
         }
+    }
+
+    /** The fence of the locks that were granted through this open. There must have been one. */
+    public Fence fence() {
+        return new Fence(files, Objects.requireNonNull(handle));
     }
 
     /** A lock of another owner that is in the way of this one. */

@@ -3,6 +3,7 @@ package io.metroon.files;
 import io.metroon.client.Attributes;
 import io.metroon.client.Bytes;
 import io.metroon.client.ErrorCode;
+import io.metroon.client.Interrupts;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
@@ -66,6 +67,9 @@ public final class OpenFiles implements AutoCloseable {
     private static final long TICK_MILLIS = 100;
     /** How long closing waits for the end of the lease, which otherwise expires. */
     private static final long END_MILLIS = 2_000;
+
+    /** One thread for all instances: a server may have one for each of its users. */
+    private static final ScheduledExecutorService TIMER = timer();
 
     final Calls calls;
     final LeaseKeeper leases;
@@ -133,15 +137,43 @@ public final class OpenFiles implements AutoCloseable {
 
     /** Sends nothing yet. {@link #close} leaves the client open. */
     public static OpenFiles over(MetroonClient client, Settings settings) {
-        return new OpenFiles(client, settings, System::nanoTime, new ScheduledThreadPoolExecutor(1, task -> {
+        return new OpenFiles(client, settings, System::nanoTime, TIMER);
+    }
+
+    private static ScheduledExecutorService timer() {
+        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, task -> {
             Thread thread = new Thread(task, "metroon-files");
             thread.setDaemon(true);
             return thread;
-        }));
+        });
+        timer.setKeepAliveTime(1, TimeUnit.SECONDS);
+        timer.allowCoreThreadTimeOut(true);
+        return timer;
+    }
+
+    /** Has a normal exit of the JVM wait until the buffered writes are stored. */
+    public void flushAtExit() {
+        ExitFlush.add(this);
+    }
+
+    /** Starts to send all buffers, and returns the opens that write. */
+    List<OpenFile> sealWriters() {
+        synchronized (calls.monitor) {
+            all().forEach(file -> file.queue.seal());
+            return all().stream()
+                    .flatMap(file -> file.opens.stream())
+                    .filter(OpenFile::writes)
+                    .toList();
+        }
     }
 
     /** Opens a regular file, in one round trip. An open for reading causes no log entry, and brings the first 64 KiB along. */
     public OpenFile open(MetroonPath path, OpenOptions options) {
+        return open(path, options, null);
+    }
+
+    /** With a {@code fence}, an open that changes something is refused if that lease has ended. */
+    OpenFile open(MetroonPath path, OpenOptions options, LeaseKeeper.@Nullable Held fence) {
         if (options.onlyReads()) {
             return openByPath(path, WriteQueue.SMALL_BYTES_MAX, false);
         }
@@ -149,7 +181,7 @@ public final class OpenFiles implements AutoCloseable {
         synchronized (calls.monitor) {
             overtakes = options.truncates() && options.writes() && budget.used() > 0;
         }
-        return overtakes ? openThenTruncate(path, options) : openWithHandle(path, options);
+        return overtakes ? openThenTruncate(path, options, fence) : openWithHandle(path, options, fence);
     }
 
     /**
@@ -226,7 +258,7 @@ public final class OpenFiles implements AutoCloseable {
     }
 
     /** Unstored writes must not land behind the truncation, and only the open tells whether this file has any. */
-    private OpenFile openThenTruncate(MetroonPath path, OpenOptions options) {
+    private OpenFile openThenTruncate(MetroonPath path, OpenOptions options, LeaseKeeper.@Nullable Held fence) {
         OpenFile open = openWithHandle(
                 path,
                 new OpenOptions(
@@ -236,7 +268,8 @@ public final class OpenFiles implements AutoCloseable {
                         options.mustBeNew(),
                         false,
                         options.sole(),
-                        options.replaced()));
+                        options.replaced()),
+                fence);
         try {
             if (!open.created()) {
                 Stat unused = open.truncate(0);
@@ -273,23 +306,24 @@ public final class OpenFiles implements AutoCloseable {
         }
     }
 
-    private OpenFile openWithHandle(MetroonPath path, OpenOptions options) {
+    private OpenFile openWithHandle(MetroonPath path, OpenOptions options, LeaseKeeper.@Nullable Held fence) {
         CompletableFuture<OpenFile> opened;
         synchronized (calls.monitor) {
             requireOpen();
             long before = invalidations;
             Credits.Credit asked = credits.ask();
-            opened = leases.open(path, options).thenApply(answer -> {
-                Stat stat = answer.answer().entry();
-                calls.tellsRoom |= answer.answer().room().isPresent();
-                if (options.truncates()) {
-                    losses.forget(stat.inode());
-                }
-                OpenFile open =
-                        add(options.sole() ? unshared(stat) : shared(path, stat), path, options, answer, before);
-                open.credit = asked.granted(answer.answer());
-                return open;
-            });
+            opened = (fence == null ? leases.open(path, options) : leases.openUnder(fence, path, options))
+                    .thenApply(answer -> {
+                        Stat stat = answer.answer().entry();
+                        calls.tellsRoom |= answer.answer().room().isPresent();
+                        if (options.truncates()) {
+                            losses.forget(stat.inode());
+                        }
+                        OpenFile open = add(
+                                options.sole() ? unshared(stat) : shared(path, stat), path, options, answer, before);
+                        open.credit = asked.granted(answer.answer());
+                        return open;
+                    });
         }
         try {
             return Waits.change(opened);
@@ -512,6 +546,9 @@ public final class OpenFiles implements AutoCloseable {
                     calls.monitor.wait();
                 }
             } catch (InterruptedException stopped) {
+                if (Interrupts.defer()) {
+                    continue;
+                }
                 MetroonException nothing = Waits.interrupted();
                 throw begun ? new OutcomeUnknownException("", "interrupted after a part of the write") : nothing;
             }
@@ -573,7 +610,7 @@ public final class OpenFiles implements AutoCloseable {
                 closed = true;
                 ended = leases.end();
             }
-            Optional.ofNullable(timer).ifPresent(ScheduledExecutorService::shutdownNow);
+            ExitFlush.remove(this);
             Waits.atMost(ended, END_MILLIS);
         }
     }

@@ -1,6 +1,7 @@
 package io.metroon.files;
 
 import io.metroon.client.ErrorCode;
+import io.metroon.client.Interrupts;
 import io.metroon.client.MetroonException;
 import io.metroon.client.OutcomeUnknownException;
 import io.metroon.client.RefusedException;
@@ -23,7 +24,7 @@ final class Waits {
     /** Waits for something that the caller may ask for again. */
     static <T> T repeatable(CompletableFuture<T> result) {
         try {
-            return result.get();
+            return Interrupts.get(result);
         } catch (ExecutionException failed) {
             throw cause(failed).copy();
         } catch (InterruptedException stopped) {
@@ -34,7 +35,7 @@ final class Waits {
     /** Waits for a change that has been started. */
     static <T> T change(CompletableFuture<T> result) {
         try {
-            return result.get();
+            return Interrupts.get(result);
         } catch (ExecutionException failed) {
             throw cause(failed).copy();
         } catch (InterruptedException stopped) {
@@ -44,7 +45,8 @@ final class Waits {
 
     private static <T> T afterInterrupt(CompletableFuture<T> result) {
         try {
-            return result.get(GRACE_MILLIS, TimeUnit.MILLISECONDS);
+            boolean unused = Interrupts.await(result, GRACE_MILLIS);
+            return result.get(0, TimeUnit.MILLISECONDS);
         } catch (ExecutionException failed) {
             throw cause(failed).copy();
         } catch (InterruptedException | TimeoutException unanswered) {
@@ -57,9 +59,7 @@ final class Waits {
     /** Waits for something whose outcome doesn't matter. */
     static void atMost(CompletableFuture<?> event, long millis) {
         try {
-            event.get(millis, TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException over) {
-            // The caller goes on in any case.
+            boolean unused = Interrupts.await(event, millis);
         } catch (InterruptedException stopped) {
             throw interrupted();
         }

@@ -54,6 +54,13 @@ record HttpCall(
                 json == null ? null : () -> json.get().withKey(unique));
     }
 
+    /** The same request with one more header, for one attempt. */
+    HttpCall withHeader(String name, String value) {
+        Map<String, String> all = new HashMap<>(headers);
+        all.put(name, value);
+        return new HttpCall(method, target, all, body, key, repeat, inJson);
+    }
+
     static HttpCall get(String target, Map<String, String> headers) {
         return new HttpCall("GET", target, headers, NO_BODY, "");
     }

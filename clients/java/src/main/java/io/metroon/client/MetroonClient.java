@@ -6,12 +6,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Flow;
-import java.util.concurrent.ForkJoinPool;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client of a Metroon cluster. Needs the URL of at least one node, and learns the others and the leader from the
@@ -36,13 +38,13 @@ import java.util.function.Consumer;
 public final class MetroonClient implements AutoCloseable {
     private static final Duration CLOSING_TIMEOUT = Duration.ofSeconds(5);
 
-    private final Transport transport;
+    private final Runnable disconnect;
     private final InFlightCalls inFlight;
     private final Executor executor;
     final ClientOperations operations;
 
-    private MetroonClient(Transport transport, InFlightCalls inFlight, Executor executor, ClientOperations operations) {
-        this.transport = transport;
+    private MetroonClient(Runnable disconnect, InFlightCalls inFlight, Executor executor, ClientOperations operations) {
+        this.disconnect = disconnect;
         this.inFlight = inFlight;
         this.executor = executor;
         this.operations = operations;
@@ -60,12 +62,12 @@ public final class MetroonClient implements AutoCloseable {
 
     /** A view of this client with another {@link ReadMode}. Closing either closes both. */
     public MetroonClient reading(ReadMode mode) {
-        return new MetroonClient(transport, inFlight, executor, operations.reading(mode));
+        return new MetroonClient(disconnect, inFlight, executor, operations.reading(mode));
     }
 
     /** A view of this client with another {@linkplain Builder#timeout time limit} for a call. Closing either closes both. */
     public MetroonClient within(Duration timeout) {
-        return new MetroonClient(transport, inFlight, executor, operations.within(Transport.positive(timeout)));
+        return new MetroonClient(disconnect, inFlight, executor, operations.within(Transport.positive(timeout)));
     }
 
     /** How many requests this client and its views have sent, without repetitions, watches and streams of content. */
@@ -382,19 +384,17 @@ public final class MetroonClient implements AutoCloseable {
     @Override
     public void close() {
         inFlight.close(CLOSING_TIMEOUT);
-        transport.close();
+        disconnect.run();
     }
 
     /** Configures a client. Not thread-safe. */
     public static final class Builder {
-        /** With up to two processors, CompletableFuture replaces the common pool by a new thread for each task. */
-        private static final Executor DEFAULT_EXECUTOR = ForkJoinPool.getCommonPoolParallelism() > 1
-                ? ForkJoinPool.commonPool()
-                : Executors.newCachedThreadPool(task -> {
-                    Thread thread = new Thread(task, "metroon-completion");
-                    thread.setDaemon(true);
-                    return thread;
-                });
+        /** Not the common pool: the application may block all its threads in calls that wait for a completion. */
+        private static final Executor DEFAULT_EXECUTOR = Executors.newCachedThreadPool(task -> {
+            Thread thread = new Thread(task, "metroon-completion");
+            thread.setDaemon(true);
+            return thread;
+        });
 
         private List<URI> endpoints = List.of(URI.create("http://127.0.0.1:8420"));
         private Duration timeout = Duration.ofSeconds(10);
@@ -409,6 +409,9 @@ public final class MetroonClient implements AutoCloseable {
         private boolean background;
         private Tls tls = Tls.USUAL;
         private Map<String, String> login = Map.of();
+        private @Nullable Supplier<Optional<String>> tokens;
+        private @Nullable String actingFor;
+        private boolean sharedConnections;
 
         private Builder() {}
 
@@ -443,8 +446,8 @@ public final class MetroonClient implements AutoCloseable {
         }
 
         /**
-         * Where futures complete, and where streams are read and written; by default the common pool, or a shared one if
-         * that has only one thread. {@link #close} does not shut it down.
+         * Where futures complete, and where streams are read and written; by default threads that all clients
+         * share. {@link #close} does not shut it down.
          */
         public Builder executor(Executor completions) {
             executor = completions;
@@ -530,11 +533,61 @@ public final class MetroonClient implements AutoCloseable {
             return this;
         }
 
+        /**
+         * Logs in with a token that may be replaced by another of the same user. This comes before any other login.
+         *
+         * @param current is asked once a second while there are calls, and after a refused login.
+         *     It must neither block nor throw. Empty keeps the last token
+         */
+        public Builder tokens(Supplier<Optional<String>> current) {
+            tokens = current;
+            return this;
+        }
+
+        /**
+         * Logs in with the token in a file, which may be {@linkplain #tokens replaced}.
+         *
+         * @throws IllegalArgumentException if the file has none now
+         */
+        public Builder tokenFile(Path file) {
+            if (TokenTransport.read(file).filter(TokenTransport::isToken).isEmpty()) {
+                throw new IllegalArgumentException(file + " can't be read, or has no token");
+            }
+            return tokens(() -> TokenTransport.read(file));
+        }
+
+        /**
+         * Acts for another user, as that user's {@linkplain Accounts#setActsFor proxy}. Nodes of releases up to feature level 11 ignore this, so ask
+         * {@link Accounts#caller()} before the first call.
+         */
+        public Builder actingFor(String user) {
+            actingFor = user;
+            return this;
+        }
+
+        /** Shares threads and connections with the other clients that do so and have the same settings of TLS. For programs with many users. Off by default. */
+        public Builder sharedConnections(boolean enabled) {
+            sharedConnections = enabled;
+            return this;
+        }
+
         /** Creates the client. Does not connect to any node yet. */
         public MetroonClient build() {
-            Transport transport = Transport.open(quickStart, connectionsMax, tls);
+            if (sharedConnections) {
+                SharedTransport shared = SharedTransport.acquire(connectionsMax, tls);
+                return over(shared.transport, shared::release);
+            }
+            Transport own = Transport.open(quickStart, connectionsMax, tls);
+            return over(own, own::close);
+        }
+
+        private MetroonClient over(Transport connections, Runnable disconnect) {
+            Transport transport = tokens == null ? connections : new TokenTransport(connections, tokens);
             Endpoints targets = new Endpoints(endpoints, routing);
             Map<String, String> headers = Requests.headers(login, background, timeout, forOneAttempt());
+            if (actingFor != null) {
+                headers.put("Metroon-Act-As", PercentCode.encode(actingFor));
+            }
             Discovery learning = new Discovery(transport, targets, System::nanoTime, discovery, headers);
             RetryingSender sender = new RetryingSender(transport, targets, learning, forOneAttempt(), System::nanoTime);
             Requests calls = new Requests(sender, new IdempotencyKeys(System::nanoTime), headers);
@@ -544,7 +597,11 @@ public final class MetroonClient implements AutoCloseable {
                     new Watching.Connection(transport, targets, learning, headers, forOneAttempt(), timeout, inFlight);
             ClientOperations operations =
                     new ClientOperations(sender, calls, batchers, timeout, inFlight, executor, readMode, watching);
-            return new MetroonClient(transport, inFlight, executor, operations);
+            Runnable closing = () -> {
+                sender.close();
+                disconnect.run();
+            };
+            return new MetroonClient(closing, inFlight, executor, operations);
         }
 
         private Duration forOneAttempt() {

@@ -69,7 +69,7 @@ final class Pending<T> {
      */
     T await() {
         try {
-            return raw.get().decode();
+            return Interrupts.get(raw).decode();
         } catch (ExecutionException failed) {
             throw rethrown(cause(failed));
         } catch (InterruptedException stopped) {

@@ -163,7 +163,7 @@ final class QuickTransport implements Transport {
         } catch (ConnectException refused) {
             throw new TransportFailure(false, endpoint + ": " + refused.getMessage());
         } catch (IOException lost) {
-            throw new TransportFailure(sent, endpoint + ": " + Transport.reason(lost));
+            throw TransportFailure.of(sent, endpoint, lost);
         }
     }
 

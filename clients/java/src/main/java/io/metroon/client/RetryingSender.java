@@ -3,6 +3,7 @@ package io.metroon.client;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -42,6 +43,8 @@ final class RetryingSender {
 
     private final LongSupplier nanoClock;
     private final AtomicLong revisionSeen = new AtomicLong();
+    private final TlsMismatches mismatches;
+    private volatile boolean closed;
     private volatile boolean protobufSeen;
     private volatile long protobufFromNanos;
 
@@ -57,6 +60,7 @@ final class RetryingSender {
             Duration attemptTimeout,
             LongSupplier nanoClock) {
         this.transport = transport;
+        mismatches = new TlsMismatches(transport);
         this.endpoints = endpoints;
         this.discovery = discovery;
         this.attemptTimeout = attemptTimeout;
@@ -65,6 +69,11 @@ final class RetryingSender {
         ofBulk = new AttemptTimeout(attemptTimeout);
         this.nanoClock = nanoClock;
         this.protobufFromNanos = nanoClock.getAsLong();
+    }
+
+    /** Starts no more attempts. The transport may stay open for other clients. */
+    void close() {
+        closed = true;
     }
 
     /** The newest revision in all replies so far. */
@@ -169,7 +178,7 @@ final class RetryingSender {
             long now = nanoClock.getAsLong();
             Endpoints.Choice choice = endpoints.next(now);
             long remaining = deadlineNanos - now;
-            if (remaining <= choice.waitNanos()) {
+            if (closed || remaining <= choice.waitNanos()) {
                 giveUp();
             } else if (choice.waitNanos() > 0) {
                 transport.schedule(Duration.ofNanos(choice.waitNanos()), this::next);
@@ -216,6 +225,7 @@ final class RetryingSender {
         }
 
         private void answered(java.net.URI endpoint, HttpReply reply) {
+            mismatches.answered();
             revisionSeen.accumulateAndGet(reply.revision(), Math::max);
             protobufSeen |= reply.protobuf();
             Supplier<HttpCall> inJson = reply.typeUnknown() ? call.inJson() : null;
@@ -268,6 +278,14 @@ final class RetryingSender {
             maybeHappened |= !(failure instanceof TransportFailure known) || known.sent();
             lastFailure = failure.getMessage();
             endpoints.failed(endpoint, nanoClock.getAsLong());
+            Optional<String> hopeless = failure instanceof TransportFailure lost
+                    ? mismatches.failed(endpoint, lost, endpoints.known())
+                    : Optional.empty();
+            if (hopeless.isPresent()) {
+                lastFailure = hopeless.get();
+                giveUp();
+                return;
+            }
             discovery.trouble();
             nextUnlessOnce();
         }

@@ -252,7 +252,7 @@ final class VertxTransport implements Transport {
     }
 
     private static TransportFailure failure(boolean sent, URI endpoint, Throwable cause) {
-        return new TransportFailure(sent, endpoint + ": " + Transport.reason(cause));
+        return TransportFailure.of(sent, endpoint, cause);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.metroon.client;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.FileNotFoundException;
 import java.util.Map;
 import java.util.Set;
 
@@ -55,6 +56,19 @@ public final class WebHdfs {
     /** Same as {@link #call(String, String, MetroonPath, Map)}. */
     public Map<String, Object> call(String method, String operation, String path, Map<String, String> parameters) {
         return call(method, operation, MetroonPath.of(path), parameters);
+    }
+
+    /** Whether the entry exists, and the cluster gives this client these rights to it, such as {@code r-x}. */
+    public boolean allows(MetroonPath path, String rights) {
+        try {
+            Map<String, Object> unused = call("GET", "CHECKACCESS", path, Map.of("fsaction", rights));
+            return true;
+        } catch (RefusedException refused) {
+            if (refused.status() == 403 || refused.code().equals(FileNotFoundException.class.getName())) {
+                return false;
+            }
+            throw refused;
+        }
     }
 
     /** Whether a node has done nothing, and another or a later attempt may succeed. */

@@ -82,8 +82,9 @@ class TrustTest {
         }
     }
 
+    /** Without waiting for the timeout, which is longer than that of the test. */
     private static void assertFails(MetroonClient.Builder builder, String reason) {
-        try (MetroonClient client = builder.timeout(Duration.ofSeconds(2)).build()) {
+        try (MetroonClient client = builder.timeout(Duration.ofHours(1)).build()) {
             assertThatExceptionOfType(UnavailableException.class)
                     .isThrownBy(() -> client.blocking().getContent("/a"))
                     .withMessageContaining(reason);
@@ -98,6 +99,9 @@ class TrustTest {
         assertFails(
                 client("127.0.0.1", open).trust(authority.certificate()).quickStart(quickStart),
                 "No subject alternative names matching IP address 127.0.0.1 found");
+        assertFails(
+                client("localhost", open).endpoints("http://localhost:" + open).quickStart(quickStart),
+                "speaks only TLS");
     }
 
     @Test

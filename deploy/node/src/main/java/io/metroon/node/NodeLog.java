@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * The log of a node's process: on standard output, or in the file named by the property {@code metroon.node.log}, of which two older
  * ones are kept. Logback finds this class as a service. In Java, since reading the same from XML takes a tenth of a node's start.
  *
- * <p>Does nothing in other programs, which may embed a node, nor if {@code logback.configurationFile} is set.
+ * <p>Leaves alone the configuration of other programs, which may embed a node, and one for which {@code logback.configurationFile} is set.
  */
 public final class NodeLog extends ContextAwareBase implements Configurator {
     private static final String ON = "metroon.node.logs";
@@ -41,10 +41,21 @@ public final class NodeLog extends ContextAwareBase implements Configurator {
     @Override
     public ExecutionStatus configure(LoggerContext log) {
         if (!isOurs()) {
+            quietLibraries(log);
             return ExecutionStatus.INVOKE_NEXT_IF_ANY;
         }
         write(log, System.getProperty(FILE));
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+    }
+
+    /** A program with {@code lib/*} on its class path has Logback without asking for it, and would print Netty's debugging. */
+    private static void quietLibraries(LoggerContext log) {
+        if (System.getProperty("logback.configurationFile") == null
+                && NodeLog.class.getResource("/logback.xml") == null
+                && NodeLog.class.getResource("/logback-test.xml") == null) {
+            log.getLogger("io.netty").setLevel(Level.INFO);
+            log.getLogger("io.vertx").setLevel(Level.INFO);
+        }
     }
 
     /** Writes everything from INFO on to a file, or to standard output. */
