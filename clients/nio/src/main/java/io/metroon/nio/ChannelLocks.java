@@ -1,17 +1,29 @@
 package io.metroon.nio;
 
+import io.metroon.client.ErrorCode;
 import io.metroon.client.RangeLock;
+import io.metroon.client.Stat;
+import io.metroon.files.Fence;
 import java.io.IOException;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
-/** The locks of one file system. Java gives a lock to the whole program, so they may not overlap, and each has an owner of its own in the cluster. */
+/**
+ * The locks of one file system. Java gives a lock to the whole program, so they may not overlap, and each has an owner of its own in the cluster.
+ *
+ * <p>Nothing tells which files a lock protects. So from the grant of an exclusive lock until the program releases it, it fences all changes.
+ */
 final class ChannelLocks {
     private final Map<Long, List<Lock>> byInode = new HashMap<>();
+    /** The exclusive locks, oldest first. Leases follow each other, so the first is lost if any is. */
+    private final Map<Lock, Fence> fences = new LinkedHashMap<>();
+
     private long owners;
 
     /** A lock that is held or waited for. */
@@ -41,16 +53,39 @@ final class ChannelLocks {
             remove(this);
         }
 
+        void granted(Fence fence) {
+            synchronized (ChannelLocks.this) {
+                if (valid && !isShared()) {
+                    fences.put(this, fence);
+                }
+            }
+        }
+
+        /** Asks the cluster, since no clock here shows a pause of the machine or an eviction. False also if the cluster can't tell. */
         @Override
         public boolean isValid() {
-            return valid;
+            try {
+                return valid
+                        && channel.callUninterruptibly(file -> {
+                            Stat unused = file.refresh();
+                            return valid;
+                        });
+            } catch (IOException lostOrUnknown) {
+                return false;
+            }
         }
 
         @Override
         public void release() throws IOException {
             channel.requireOpen();
             if (valid) {
-                boolean unused = channel.call(file -> file.tryLock(range(RangeLock.Type.NONE)));
+                try {
+                    boolean unused = channel.callUninterruptibly(file -> file.tryLock(range(RangeLock.Type.NONE)));
+                } catch (IOException failure) {
+                    if (Failures.code(failure.getCause()) != ErrorCode.EFENCED) {
+                        throw failure;
+                    }
+                }
                 remove(this);
             }
         }
@@ -70,6 +105,7 @@ final class ChannelLocks {
 
     private synchronized void remove(Lock lock) {
         lock.valid = false;
+        fences.remove(lock);
         byInode.computeIfPresent(
                 lock.channel.inode(), (inode, held) -> held.remove(lock) && held.isEmpty() ? null : held);
     }
@@ -78,5 +114,10 @@ final class ChannelLocks {
         List.copyOf(byInode.getOrDefault(channel.inode(), List.of())).stream()
                 .filter(lock -> lock.channel.equals(channel))
                 .forEach(this::remove);
+    }
+
+    /** What changes depend on now. */
+    synchronized Optional<Fence> fence() {
+        return fences.values().stream().findFirst();
     }
 }

@@ -19,6 +19,11 @@ final class Failures {
         String file = path.toString();
         FileSystemException known = switch (code(failure)) {
             case ENOENT -> new NoSuchFileException(file);
+            case EFENCED ->
+                new FileSystemException(
+                        file,
+                        null,
+                        failure.getMessage() + ". Close the channels that were open, above all those with a lock");
             case EEXIST -> new FileAlreadyExistsException(file);
             case ENOTEMPTY -> new DirectoryNotEmptyException(file);
             case EACCES, EPERM, EAUTH -> new AccessDeniedException(file, null, failure.getMessage());
@@ -40,7 +45,6 @@ final class Failures {
                     ENOSPC,
                     EIO,
                     EBADF,
-                    EFENCED,
                     ENOLCK,
                     EDQUOT,
                     EAGAIN,

@@ -1,6 +1,6 @@
 package io.metroon.nio;
 
-import io.metroon.client.Accounts;
+import io.metroon.client.ConnectionSettings;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.client.Operation;
@@ -21,6 +21,7 @@ import java.nio.file.FileSystemAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.FileSystemNotFoundException;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.NotLinkException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
@@ -87,7 +88,7 @@ public final class MetroonFileSystemProvider extends FileSystemProvider {
                 none -> new NioFileSystem(
                         this,
                         authority,
-                        Connection.flag(settings, "readOnly"),
+                        ConnectionSettings.flag(settings, "readOnly", false),
                         Connection.open(authority, settings, System.getenv())));
     }
 
@@ -130,19 +131,19 @@ public final class MetroonFileSystemProvider extends FileSystemProvider {
     @Override
     public SeekableByteChannel newByteChannel(
             Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes) throws IOException {
-        return newFileChannel(path, options, attributes);
+        // Files.readAllBytes comes here too, and can shield only the JDK's own channels from interrupts.
+        return NioChannel.open(NioPath.of(path), options, attributes).uninterruptible();
     }
 
     @Override
     public DirectoryStream<Path> newDirectoryStream(Path directory, DirectoryStream.Filter<? super Path> filter)
             throws IOException {
-        return new NioDirectoryStream(NioPath.of(directory), filter);
+        return new NioDirectoryStream(NioPath.of(directory), NioPath.of(directory), true, filter);
     }
 
     private static void execute(Path path, Function<MetroonPath, Operation> operation) throws IOException {
         NioPath own = NioPath.of(path);
-        own.fileSystem().requireWritable();
-        own.fileSystem().call(own, at -> own.fileSystem().cluster().execute(operation.apply(at)));
+        own.fileSystem().commit(own, at -> List.of(operation.apply(at)));
     }
 
     private static Stat stat(Path path, boolean follow) throws IOException {
@@ -168,7 +169,15 @@ public final class MetroonFileSystemProvider extends FileSystemProvider {
         if (!NioPath.of(link).fileSystem().equals(NioPath.of(existing).fileSystem())) {
             throw new FileSystemException(link.toString(), existing.toString(), "they are in two file systems");
         }
-        execute(link, path -> new Operation.Link(NioPath.of(link).fileSystem().locate(NioPath.of(existing)), path));
+        try {
+            execute(
+                    link,
+                    path -> new Operation.Link(NioPath.of(link).fileSystem().locate(NioPath.of(existing)), path));
+        } catch (NoSuchFileException missing) {
+            IOException both = new NoSuchFileException(link.toString(), existing.toString(), null);
+            both.initCause(missing.getCause());
+            throw both;
+        }
     }
 
     @Override
@@ -182,6 +191,7 @@ public final class MetroonFileSystemProvider extends FileSystemProvider {
 
     @Override
     public void delete(Path path) throws IOException {
+        NioPath.of(path).requireOwnName();
         execute(path, at -> {
             NioPath.of(path).fileSystem().keepReaders(at, false);
             return new Operation.Delete(at, false, Precondition.NONE);
@@ -203,12 +213,8 @@ public final class MetroonFileSystemProvider extends FileSystemProvider {
         if (one.equals(other)) {
             return true;
         }
-        if (!one.getFileSystem().equals(other.getFileSystem())) {
-            return false;
-        }
-        Object key = new NioAttributes(stat(one, true)).fileKey();
-        return Objects.equals(key, new NioAttributes(stat(other, true)).fileKey())
-                && (key != null || one.toRealPath().equals(other.toRealPath()));
+        return Objects.requireNonNull(other) instanceof NioPath own
+                && SameFile.is(NioPath.of(one), stat(one, true), own, stat(own, true));
     }
 
     @Override
@@ -224,39 +230,25 @@ public final class MetroonFileSystemProvider extends FileSystemProvider {
         return new NioFileStore(own.fileSystem(), stat(path, true).isDirectory() ? real : real.parent());
     }
 
-    /** Goes by the permission bits, and not by access control lists. */
+    /** Asks the cluster, which knows access control lists and the limits of the token. */
     @Override
     public void checkAccess(Path path, AccessMode... modes) throws IOException {
         Stat stat = stat(path, true);
-        if (modes.length == 0) {
-            return;
-        }
+        List<AccessMode> wanted = List.of(modes);
         NioPath own = NioPath.of(path);
-        int granted = granted(
-                stat,
-                own.fileSystem()
-                        .call(own, at -> own.fileSystem().cluster().accounts().caller()));
-        for (AccessMode mode : modes) {
-            int bit = switch (mode) {
-                case READ -> 4;
-                case WRITE -> own.fileSystem().isReadOnly() || stat.path().isInSnapshot() ? 0 : 2;
-                case EXECUTE -> 1;
-            };
-            if ((granted & bit) == 0) {
-                throw new AccessDeniedException(path.toString());
-            }
+        boolean writes = wanted.contains(AccessMode.WRITE);
+        boolean executes = wanted.contains(AccessMode.EXECUTE);
+        // Not even a superuser executes a file without any such bit.
+        if ((writes && own.fileSystem().isReadOnly())
+                || (executes && !stat.isDirectory() && (stat.mode() & 0111) == 0)) {
+            throw new AccessDeniedException(path.toString());
         }
-    }
-
-    private static int granted(Stat stat, Accounts.Caller caller) {
-        if (caller.superuser()) {
-            return stat.isDirectory() || (stat.mode() & 0111) != 0 ? 7 : 6;
+        String rights = (wanted.contains(AccessMode.READ) ? "r" : "-") + (writes ? "w" : "-") + (executes ? "x" : "-");
+        if (!wanted.isEmpty()
+                && !own.fileSystem()
+                        .call(own, at -> own.fileSystem().cluster().webHdfs().allows(at, rights))) {
+            throw new AccessDeniedException(path.toString());
         }
-        int shift = caller.user()
-                .map(user ->
-                        user.name().equals(stat.owner()) ? 6 : user.groups().contains(stat.group()) ? 3 : 0)
-                .orElse(0);
-        return stat.mode() >> shift;
     }
 
     @Override

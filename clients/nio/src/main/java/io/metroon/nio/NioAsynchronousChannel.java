@@ -41,7 +41,7 @@ final class NioAsynchronousChannel extends AsynchronousFileChannel {
         if (options.contains(StandardOpenOption.APPEND)) {
             throw new UnsupportedOperationException("an asynchronous channel can't append");
         }
-        this.channel = NioChannel.open(path, options, attributes);
+        this.channel = NioChannel.open(path, options, attributes).uninterruptible();
         this.executor = executor == null ? THREADS : executor;
     }
 

@@ -2,6 +2,7 @@ package io.metroon.nio;
 
 import io.metroon.client.Attributes;
 import io.metroon.client.ErrorCode;
+import io.metroon.client.Interrupts;
 import io.metroon.client.MetroonException;
 import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
@@ -44,6 +45,7 @@ final class NioChannel extends FileChannel {
     private final long inode;
     private final @Nullable OpenFile file;
     private final Object positioning = new Object();
+    private volatile boolean interruptible = true;
     private long position;
 
     private NioChannel(NioPath path, Set<OpenOption> options, long inode, @Nullable OpenFile file) {
@@ -70,7 +72,7 @@ final class NioChannel extends FileChannel {
             try {
                 OpenFile file = how.equals(OpenOptions.READ)
                         ? fileSystem.files().openLasting(at, OpenFiles.WHOLE_BYTES_MAX)
-                        : fileSystem.files().open(at, how);
+                        : fileSystem.open(at, how);
                 return fileSystem.track(
                         new NioChannel(path, options, file.stat().inode(), file));
             } catch (RefusedException refused) {
@@ -122,6 +124,12 @@ final class NioChannel extends FileChannel {
                 writes && options.contains(StandardOpenOption.TRUNCATE_EXISTING));
     }
 
+    /** For streams, which an interrupt doesn't close on a local disk either. */
+    NioChannel uninterruptible() {
+        interruptible = false;
+        return this;
+    }
+
     long inode() {
         return inode;
     }
@@ -168,15 +176,20 @@ final class NioChannel extends FileChannel {
 
     /** An interrupt closes the channel, as the interface demands. */
     <T> T call(Function<OpenFile, T> call) throws IOException {
+        return call(interruptible, call);
+    }
+
+    private <T> T call(boolean heedsInterrupts, Function<OpenFile, T> call) throws IOException {
         requireOpen();
         if (file == null) {
             throw new FileSystemException(path.toString(), null, "it is a directory");
         }
         try {
-            closeIfInterrupted();
-            return call.apply(file);
+            closeIfInterrupted(heedsInterrupts);
+            OpenFile open = file;
+            return heedsInterrupts ? call.apply(open) : Interrupts.deferred(() -> call.apply(open));
         } catch (MetroonException | IllegalStateException failure) {
-            closeIfInterrupted();
+            closeIfInterrupted(heedsInterrupts);
             if (!isOpen()) {
                 IOException closed = new AsynchronousCloseException();
                 closed.initCause(failure); // it tells whether a change may have happened
@@ -189,8 +202,12 @@ final class NioChannel extends FileChannel {
         }
     }
 
-    private void closeIfInterrupted() throws IOException {
-        if (Thread.currentThread().isInterrupted()) {
+    <T> T callUninterruptibly(Function<OpenFile, T> call) throws IOException {
+        return call(false, call);
+    }
+
+    private void closeIfInterrupted(boolean heeded) throws IOException {
+        if (heeded && Thread.currentThread().isInterrupted()) {
             close();
             throw new ClosedByInterruptException();
         }
@@ -283,6 +300,7 @@ final class NioChannel extends FileChannel {
     @Override
     public long position() throws IOException {
         requireOpen();
+        closeIfInterrupted(interruptible);
         synchronized (positioning) {
             return appends() ? size() : position;
         }
@@ -292,6 +310,7 @@ final class NioChannel extends FileChannel {
     public FileChannel position(long offset) throws IOException {
         requireOpen();
         requireNotNegative(offset);
+        closeIfInterrupted(interruptible);
         synchronized (positioning) {
             position = offset;
         }
@@ -396,11 +415,15 @@ final class NioChannel extends FileChannel {
     @Nullable FileLock acquire(ChannelLocks.Lock lock, boolean waits) throws IOException {
         boolean granted = false;
         try {
-            granted = call(open -> {
+            granted = call(waits, open -> {
                 if (waits) {
                     open.lock(lock.wanted());
                 }
-                return waits || open.tryLock(lock.wanted());
+                boolean held = waits || open.tryLock(lock.wanted());
+                if (held) {
+                    lock.granted(open.fence());
+                }
+                return held;
             });
             return granted ? lock : null;
         } finally {
@@ -413,19 +436,19 @@ final class NioChannel extends FileChannel {
     @Override
     protected void implCloseChannel() throws IOException {
         // What was written before an interrupt must still be stored.
-        boolean interrupted = Thread.interrupted();
+        OpenFile open = file;
         try {
-            if (file != null) {
-                file.close();
+            if (open != null) {
+                boolean unused = Interrupts.deferred(() -> {
+                    open.close();
+                    return true;
+                });
             }
         } catch (MetroonException failure) {
             throw Failures.of(failure, path);
         } finally {
             path.fileSystem().locks().removeAll(this);
             path.fileSystem().forget(this);
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
         }
     }
 }

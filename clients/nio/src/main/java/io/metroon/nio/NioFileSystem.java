@@ -4,15 +4,22 @@ import io.metroon.client.Attributes;
 import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.EntryType;
 import io.metroon.client.ErrorCode;
+import io.metroon.client.Interrupts;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.client.Operation;
+import io.metroon.client.Outcome;
 import io.metroon.client.Precondition;
+import io.metroon.client.RealPaths;
 import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
+import io.metroon.client.Transaction;
+import io.metroon.files.Fence;
+import io.metroon.files.OpenFile;
 import io.metroon.files.OpenFiles;
+import io.metroon.files.OpenOptions;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.URI;
@@ -25,8 +32,8 @@ import java.nio.file.PathMatcher;
 import java.nio.file.ReadOnlyFileSystemException;
 import java.nio.file.WatchService;
 import java.nio.file.attribute.UserPrincipalLookupService;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -35,11 +42,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** One client of a cluster, with all that is open through it. */
 final class NioFileSystem extends FileSystem {
-    private static final int LINKS_MAX = 40;
+
+    private static final Duration URI_TIMEOUT = Duration.ofSeconds(5);
 
     private final MetroonFileSystemProvider provider;
     private final String authority;
@@ -49,6 +56,7 @@ final class NioFileSystem extends FileSystem {
     private final Set<Closeable> resources = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean open = new AtomicBoolean(true);
     private final ChannelLocks locks = new ChannelLocks();
+    private final WatchStreams watches;
 
     NioFileSystem(MetroonFileSystemProvider provider, String authority, boolean readOnly, MetroonClient client) {
         this.provider = provider;
@@ -59,6 +67,8 @@ final class NioFileSystem extends FileSystem {
                 client,
                 OpenFiles.Settings.of(
                         "java.nio, process " + ProcessHandle.current().pid()));
+        files.flushAtExit();
+        watches = new WatchStreams(client);
     }
 
     String authority() {
@@ -81,11 +91,15 @@ final class NioFileSystem extends FileSystem {
         return locks;
     }
 
-    /** Calls the cluster about a path. */
+    WatchStreams watches() {
+        return watches;
+    }
+
+    /** Calls the cluster about a path. As on a local disk, an interrupt doesn't end the call. */
     <T> T call(NioPath path, Function<MetroonPath, T> call) throws IOException {
         requireOpen();
         try {
-            return call.apply(locate(path));
+            return Interrupts.deferred(() -> call.apply(locate(path)));
         } catch (MetroonException failure) {
             throw Failures.of(failure, path);
         }
@@ -93,50 +107,66 @@ final class NioFileSystem extends FileSystem {
 
     /** The path without dots. As in Unix, {@code ..} behind a symlink leads to the parent of its target. */
     MetroonPath locate(NioPath path) {
-        MetroonPath at = MetroonPath.ROOT;
-        for (Octets name : path.names()) {
+        MetroonPath at = path.base();
+        for (Iterator<Octets> names = path.names().iterator(); names.hasNext(); ) {
+            Octets name = names.next();
             if (name.equals(NioPath.DOT_DOT)) {
-                at = real(at).parent();
+                at = realDirectory(at).parent();
             } else if (!name.equals(NioPath.DOT)) {
                 at = at.resolve(name);
+            } else if (!names.hasNext() && !at.equals(path.base())) {
+                at = realDirectory(at);
             }
         }
         return at;
+    }
+
+    private MetroonPath realDirectory(MetroonPath path) {
+        if (!path.isRoot() && !cluster().stat(path).isDirectory()) {
+            throw Failures.refusal(ErrorCode.ENOTDIR, path, "not a directory");
+        }
+        return real(path);
+    }
+
+    /** For a URI, which programs also make for the message about an outage: false if the cluster doesn't tell soon. */
+    boolean isKnownDirectory(NioPath path) {
+        try {
+            return isOpen()
+                    && call(
+                            path.normalize(),
+                            at -> client.within(URI_TIMEOUT).blocking().stat(at).isDirectory());
+        } catch (IOException unknown) {
+            return false;
+        }
+    }
+
+    /** Makes changes together or not at all, unless a lock is lost. */
+    void commit(NioPath path, Function<MetroonPath, List<Operation>> changes) throws IOException {
+        requireWritable();
+        call(path, at -> {
+            List<Operation> all = changes.apply(at);
+            Optional<Fence> fence = locks.fence();
+            if (fence.isPresent()) {
+                fence.get().commit(all);
+            } else if (all.size() == 1) {
+                Outcome.Done unused = cluster().execute(all.get(0));
+            } else {
+                Transaction together = cluster().transaction();
+                all.forEach(together::add);
+                var unused = together.commit();
+            }
+            return at;
+        });
+    }
+
+    /** Opens a file for writing, unless a lock is lost. */
+    OpenFile open(MetroonPath path, OpenOptions how) {
+        return locks.fence().map(fence -> fence.open(path, how)).orElseGet(() -> files.open(path, how));
     }
 
     /** The path without symlinks. */
     MetroonPath real(MetroonPath path) {
-        Deque<Octets> ahead = new ArrayDeque<>(path.names());
-        MetroonPath at = MetroonPath.ROOT;
-        int links = 0;
-        while (!ahead.isEmpty()) {
-            Octets name = ahead.remove();
-            MetroonPath next =
-                    name.equals(NioPath.DOT) ? at : name.equals(NioPath.DOT_DOT) ? at.parent() : at.resolve(name);
-            Octets target = target(next, !ahead.isEmpty() && !NioPath.DOT_DOT.equals(ahead.peek()));
-            if (target == null) {
-                at = next;
-            } else if (++links > LINKS_MAX) {
-                throw Failures.refusal(ErrorCode.ELOOP, path, "too many levels of symbolic links");
-            } else {
-                NioPath way = NioPath.ofBytes(this, target);
-                at = way.absolute() ? MetroonPath.ROOT : at;
-                new ArrayDeque<>(way.names()).descendingIterator().forEachRemaining(ahead::addFirst);
-            }
-        }
-        return at;
-    }
-
-    /** A token may be limited to a directory, and see none of those above it. Then the answer for a name further down decides. */
-    private @Nullable Octets target(MetroonPath path, boolean onTheWayDown) {
-        try {
-            return cluster().stat(path, false).target();
-        } catch (RefusedException refused) {
-            if (onTheWayDown && refused.isForbidden()) {
-                return null;
-            }
-            throw refused;
-        }
+        return RealPaths.of(cluster(), path);
     }
 
     /** The attributes of an entry, with what this program has written and not yet sent. */
@@ -149,10 +179,9 @@ final class NioFileSystem extends FileSystem {
 
     /** Changes attributes, behind the buffered writes. */
     void change(NioPath path, boolean follow, Attributes attributes) throws IOException {
-        requireWritable();
-        call(path, at -> {
+        commit(path, at -> {
             flush(at);
-            return cluster().execute(new Operation.SetAttributes(at, follow, attributes, Precondition.NONE));
+            return List.of(new Operation.SetAttributes(at, follow, attributes, Precondition.NONE));
         });
     }
 
@@ -221,6 +250,14 @@ final class NioFileSystem extends FileSystem {
             return;
         }
         provider.forget(this);
+        Optional<IOException> failure = Interrupts.deferred(this::closeAll);
+        if (failure.isPresent()) {
+            throw failure.get();
+        }
+    }
+
+    /** Returns the first failure. */
+    private Optional<IOException> closeAll() {
         IOException first = null;
         try (client;
                 files) {
@@ -234,9 +271,7 @@ final class NioFileSystem extends FileSystem {
         } catch (MetroonException failure) {
             first = first == null ? Failures.of(failure, "/") : first;
         }
-        if (first != null) {
-            throw first;
-        }
+        return Optional.ofNullable(first);
     }
 
     @Override

@@ -2,9 +2,11 @@ package io.metroon.nio;
 
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
+import io.metroon.client.Stat;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -21,10 +23,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A path as in Unix. It keeps names as bytes, so that a listed name that is not UTF-8 still leads to its entry. */
-record NioPath(NioFileSystem fileSystem, boolean absolute, List<Octets> names) implements Path {
+/**
+ * A path as in Unix. It keeps names as bytes, so that a listed name that is not UTF-8 still leads to its entry.
+ *
+ * @param base where the names begin: the root, except within the calls of a {@link NioDirectoryStream}
+ */
+record NioPath(NioFileSystem fileSystem, boolean absolute, List<Octets> names, MetroonPath base) implements Path {
     static final Octets DOT = Octets.of(".");
     static final Octets DOT_DOT = Octets.of("..");
+
+    NioPath(NioFileSystem fileSystem, boolean absolute, List<Octets> names) {
+        this(fileSystem, absolute, names, MetroonPath.ROOT);
+    }
 
     static NioPath parse(NioFileSystem fileSystem, String text) {
         if (text.indexOf(0) >= 0 || !StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
@@ -71,6 +81,18 @@ record NioPath(NioFileSystem fileSystem, boolean absolute, List<Octets> names) i
 
     private NioPath with(boolean fromRoot, List<Octets> others) {
         return new NioPath(fileSystem, fromRoot, List.copyOf(others));
+    }
+
+    /** As in Unix, an entry can't be deleted or moved by a path that ends with a dot or two. */
+    void requireOwnName() throws IOException {
+        if (endsWithDots()) {
+            Stat unused = fileSystem.stat(this, false);
+            throw new FileSystemException(toString(), null, "the path ends with . or ..");
+        }
+    }
+
+    private boolean endsWithDots() {
+        return !names.isEmpty() && List.of(DOT, DOT_DOT).contains(names.get(names.size() - 1));
     }
 
     NioPath child(Octets name) {
@@ -191,7 +213,8 @@ record NioPath(NioFileSystem fileSystem, boolean absolute, List<Octets> names) i
     @Override
     public URI toUri() {
         return URI.create(MetroonFileSystemProvider.SCHEME + "://" + fileSystem.authority()
-                + toAbsolutePath().join(Octets::encoded));
+                + toAbsolutePath().join(Octets::encoded)
+                + (!names.isEmpty() && fileSystem.isKnownDirectory(this) ? "/" : ""));
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.metroon.nio;
 
-import io.metroon.client.Change;
 import io.metroon.client.MetroonPath;
+import io.metroon.client.Outcome;
 import io.metroon.client.Stat;
 import java.nio.file.Path;
 import java.nio.file.StandardWatchEventKinds;
@@ -12,29 +12,30 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
 /** The events of one directory. The key ends when the directory is deleted or moved, or may no longer be watched. */
-final class NioWatchKey implements WatchKey, Flow.Subscriber<io.metroon.client.WatchEvent> {
+final class NioWatchKey implements WatchKey {
     private static final int EVENTS_MAX = 512;
 
     private final NioWatchService service;
     private final NioPath watched;
     private final Stat directory;
+    private final long registeredRevision;
     private Set<WatchEvent.Kind<?>> kinds;
     private List<WatchEvent<?>> events = new ArrayList<>();
-    private Flow.@Nullable Subscription subscription;
+    private @Nullable WatchStream stream;
     private boolean signalled;
     private volatile boolean valid = true;
 
     private record Event<T>(
             WatchEvent.Kind<T> kind, @Nullable T context, int count) implements WatchEvent<T> {}
 
-    NioWatchKey(NioWatchService service, NioPath watched, Stat directory, Set<WatchEvent.Kind<?>> kinds) {
+    NioWatchKey(NioWatchService service, NioPath watched, Outcome.Done found, Set<WatchEvent.Kind<?>> kinds) {
         this.service = service;
         this.watched = watched;
-        this.directory = directory;
+        this.directory = found.entry();
+        this.registeredRevision = found.revision();
         this.kinds = kinds;
     }
 
@@ -42,37 +43,42 @@ final class NioWatchKey implements WatchKey, Flow.Subscriber<io.metroon.client.W
         kinds = others;
     }
 
-    @Override
-    public void onSubscribe(Flow.Subscription given) {
+    Stat directory() {
+        return directory;
+    }
+
+    /** Whether it was registered before this revision. A shared stream may still bring earlier ones. */
+    boolean isBefore(long revision) {
+        return registeredRevision < revision;
+    }
+
+    synchronized boolean isFedBy(WatchStream one) {
+        return one.equals(stream);
+    }
+
+    /** Takes note of the stream that has this key. Events may be missing between two streams. */
+    void fedBy(WatchStream next) {
+        WatchStream before;
         synchronized (this) {
-            subscription = given;
+            before = stream;
+            stream = next;
         }
-        given.request(Long.MAX_VALUE);
-    }
-
-    @Override
-    public void onNext(io.metroon.client.WatchEvent event) {
-        if (event instanceof io.metroon.client.WatchEvent.Changes all) {
-            all.changes().forEach(this::tell);
-        } else if (event instanceof io.metroon.client.WatchEvent.Gap) {
-            add(StandardWatchEventKinds.OVERFLOW, null);
+        if (before != null && !before.equals(next)) {
+            before.remove(this);
+            overflow();
+        }
+        if (!valid) {
+            next.remove(this);
         }
     }
 
-    private void tell(Change change) {
-        if (change.kind() == Change.Kind.UPDATED) {
-            tell(StandardWatchEventKinds.ENTRY_MODIFY, change.to());
-        } else if (change.from() != null && directory.path().startsWith(change.from())) {
-            onComplete();
-        } else {
-            tell(StandardWatchEventKinds.ENTRY_DELETE, change.from());
-            tell(StandardWatchEventKinds.ENTRY_CREATE, change.to());
-        }
+    void overflow() {
+        add(StandardWatchEventKinds.OVERFLOW, null);
     }
 
-    private synchronized void tell(WatchEvent.Kind<Path> kind, @Nullable MetroonPath path) {
-        if (path != null && !path.isRoot() && path.parent().equals(directory.path()) && kinds.contains(kind)) {
-            add(kind, new NioPath(watched.fileSystem(), false, List.of(path.name())));
+    synchronized void tell(WatchEvent.Kind<Path> kind, MetroonPath entry, long revision) {
+        if (isBefore(revision) && kinds.contains(kind)) {
+            add(kind, new NioPath(watched.fileSystem(), false, List.of(entry.name())));
         }
     }
 
@@ -98,13 +104,8 @@ final class NioWatchKey implements WatchKey, Flow.Subscriber<io.metroon.client.W
         }
     }
 
-    @Override
-    public void onError(Throwable failure) {
-        onComplete();
-    }
-
-    @Override
-    public void onComplete() {
+    /** Cancels the key, and tells the program. */
+    void end() {
         if (valid) {
             cancel();
             signal();
@@ -136,14 +137,14 @@ final class NioWatchKey implements WatchKey, Flow.Subscriber<io.metroon.client.W
 
     @Override
     public void cancel() {
-        Flow.Subscription ended;
+        WatchStream ended;
         synchronized (this) {
             valid = false;
-            ended = subscription;
+            ended = stream;
         }
         service.forget(directory.inode(), this);
         if (ended != null) {
-            ended.cancel();
+            ended.remove(this);
         }
     }
 

@@ -21,7 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Watches directories through the change feed, with one stream for each. */
+/** Watches directories through the change feed. */
 final class NioWatchService implements WatchService {
     private static final Set<WatchEvent.Kind<?>> KINDS = Set.of(
             StandardWatchEventKinds.ENTRY_CREATE,
@@ -64,10 +64,17 @@ final class NioWatchService implements WatchService {
             key.watch(kinds);
             return key;
         }
-        key = new NioWatchKey(this, directory, stat, kinds);
-        keys.put(stat.inode(), key);
-        fileSystem.client().watch(stat.path(), found.revision()).subscribe(key);
-        return key;
+        NioWatchKey added = new NioWatchKey(this, directory, found, kinds);
+        keys.put(stat.inode(), added);
+        try {
+            return fileSystem.call(directory, path -> {
+                fileSystem.watches().attach(added);
+                return added;
+            });
+        } catch (IOException unwatched) {
+            added.cancel();
+            throw unwatched;
+        }
     }
 
     void signal(WatchKey key) {

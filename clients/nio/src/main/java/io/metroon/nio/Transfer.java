@@ -10,7 +10,6 @@ import io.metroon.client.Operation;
 import io.metroon.client.Precondition;
 import io.metroon.client.RenameMode;
 import io.metroon.client.Stat;
-import io.metroon.client.Transaction;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AtomicMoveNotSupportedException;
@@ -21,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,13 +50,7 @@ record Transfer(NioPath from, NioPath to, Set<CopyOption> options) {
     /** Whether the target is the source, also by another name. Then there is nothing to do. */
     private boolean isOneFile(Stat source) throws IOException {
         Optional<Stat> target = to.fileSystem().call(to, path -> to.fileSystem().find(path, false));
-        // Two file systems may be one cluster, and replacing the source by itself would lose it. No read or write
-        // changes the atime.
-        return target.isPresent()
-                && target.get().inode() == source.inode()
-                && (staysInside() || target.get().atime().equals(source.atime()))
-                && !source.path().isInSnapshot()
-                && !target.get().path().isInSnapshot();
+        return target.isPresent() && SameFile.is(from, source, to, target.get());
     }
 
     void copy() throws IOException {
@@ -72,14 +66,15 @@ record Transfer(NioPath from, NioPath to, Set<CopyOption> options) {
     private void copy(Stat source, boolean withAttributes) throws IOException {
         NioFileSystem target = to.fileSystem();
         if (staysInside() || source.type() != EntryType.FILE) {
-            target.call(to, path -> {
+            target.commit(to, path -> {
                 target.files().flush(source.inode());
-                Transaction together = target.cluster().transaction();
+                List<Operation> together = new ArrayList<>();
                 if (replaces() && target.find(path, false).isPresent()) {
                     target.keepReaders(path, false);
                     together.add(new Operation.Delete(path, false, Precondition.NONE));
                 }
-                return together.add(creation(source, path)).commit();
+                together.add(creation(source, path));
+                return together;
             });
         } else {
             try (InputStream content = Files.newInputStream(from)) {
@@ -119,6 +114,7 @@ record Transfer(NioPath from, NioPath to, Set<CopyOption> options) {
 
     void move() throws IOException {
         from.fileSystem().requireWritable();
+        from.requireOwnName();
         boolean atomic = options.contains(StandardCopyOption.ATOMIC_MOVE);
         if (options.contains(StandardCopyOption.COPY_ATTRIBUTES)) {
             throw new UnsupportedOperationException("COPY_ATTRIBUTES is no option of a move");
@@ -149,24 +145,24 @@ record Transfer(NioPath from, NioPath to, Set<CopyOption> options) {
     private void rename(Stat source, boolean atomic) throws IOException {
         NioFileSystem fileSystem = to.fileSystem();
         RenameMode mode = atomic || replaces() ? RenameMode.REPLACE : RenameMode.NOREPLACE;
+        if (mode == RenameMode.REPLACE) {
+            to.requireOwnName();
+        }
         try {
-            fileSystem.call(to, path -> {
+            fileSystem.commit(to, path -> {
                 fileSystem.keepReaders(source.path(), true);
                 fileSystem.keepReaders(path, false);
-                return fileSystem.cluster().rename(source.path(), path, mode);
+                return List.of(new Operation.Rename(fileSystem.locate(from), path, mode));
             });
         } catch (FileSystemException failure) {
             ErrorCode code = Failures.code(failure.getCause());
             if (!atomic && replaces() && (code == ErrorCode.EISDIR || code == ErrorCode.ENOTDIR)) {
                 // Unlike rename(2), Java lets a file and an empty directory replace each other.
-                fileSystem.call(
+                fileSystem.commit(
                         to,
-                        path -> fileSystem
-                                .cluster()
-                                .transaction()
-                                .add(new Operation.Delete(path, false, Precondition.NONE))
-                                .add(new Operation.Rename(source.path(), path, RenameMode.NOREPLACE))
-                                .commit());
+                        path -> List.of(
+                                new Operation.Delete(path, false, Precondition.NONE),
+                                new Operation.Rename(source.path(), path, RenameMode.NOREPLACE)));
             } else if (code != ErrorCode.EEXIST || !isOneFile(source)) {
                 throw failure;
             }

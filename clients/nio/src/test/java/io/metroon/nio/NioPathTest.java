@@ -2,13 +2,11 @@ package io.metroon.nio;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.metroon.embedded.InMemoryNode;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +51,8 @@ class NioPathTest {
 
     @Test
     void everyPairOfPaths_givesWhatLocalPathsGive() throws IOException {
-        try (FileSystem metroon = FileSystems.newFileSystem(URI.create("metroon://127.0.0.1:1"), Map.of())) {
+        try (InMemoryNode node = InMemoryNode.start();
+                FileSystem metroon = ProviderTest.open(node, "127.0.0.1")) {
             for (String one : PATHS) {
                 for (String other : PATHS) {
                     assertThat(describe(metroon.getPath(one), metroon.getPath(other)))

@@ -31,6 +31,20 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Programs that know nothing of Metroon work on the provider. */
 class ProgramsTest {
+    private static final String BUSY_POOL = """
+    for (int i = 0; i < 100; i++) {
+        java.util.concurrent.ForkJoinPool.commonPool().execute(new java.util.concurrent.Semaphore(0)::acquireUninterruptibly);
+    }
+    """;
+    private static final String UNCLOSED_LOG = """
+    Files.newBufferedWriter(reports.resolve("log")).append("main").flush();
+    var late = new java.io.PrintStream(Files.newOutputStream(reports.resolve("hook")));
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+        Files.exists(reports);
+        late.append("hook").flush();
+    }));
+    """;
+
     private final InMemoryNode node = InMemoryNode.start();
 
     @AfterEach
@@ -82,7 +96,8 @@ class ProgramsTest {
 
     @Test
     @Tag("full")
-    void theFirstExampleOfTheManual_runs_andItsProgramEnds(@TempDir Path work) throws Exception {
+    void theFirstExampleOfTheManual_runs_withoutTheCommonPool_andItsExitStoresWhatWasFlushed(@TempDir Path work)
+            throws Exception {
         String page = Files.readString(Path.of("../../docs/nio.md"));
         int start = page.indexOf("```java") + "```java".length();
         String lines = page.substring(start, page.indexOf("```", start))
@@ -90,11 +105,13 @@ class ProgramsTest {
         Path source = Files.writeString(
                 work.resolve("Example.java"),
                 "import java.net.URI; import java.nio.file.*; class Example { public static void main(String[] none) throws Exception {"
-                        + lines + "}}");
+                        + BUSY_POOL + lines + UNCLOSED_LOG + "}}");
         Path output = work.resolve("output");
 
         Process example = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:ActiveProcessorCount=4",
                         "-cp",
                         System.getProperty("java.class.path"),
                         source.toString())
@@ -109,5 +126,7 @@ class ProgramsTest {
 
         assertThat(Files.readString(output)).endsWith("hello\n");
         assertThat(node.client().blocking().readString("/reports/today.txt")).isEqualTo("hello");
+        assertThat(node.client().blocking().readString("/reports/log")).isEqualTo("main");
+        assertThat(node.client().blocking().readString("/reports/hook")).isEqualTo("hook");
     }
 }

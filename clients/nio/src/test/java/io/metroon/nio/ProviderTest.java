@@ -5,19 +5,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.metroon.client.Accounts;
+import io.metroon.client.Attributes;
 import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.LeaseOperation;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.client.Quota;
 import io.metroon.client.RefusedException;
 import io.metroon.embedded.InMemoryNode;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.channels.AsynchronousCloseException;
 import java.nio.channels.AsynchronousFileChannel;
+import java.nio.channels.Channels;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.CompletionHandler;
@@ -26,12 +30,15 @@ import java.nio.channels.FileLock;
 import java.nio.channels.NonWritableChannelException;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
 import java.nio.file.FileSystem;
+import java.nio.file.FileSystemException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.ReadOnlyFileSystemException;
+import java.nio.file.SecureDirectoryStream;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.StandardWatchEventKinds;
@@ -43,6 +50,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserDefinedFileAttributeView;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,6 +59,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -58,7 +67,9 @@ import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Two file systems of one node stand for two machines. */
 class ProviderTest {
@@ -193,7 +204,10 @@ class ProviderTest {
 
     @Test
     void aFileStore_hasTheSpaceOfTheTightestQuota_alsoThroughALink() throws IOException {
-        Path file = Files.write(Files.createDirectories(here.getPath("/d/e")).resolve("f"), new byte[30]);
+        Path file = Files.createDirectories(here.getPath("/d/e")).resolve("f");
+        try (FileChannel out = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            out.transferFrom(Channels.newChannel(new ByteArrayInputStream(new byte[30])), 0, Long.MAX_VALUE);
+        }
         BlockingMetroonClient cluster = node.client().blocking();
         cluster.quotas().set(new Quota.Directory(MetroonPath.of("/d")), Quota.NONE.withBytes(100));
         cluster.quotas().set(new Quota.Directory(MetroonPath.of("/d/e")), Quota.NONE.withBytes(200));
@@ -354,5 +368,175 @@ class ProviderTest {
         assertThat(made.toRealPath()).isEqualTo(made);
         assertThat(Files.getFileStore(made).getUsableSpace()).isPositive();
         assertThatThrownBy(() -> there.getPath("/home/other").toRealPath()).isInstanceOf(AccessDeniedException.class);
+    }
+
+    @Test
+    void aLostLock_fencesEveryChange_beforeItsHolderKnows_andUntilItIsReleased() throws IOException {
+        Path index = Files.writeString(here.getPath("/index"), "first");
+        try (FileChannel own =
+                FileChannel.open(here.getPath("/lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            FileLock lock = own.lock();
+            Files.delete(Files.move(Files.copy(index, here.getPath("/a")), here.getPath("/b")));
+            assertThat(lock.isValid()).isTrue();
+            BlockingMetroonClient cluster = node.client().blocking();
+            cluster.leases().list().forEach(lease -> cluster.execute(new LeaseOperation.End(lease.id())));
+            Files.writeString(there.getPath("/index"), "standby");
+
+            for (ThrowingCallable change : List.<ThrowingCallable>of(
+                    () -> Files.delete(index),
+                    () -> Files.move(index, here.getPath("/a")),
+                    () -> Files.copy(index, here.getPath("/a")),
+                    () -> Files.createDirectory(here.getPath("/a")),
+                    () -> Files.setAttribute(index, "user:k", new byte[1]),
+                    () -> Files.writeString(index, "late"),
+                    () -> Files.writeString(index, "later"))) {
+                assertThatThrownBy(change)
+                        .isInstanceOf(FileSystemException.class)
+                        .hasMessageContaining("Close the channels");
+            }
+            assertThat(lock.isValid()).isFalse();
+            assertThat(Files.readString(index)).isEqualTo("standby");
+            lock.release();
+            Files.delete(index);
+        }
+    }
+
+    @Test
+    void anInterruptedThread_savesItsState_andKeepsItsStatus() throws IOException {
+        Thread.currentThread().interrupt();
+        try {
+            Path file = Files.writeString(here.getPath("/f"), "new");
+            assertThat(Files.exists(file)).isTrue();
+            assertThat(Files.readString(file)).isEqualTo("new");
+            here.close();
+        } finally {
+            assertThat(Thread.interrupted()).isTrue();
+        }
+    }
+
+    @Test
+    void theThreadOfAPool_needsNoOtherForItsCalls() throws Exception {
+        ForkJoinPool alone = new ForkJoinPool(
+                1, ForkJoinPool.defaultForkJoinWorkerThreadFactory, null, false, 1, 1, 1, null, 1, TimeUnit.MINUTES);
+        CompletableFuture<String> read = new CompletableFuture<>();
+        try {
+            alone.execute(() -> {
+                try {
+                    read.complete(Files.readString(Files.writeString(here.getPath("/f"), "text")));
+                } catch (IOException | RuntimeException failed) {
+                    read.completeExceptionally(failed);
+                }
+            });
+            assertThat(read.get()).isEqualTo("text");
+        } finally {
+            alone.shutdown();
+        }
+    }
+
+    @Test
+    void aDirectoryStream_neverReachesWhatHasTakenThePlaceOfItsDirectory() throws IOException {
+        Path name = here.getPath("f");
+        Path directory = Files.createDirectory(here.getPath("/d"));
+        Path kept =
+                Files.createFile(Files.createDirectory(here.getPath("/other")).resolve(name));
+        try (DirectoryStream<Path> opened = Files.newDirectoryStream(directory)) {
+            SecureDirectoryStream<Path> stream = (SecureDirectoryStream<Path>) opened;
+            stream.newByteChannel(name, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE))
+                    .close();
+            stream.move(name, stream, here.getPath("g"));
+            stream.deleteFile(here.getPath("g"));
+            Files.delete(directory);
+            Files.createSymbolicLink(directory, kept.getParent());
+
+            assertThatThrownBy(() -> stream.deleteFile(name)).isInstanceOf(FileSystemException.class);
+            assertThatThrownBy(() -> stream.move(name, stream, here.getPath("/g")))
+                    .isInstanceOf(FileSystemException.class);
+        }
+        assertThat(Files.isSameFile(Path.of(directory.toUri().resolve("f")), there.getPath("/other/f")))
+                .isTrue();
+    }
+
+    @Test
+    void aFileOfAnotherCluster_withTheSameNumberAndTimes_isAnotherFile() throws IOException {
+        try (InMemoryNode second = InMemoryNode.start();
+                FileSystem restored = open(second, "127.0.0.1")) {
+            Path live = Files.setAttribute(
+                    Files.writeString(here.getPath("/f"), "evil"), "lastAccessTime", FileTime.fromMillis(0));
+            Path saved = Files.setAttribute(
+                    Files.writeString(restored.getPath("/f"), "good"), "lastAccessTime", FileTime.fromMillis(0));
+            assertThat(Files.getAttribute(live, "fileKey")).isEqualTo(Files.getAttribute(saved, "fileKey"));
+
+            assertThat(Files.readString(Files.copy(saved, live, StandardCopyOption.REPLACE_EXISTING)))
+                    .isEqualTo("good");
+        }
+    }
+
+    @Test
+    void rightsAreTheClusters_aNewTokenFileCounts_andAWatchGoesOnBehindAClosedDirectory(@TempDir Path local)
+            throws Exception {
+        URI uri = Files.createDirectories(there.getPath("/top/between/d")).toUri();
+        there.close();
+        node.client().blocking().accounts().addUser("root", List.of(), "a long password");
+        try (MetroonClient root = Connection.open(
+                        uri.getAuthority(), Map.of("user", "root", "password", "a long password"), Map.of());
+                MetroonClient ada = Connection.open(
+                        uri.getAuthority(), Map.of("user", "ada", "password", "a long password"), Map.of())) {
+            root.blocking().accounts().addUser("ada", List.of(), "a long password");
+            root.blocking()
+                    .setAttributes(
+                            "/top/between/d",
+                            Attributes.NONE.xattr(
+                                    "system.acl",
+                                    Octets.of("user::rwx\nuser:ada:rwx\ngroup::---\nmask::rwx\nother::---\n")));
+            Accounts.NewToken reading = ada.blocking()
+                    .accounts()
+                    .createToken(new Accounts.TokenRequest(MetroonPath.ROOT, true, Optional.empty(), ""));
+            Path token = Files.writeString(local.resolve("token"), reading.secret());
+            there = FileSystems.newFileSystem(uri, Map.of("token.file", token, "timeout", "1m"));
+            Path directory = Path.of(uri);
+            assertThat(List.of(Files.isReadable(directory), Files.isWritable(directory)))
+                    .containsExactly(true, false);
+            Files.writeString(
+                    token,
+                    ada.blocking()
+                            .accounts()
+                            .createToken(new Accounts.TokenRequest(MetroonPath.ROOT, false, Optional.empty(), ""))
+                            .secret());
+            ada.blocking().accounts().revokeToken(reading.id());
+            assertThat(Files.isWritable(directory)).isTrue();
+
+            WatchService watches = there.newWatchService();
+            there.getPath("/top").register(watches, StandardWatchEventKinds.ENTRY_CREATE);
+            WatchKey key = directory.register(watches, StandardWatchEventKinds.ENTRY_CREATE);
+            root.blocking().setMode("/top/between", 0711);
+            // As a program would: after each OVERFLOW it relies on the key again.
+            do {
+                Files.createTempFile(directory, "", "");
+                assertThat(watches.poll(SECONDS, TimeUnit.SECONDS)).isSameAs(key);
+            } while (key.pollEvents().stream().allMatch(event -> event.context() == null) && key.reset());
+            assertThat(key.isValid()).isTrue();
+            assertThatThrownBy(
+                            () -> there.getPath("/top/between").register(watches, StandardWatchEventKinds.ENTRY_CREATE))
+                    .isInstanceOf(AccessDeniedException.class);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void moreDirectoriesThanANodeHasStreams_allTellTheirEvents() throws Exception {
+        WatchService watches = here.newWatchService();
+        Set<WatchKey> silent = new HashSet<>();
+        for (int i = 0; i < 1_100; i++) {
+            Path directory = Files.createDirectory(here.getPath("/d" + i));
+            silent.add(directory.register(watches, StandardWatchEventKinds.ENTRY_CREATE));
+            Files.createDirectory(directory.resolve("new"));
+        }
+        while (!silent.isEmpty()) {
+            WatchKey key = watches.poll(SECONDS, TimeUnit.SECONDS);
+            assertThat(silent.remove(key)).isTrue();
+            assertThat(key.pollEvents())
+                    .map(event -> String.valueOf(event.context()))
+                    .containsExactly("new");
+        }
     }
 }
