@@ -732,6 +732,7 @@
       <!-- What `mvn verify` leaves out, or runs with few seeds. -->
       <id>full</id>
       <modules>
+        <module>testing/hadoop-programs</module>
         <module>testing/hadoop-tests</module>
         <module>testing/nio-tests</module>
       </modules>
@@ -765,13 +766,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <!-- With "full": Spark and Iceberg on the Hadoop plugin. -->
-      <id>programs</id>
-      <modules>
-        <module>testing/hadoop-programs</module>
-      </modules>
     </profile>
     <profile>
       <!-- What deploy/metroon builds with: no tests and no checks, which CI runs in full. -->

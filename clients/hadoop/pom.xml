@@ -19,11 +19,35 @@
       <artifactId>metroon-files</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- The oldest release that is supported. testing/hadoop-tests runs the jar with this one and the newest. -->
+    <!-- The first release with LeaseRecoverable. testing/hadoop-tests runs the jar with 3.3.4 and with the newest. -->
     <dependency>
       <groupId>org.apache.hadoop</groupId>
       <artifactId>hadoop-client-api</artifactId>
       <version>3.3.6</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.flink</groupId>
+      <artifactId>flink-core</artifactId>
+      <version>1.20.4</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.flink</groupId>
+      <artifactId>flink-hadoop-fs</artifactId>
+      <version>1.20.4</version>
       <scope>provided</scope>
       <exclusions>
         <exclusion>
@@ -40,6 +64,46 @@
   </dependencies>
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The services must load in any JVM: see PluginClasses. -->
+            <id>services</id>
+            <goals>
+              <goal>compile</goal>
+            </goals>
+            <phase>process-resources</phase>
+            <configuration>
+              <release>8</release>
+              <implicit>none</implicit>
+              <proc>none</proc>
+              <compilerArgs combine.self="override">
+                <arg>-nowarn</arg>
+              </compilerArgs>
+              <includes>
+                <include>**/DelegationTokens.java</include>
+                <include>**/FlinkFactory.java</include>
+                <include>**/PluginClasses.java</include>
+                <include>**/SchemeRegistrar.java</include>
+              </includes>
+            </configuration>
+          </execution>
+          <execution>
+            <id>default-compile</id>
+            <configuration>
+              <implicit>none</implicit>
+              <excludes>
+                <exclude>**/DelegationTokens.java</exclude>
+                <exclude>**/FlinkFactory.java</exclude>
+                <exclude>**/PluginClasses.java</exclude>
+                <exclude>**/SchemeRegistrar.java</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

@@ -8,21 +8,30 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>metroon-hadoop-programs</artifactId>
-  <!-- Some 300 MB of libraries, so only the profile "programs" builds it. -->
+  <!-- Some 300 MB of libraries, so only the profile "full" builds it. -->
+  <properties>
+    <spark.version>3.5.10</spark.version>
+    <spark.scala>2.12</spark.scala>
+    <spark.jackson.version>2.15.2</spark.jackson.version>
+    <spark.log4j.version>2.20.0</spark.log4j.version>
+    <iceberg.scope>provided</iceberg.scope>
+    <netty.version>4.1.130.Final</netty.version>
+  </properties>
+
   <dependencyManagement>
     <dependencies>
       <!-- The versions that Spark is built with, before those of the parent. -->
       <dependency>
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
-        <version>2.21.2</version>
+        <version>${spark.jackson.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>org.apache.logging.log4j</groupId>
         <artifactId>log4j-bom</artifactId>
-        <version>2.25.4</version>
+        <version>${spark.log4j.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -31,13 +40,14 @@
   <dependencies>
     <dependency>
       <groupId>org.apache.spark</groupId>
-      <artifactId>spark-sql_2.13</artifactId>
-      <version>4.2.1</version>
+      <artifactId>spark-sql_${spark.scala}</artifactId>
+      <version>${spark.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.iceberg</groupId>
       <artifactId>iceberg-core</artifactId>
       <version>1.12.0</version>
+      <scope>${iceberg.scope}</scope>
     </dependency>
   </dependencies>
   <build>
@@ -84,4 +94,18 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>programs</id>
+      <properties>
+        <spark.version>4.2.1</spark.version>
+        <spark.scala>2.13</spark.scala>
+        <spark.jackson.version>2.21.2</spark.jackson.version>
+        <spark.log4j.version>2.25.4</spark.log4j.version>
+        <iceberg.scope>compile</iceberg.scope>
+        <netty.version>4.2.22.Final</netty.version>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -13,7 +13,7 @@
     <hadoop.version>3.5.0</hadoop.version>
     <!-- The shaded client of 3.5.0 can't speak webhdfs: it lacks classes that its JSON reader asks for. -->
     <hadoop.shaded.version>3.4.3</hadoop.shaded.version>
-    <hadoop.oldest.version>3.3.6</hadoop.oldest.version>
+    <hadoop.oldest.version>3.3.4</hadoop.oldest.version>
     <hadoop.slf4j.version>1.7.36</hadoop.slf4j.version>
     <shaded.directory>${project.build.directory}/shaded-client</shaded.directory>
     <oldest.directory>${project.build.directory}/oldest-client</oldest.directory>
@@ -115,6 +115,86 @@
       <version>${hadoop.version}</version>
       <type>test-jar</type>
       <scope>test</scope>
+    </dependency>
+    <!-- YARN and MapReduce. -->
+    <dependency>
+      <groupId>org.apache.hadoop</groupId>
+      <artifactId>hadoop-minicluster</artifactId>
+      <version>${hadoop.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.flink</groupId>
+      <artifactId>flink-clients</artifactId>
+      <version>1.20.5</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.flink</groupId>
+      <artifactId>flink-connector-files</artifactId>
+      <version>1.20.5</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.flink</groupId>
+      <artifactId>flink-hadoop-fs</artifactId>
+      <version>1.20.4</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.hudi</groupId>
+      <artifactId>hudi-hadoop-common</artifactId>
+      <version>1.0.2</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.hudi</groupId>
+      <artifactId>hudi-common</artifactId>
+      <version>1.0.2</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.hudi</groupId>
+      <artifactId>hudi-io</artifactId>
+      <version>1.0.2</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- Only so that it is built before. -->
+    <dependency>
+      <groupId>io.metroon</groupId>
+      <artifactId>metroon-hadoop-programs</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.junit.platform</groupId>
@@ -318,27 +398,12 @@
       </properties>
     </profile>
     <profile>
-      <!-- Spark and Iceberg: -Pfull,programs. -->
+      <!-- Spark 4 in place of 3.5, Iceberg, and a job of Flink: -Pfull,programs. -->
       <id>programs</id>
       <properties>
-        <groups>programs</groups>
+        <groups>programs,spark</groups>
         <excludedGroups/>
       </properties>
-      <dependencies>
-        <!-- Only so that they are built before. -->
-        <dependency>
-          <groupId>io.metroon</groupId>
-          <artifactId>metroon-hadoop-programs</artifactId>
-          <version>${project.version}</version>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-      </dependencies>
     </profile>
   </profiles>
 </project>

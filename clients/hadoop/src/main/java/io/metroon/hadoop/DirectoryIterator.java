@@ -2,6 +2,7 @@ package io.metroon.hadoop;
 
 import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.Entry;
+import io.metroon.client.ErrorCode;
 import io.metroon.client.Listing;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.RefusedException;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The entries of a directory by name, page by page, or a file itself. */
 final class DirectoryIterator implements RemoteIterator<MetroonFileStatus> {
+    private final BlockingMetroonClient client;
     private final Iterator<Entry> entries;
     private final Function<String, Path> qualified;
     /** That of an earlier entry. */
@@ -27,6 +29,7 @@ final class DirectoryIterator implements RemoteIterator<MetroonFileStatus> {
             throws IOException {
         this.entries = first(client, path);
         this.qualified = qualified;
+        this.client = client;
     }
 
     private static Iterator<Entry> first(BlockingMetroonClient client, MetroonPath path) throws IOException {
@@ -51,7 +54,21 @@ final class DirectoryIterator implements RemoteIterator<MetroonFileStatus> {
     @Override
     public MetroonFileStatus next() throws IOException {
         Entry entry = Failures.translated(entries::next);
-        return new MetroonFileStatus(path(entry), entry.stat());
+        return new MetroonFileStatus(path(entry), entry.stat().isSymlink() ? followed(entry.stat()) : entry.stat());
+    }
+
+    /** Jobs plan their reads by the listing, so it shows what an open would find. A link that leads nowhere stays a link. */
+    private Stat followed(Stat link) throws IOException {
+        return Failures.translated(() -> {
+            try {
+                return client.stat(link.path());
+            } catch (RefusedException refused) {
+                if (Failures.isAbsence(refused) || refused.isForbidden() || refused.is(ErrorCode.ELOOP)) {
+                    return link;
+                }
+                throw refused;
+            }
+        });
     }
 
     /** Parsing a whole URI for each entry would take most of a listing's time, so only the name is parsed where that gives the same. */

@@ -86,7 +86,8 @@ final class HdfsOperations {
         long length = joinedLength(target, sources);
         Map<String, String> parameters =
                 Map.of("sources", sources.stream().map(MetroonPath::toString).collect(Collectors.joining(",")));
-        long deadline = System.nanoTime() + shared.settings.timeout().toNanos();
+        long deadline =
+                System.nanoTime() + shared.settings.connection().timeout().toNanos();
         for (OutcomeUnknownException unknown = null; ; ) {
             try {
                 Map<String, Object> unused = shared.client.webHdfs().call("POST", "CONCAT", target, parameters);

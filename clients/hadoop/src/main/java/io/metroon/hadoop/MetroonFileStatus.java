@@ -22,10 +22,10 @@ final class MetroonFileStatus extends FileStatus implements EtagSource {
     final long inode;
     final long contentVersion;
 
-    /** Hadoop has no special files, so they appear as empty ones. */
+    /** Hadoop has no special files, so they appear as empty ones. A link has the length of its text, or a job would skip it as empty. */
     MetroonFileStatus(Path path, Stat stat) {
         super(
-                stat.type() == EntryType.FILE ? stat.size() : 0,
+                stat.type() == EntryType.FILE || stat.isSymlink() ? stat.size() : 0,
                 stat.isDirectory(),
                 stat.type() == EntryType.FILE ? 1 : 0,
                 stat.type() == EntryType.FILE ? BLOCK_BYTES : 0,
@@ -51,6 +51,13 @@ final class MetroonFileStatus extends FileStatus implements EtagSource {
         return inode + "-" + contentVersion;
     }
 
+    /** Null for the status of another file system. */
+    static @Nullable MetroonFileStatus behind(FileStatus status) {
+        return status instanceof Located located
+                ? located.status
+                : status instanceof MetroonFileStatus own ? own : null;
+    }
+
     LocatedFileStatus at(BlockLocation @Nullable [] locations) {
         return new Located(this, locations);
     }
@@ -58,16 +65,16 @@ final class MetroonFileStatus extends FileStatus implements EtagSource {
     private static final class Located extends LocatedFileStatus implements EtagSource {
         private static final long serialVersionUID = 1L;
 
-        private final String etag;
+        private final MetroonFileStatus status;
 
         Located(MetroonFileStatus status, BlockLocation @Nullable [] locations) {
             super(status, locations);
-            etag = status.getEtag();
+            this.status = status;
         }
 
         @Override
         public String getEtag() {
-            return etag;
+            return status.getEtag();
         }
     }
 }

@@ -33,7 +33,7 @@ import org.apache.hadoop.util.Progressable;
 public final class MetroonFs extends DelegateToFileSystem {
     /** Hadoop calls it by reflection. */
     public MetroonFs(URI uri, Configuration configuration) throws IOException, URISyntaxException {
-        super(withHost(uri), new MetroonFileSystem(uri), configuration, MetroonFileSystem.SCHEME, false);
+        super(withHost(uri), new BasicMetroonFileSystem(uri), configuration, BasicMetroonFileSystem.SCHEME, false);
     }
 
     /** The base class takes only a host as the authority. For a list of nodes it gets a name that is as unique, and that nobody resolves. */
@@ -52,15 +52,18 @@ public final class MetroonFs extends DelegateToFileSystem {
     /** The base class compares hosts, and would take any two lists of nodes for one cluster. */
     @Override
     public void checkPath(Path path) {
-        super.checkPath(path);
-        String authority = path.toUri().getAuthority();
-        if (authority != null && !authority.equalsIgnoreCase(getUri().getAuthority())) {
-            throw new InvalidPathException("Wrong FS: " + path + ", expected: " + getUri());
+        if (!path.isUriPathAbsolute() && path.toUri().getScheme() == null) {
+            throw new InvalidPathException("relative paths not allowed: " + path);
+        }
+        try {
+            files().requireOwn(path);
+        } catch (IllegalArgumentException foreign) {
+            throw new InvalidPathException(String.valueOf(foreign.getMessage()));
         }
     }
 
-    private MetroonFileSystem files() {
-        return (MetroonFileSystem) fsImpl;
+    private BasicMetroonFileSystem files() {
+        return (BasicMetroonFileSystem) fsImpl;
     }
 
     @Override
@@ -75,7 +78,7 @@ public final class MetroonFs extends DelegateToFileSystem {
             Options.ChecksumOpt checksums,
             boolean parents)
             throws IOException {
-        return files().create(path, TreeChanges.Mode.absolute(permission), flags, parents);
+        return files().create(path, TreeChanges.Mode.absolute(permission), flags, parents, progress);
     }
 
     @Override

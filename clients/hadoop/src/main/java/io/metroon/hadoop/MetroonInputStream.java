@@ -164,9 +164,12 @@ final class MetroonInputStream extends FSInputStream
             CompletableFuture<ByteBuffer> data = new CompletableFuture<>();
             ByteBuffer buffer = allocate.apply(range.getLength());
             range.setData(data);
+            int bytes = count(range.getLength()); // here, since Hadoop counts by thread
+            // The task must not mention FileRange, which Hadoop 3.3.4 lacks.
+            long offset = range.getOffset();
             RANGES.execute(() -> {
                 try {
-                    readFully(range.getOffset(), buffer.limit(buffer.position() + range.getLength()));
+                    int unused = file.read(offset, buffer.limit(buffer.position() + bytes));
                     data.complete(buffer.flip());
                 } catch (IOException | RuntimeException failed) {
                     data.completeExceptionally(failed);

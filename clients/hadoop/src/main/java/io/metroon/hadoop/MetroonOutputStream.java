@@ -1,6 +1,11 @@
 package io.metroon.hadoop;
 
+import io.metroon.client.Attributes;
 import io.metroon.client.MetroonException;
+import io.metroon.client.Operation;
+import io.metroon.client.Outcome;
+import io.metroon.client.Precondition;
+import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
 import io.metroon.files.OpenFile;
 import java.io.FileNotFoundException;
@@ -11,6 +16,7 @@ import java.nio.channels.ClosedChannelException;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.hadoop.fs.StreamCapabilities;
 import org.apache.hadoop.fs.Syncable;
@@ -18,6 +24,7 @@ import org.apache.hadoop.fs.statistics.IOStatistics;
 import org.apache.hadoop.fs.statistics.IOStatisticsSource;
 import org.apache.hadoop.fs.statistics.StreamStatisticNames;
 import org.apache.hadoop.fs.statistics.impl.IOStatisticsBinding;
+import org.apache.hadoop.util.Progressable;
 
 /**
  * Writes at the end of a file, as its sole writer. {@link #hflush} and {@link #hsync} both return when a majority has the bytes on disk,
@@ -27,19 +34,26 @@ final class MetroonOutputStream extends OutputStream implements Syncable, Stream
     /** Collects small writes, since each write of an open file takes a monitor that all files share. */
     private static final int BUFFER_BYTES = 4 << 10;
 
+    /** A close so soon after the last write leaves the time of that write, and saves a change. */
+    private static final long RECENT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private final SharedClient shared;
     private final OpenFile file;
+    private final Progressable progress;
     private final Consumer<MetroonOutputStream> whenClosed;
     private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
     private final long start;
     /** The offset of the buffer's first byte. */
     private long offset;
 
+    private long passedNanos = System.nanoTime();
     private volatile boolean closed;
 
-    MetroonOutputStream(SharedClient shared, OpenFile file, Consumer<MetroonOutputStream> whenClosed) {
+    MetroonOutputStream(
+            SharedClient shared, OpenFile file, Progressable progress, Consumer<MetroonOutputStream> whenClosed) {
         this.shared = shared;
         this.file = file;
+        this.progress = progress;
         this.whenClosed = whenClosed;
         start = file.stat().size();
         offset = start;
@@ -86,6 +100,8 @@ final class MetroonOutputStream extends OutputStream implements Syncable, Stream
         int before = bytes.remaining();
         try {
             file.write(offset, bytes);
+            passedNanos = System.nanoTime();
+            progress.progress();
         } catch (MetroonException failed) {
             throw Failures.of(failed);
         } finally {
@@ -128,6 +144,9 @@ final class MetroonOutputStream extends OutputStream implements Syncable, Stream
             Stat stored = shared.change(() -> {
                 try (file) {
                     drain();
+                    if (System.nanoTime() - passedNanos > RECENT_NANOS) {
+                        touch();
+                    }
                 }
                 return file.stat();
             });
@@ -137,6 +156,20 @@ final class MetroonOutputStream extends OutputStream implements Syncable, Stream
             }
         } finally {
             whenClosed.accept(this);
+        }
+    }
+
+    /** As in HDFS, a file was modified when it was closed: jobs find new files by that time. Only the owner may set one time alone. */
+    private void touch() {
+        file.flush();
+        try {
+            Outcome.Done unused = shared.client.execute(new Operation.SetAttributes(
+                    file.path(),
+                    false,
+                    Attributes.NONE.mtime(Attributes.NOW).atime(Attributes.NOW),
+                    Precondition.NONE));
+        } catch (RefusedException lowDiskOrFenced) {
+            // The bytes are stored, and the close tells a lost lease.
         }
     }
 

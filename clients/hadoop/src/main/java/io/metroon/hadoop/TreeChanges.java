@@ -8,10 +8,12 @@ import io.metroon.client.LeaseOperation;
 import io.metroon.client.Listing;
 import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
 import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
 import io.metroon.client.PosixAcl;
 import io.metroon.client.Precondition;
+import io.metroon.client.RealPaths;
 import io.metroon.client.RefusedException;
 import io.metroon.client.RenameMode;
 import io.metroon.client.Stat;
@@ -21,6 +23,7 @@ import io.metroon.files.OpenOptions;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.hadoop.fs.CreateFlag;
 import org.apache.hadoop.fs.FileAlreadyExistsException;
@@ -28,6 +31,7 @@ import org.apache.hadoop.fs.InvalidPathException;
 import org.apache.hadoop.fs.PathIsNotEmptyDirectoryException;
 import org.apache.hadoop.fs.permission.FsAction;
 import org.apache.hadoop.fs.permission.FsPermission;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates, moves and deletes as HDFS does. Each tries the usual case first, in one log entry and without reading anything, and looks closer only
@@ -38,12 +42,13 @@ final class TreeChanges {
     private static final int OWNER_WRITES_AND_ENTERS = 0300;
 
     private static final int STICKY = 01000;
+    private static final int TOO_LARGE = 413;
 
     private final BlockingMetroonClient client;
     private final OpenFiles files;
     private final HdfsOperations hdfs;
-    private final boolean anonymous;
-    private final Attributes ownership;
+    private final Login login;
+    private final String user;
 
     /**
      * The mode of a new entry.
@@ -69,8 +74,12 @@ final class TreeChanges {
         this.client = shared.client;
         this.files = shared.files;
         this.hdfs = hdfs;
-        this.anonymous = shared.settings.isAnonymous();
-        this.ownership = anonymous ? Attributes.NONE.owner(user) : Attributes.NONE;
+        this.login = shared.settings.login();
+        this.user = user;
+    }
+
+    private Attributes ownership() {
+        return login.isAnonymous() ? Attributes.NONE.owner(user) : Attributes.NONE;
     }
 
     /** Opens a file as its sole writer. An overwritten file is replaced by a new one, so that its readers never get bytes of both. */
@@ -82,20 +91,23 @@ final class TreeChanges {
             return append(path);
         }
         OpenOptions anew =
-                OpenOptions.SOLE_WRITE.create(ownership.mode(mode.masked())).exclusive();
+                OpenOptions.SOLE_WRITE.create(ownership().mode(mode.masked())).exclusive();
         for (OpenOptions options = anew; ; ) {
             try {
                 return created(files.open(path, options), path, mode);
             } catch (RefusedException refused) {
+                Stat existing = refused.isAlreadyExists() ? find(path) : null;
                 if (refused.isNotFound() && parents && !path.isRoot()) {
                     makeParent(path);
+                } else if (existing != null && existing.isSymlink()) {
+                    return create(RealPaths.ofPossiblyMissing(client, path), mode, flags, parents);
                 } else if (refused.isAlreadyExists() && flags.contains(CreateFlag.APPEND)) {
                     return append(path);
                 } else if (!refused.isAlreadyExists() && !refused.is(ErrorCode.ESTALE)) {
                     throw refused;
                 }
                 options =
-                        refused.isAlreadyExists() ? inPlaceOf(path, anew, flags.contains(CreateFlag.OVERWRITE)) : anew;
+                        existing != null ? inPlaceOf(path, existing, anew, flags.contains(CreateFlag.OVERWRITE)) : anew;
             }
         }
     }
@@ -115,20 +127,33 @@ final class TreeChanges {
         }
     }
 
-    private boolean isSymlink(MetroonPath path) {
-        return client.exists(path) && client.stat(path, false).isSymlink();
+    Stat createSymlink(MetroonPath link, Octets target, boolean parents) throws IOException {
+        requireLegal(link);
+        if (parents) {
+            makeParent(link);
+        }
+        return client.execute(Operation.Create.symlink(link, target).with(ownership()))
+                .entry();
     }
 
-    private OpenOptions inPlaceOf(MetroonPath path, OpenOptions anew, boolean overwrite) throws IOException {
-        Stat existing;
+    private boolean isSymlink(MetroonPath path) {
+        Stat found = find(path);
+        return found != null && found.isSymlink();
+    }
+
+    private @Nullable Stat find(MetroonPath path) {
         try {
-            existing = client.stat(path, false);
+            return client.stat(path, false);
         } catch (RefusedException refused) {
             if (refused.isNotFound()) {
-                return anew;
+                return null;
             }
             throw refused;
         }
+    }
+
+    private OpenOptions inPlaceOf(MetroonPath path, Stat existing, OpenOptions anew, boolean overwrite)
+            throws IOException {
         if (existing.isDirectory()) {
             throw new FileAlreadyExistsException(path + " already exists as a directory");
         } else if (!overwrite) {
@@ -136,7 +161,7 @@ final class TreeChanges {
                     ? Failures.named(Failures.BEING_WRITTEN, path + " already exists, and is being written")
                     : new FileAlreadyExistsException(path + " already exists");
         }
-        if (anonymous || existing.isSymlink() || mayWrite(path)) {
+        if (login.isAnonymous() || mayWrite(path)) {
             return anew.replacing(existing.inode());
         }
         return anew;
@@ -195,8 +220,9 @@ final class TreeChanges {
     void makeDirectories(MetroonPath path, Mode mode, boolean parents) throws IOException {
         requireLegal(path);
         try {
-            Outcome.Done made =
-                    client.execute(Operation.Create.directory(path).orExisting().with(ownership.mode(mode.masked())));
+            Outcome.Done made = client.execute(Operation.Create.directory(path)
+                    .orExisting()
+                    .with(ownership().mode(mode.masked())));
             if (made.created() && mode.masked() != mode.unmasked()) {
                 unmask(path.ofInode(made.entry().inode()), made.entry(), mode);
             }
@@ -243,14 +269,28 @@ final class TreeChanges {
             }
             return false;
         }
+        try {
+            client.delete(path, false);
+            return true;
+        } catch (RefusedException refused) {
+            if (Failures.isAbsence(refused)) {
+                return false;
+            } else if (!recursive || !refused.is(ErrorCode.ENOTEMPTY)) {
+                throw refused;
+            }
+            return deleteTree(path);
+        }
+    }
+
+    /** WebHDFS knows when a tree must bypass the trash. */
+    private boolean deleteTree(MetroonPath path) throws IOException {
         while (true) {
             try {
-                client.delete(path, recursive);
-                return true;
+                return Boolean.TRUE.equals(client.webHdfs()
+                        .call("DELETE", "DELETE", path, Map.of("recursive", "true"))
+                        .get("boolean"));
             } catch (RefusedException refused) {
-                if (Failures.isAbsence(refused)) {
-                    return false;
-                } else if (!refused.is(ErrorCode.E2BIG)) {
+                if (refused.status() != TOO_LARGE) {
                     throw refused;
                 }
                 deletePage(path); // the rights to a large tree can't be checked in one log entry

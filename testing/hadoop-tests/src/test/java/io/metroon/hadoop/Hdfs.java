@@ -16,6 +16,9 @@ final class Hdfs {
         configuration.setInt("dfs.client.block.write.locateFollowingBlock.initial.delay.ms", 5);
         configuration.setInt("dfs.client.block.write.locateFollowingBlock.retries", 12);
         configuration.set("dfs.client.block.write.replace-datanode-on-failure.policy", "NEVER");
+        configuration.setBoolean(DFSConfigKeys.DFS_NAMENODE_DELEGATION_TOKEN_ALWAYS_USE_KEY, true);
+        configuration.set("hadoop.proxyuser.hive.hosts", "*");
+        configuration.set("hadoop.proxyuser.hive.users", "ada");
         MiniDFSCluster hdfs =
                 new MiniDFSCluster.Builder(configuration).numDataNodes(1).build();
         hdfs.waitActive();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.metroon.testing.Effort;
 import io.metroon.testing.Seeds;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.PrivilegedExceptionAction;
 import java.util.ArrayList;
@@ -12,16 +13,21 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.ContentSummary;
+import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.FSDataOutputStream;
+import org.apache.hadoop.fs.FileRange;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.FileUtil;
 import org.apache.hadoop.fs.LeaseRecoverable;
 import org.apache.hadoop.fs.Options;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.Trash;
 import org.apache.hadoop.fs.XAttrSetFlag;
 import org.apache.hadoop.fs.permission.AclEntry;
 import org.apache.hadoop.fs.permission.FsAction;
@@ -29,15 +35,20 @@ import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.hdfs.DistributedFileSystem;
 import org.apache.hadoop.hdfs.MiniDFSCluster;
 import org.apache.hadoop.ipc.RemoteException;
+import org.apache.hadoop.security.AccessControlException;
 import org.apache.hadoop.security.UserGroupInformation;
+import org.apache.hadoop.security.token.Token;
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The plugin beside a real HDFS: the same calls give the same results, and exceptions of the same classes. */
+@ExtendWith(Servers.Shared.class)
 class HdfsComparisonTest {
     private static final int STEPS = 500;
     private static final List<String> NAMES = List.of("a", "b", "c");
@@ -72,15 +83,15 @@ class HdfsComparisonTest {
     }
 
     @BeforeAll
-    static void start() throws Exception {
-        hdfs = Hdfs.start();
-        cluster = Cluster.start(1);
-        superuser = new Pair(hdfs.getFileSystem(), FileSystem.newInstance(cluster.uri(), cluster.addUser("root")));
+    static void start(Servers servers) throws Exception {
+        hdfs = servers.hdfs();
+        cluster = servers.secured();
+        superuser = new Pair(hdfs.getFileSystem(), FileSystem.newInstance(cluster.uri(), cluster.login("root")));
         UserGroupInformation user = UserGroupInformation.createUserForTesting("ada", new String[] {"ada"});
         ada = new Pair(
                 user.doAs((PrivilegedExceptionAction<FileSystem>)
                         () -> FileSystem.newInstance(hdfs.getURI(), hdfs.getConfiguration(0))),
-                FileSystem.newInstance(cluster.uri(), cluster.addUser("ada")));
+                FileSystem.newInstance(cluster.uri(), cluster.login("ada")));
     }
 
     @AfterAll
@@ -88,8 +99,6 @@ class HdfsComparisonTest {
         ada.metroon().close();
         superuser.metroon().close();
         ada.hdfs().close();
-        hdfs.close();
-        cluster.close();
     }
 
     private static String outcome(FileSystem fs, Step step) {
@@ -324,5 +333,172 @@ class HdfsComparisonTest {
                 Step.of("xattr without prefix", fs -> fs.setXAttr(secret, "x", new byte[1]))));
 
         assertThat(differences).isEmpty();
+    }
+
+    private static Configuration settings(FileSystem of, String login) throws IOException {
+        return of instanceof DistributedFileSystem ? hdfs.getConfiguration(0) : cluster.login(login);
+    }
+
+    private static Step proxied(String service, String user, Step step) {
+        return new Step(service + " for " + user + ": " + step.name(), fs -> {
+            try (FileSystem acting = Users.open(Users.proxied(user, service), fs.getUri(), settings(fs, service))) {
+                return step.call().on(acting);
+            } catch (RemoteException remote) {
+                // A subclass, which HDFS throws for a proxy.
+                throw remote.getClassName().endsWith(".AuthorizationException") ? new AccessControlException() : remote;
+            }
+        });
+    }
+
+    @Test
+    void proxyUsersAndTheirTokens_haveTheSameRightsAndNames() {
+        Path own = new Path("/proxied/own");
+        Path secret = new Path("/proxied/secret");
+        prepare(fs -> {
+            Trees.write(fs, secret, "x");
+            fs.setOwner(secret, "hive", null);
+            fs.setPermission(secret, new FsPermission((short) 0600));
+            fs.setPermission(secret.getParent(), new FsPermission((short) 01777));
+        });
+        Step create = new Step("create", fs -> {
+            Trees.write(fs, own, "x");
+            return fs.getFileStatus(own).getOwner();
+        });
+        Step task = new Step("task", fs -> {
+            Token<?> token = fs.getDelegationToken("yarn");
+            UserGroupInformation container = UserGroupInformation.createRemoteUser("container");
+            container.addToken(token);
+            try (FileSystem delegated = Users.open(container, fs.getUri(), settings(fs, "hive"))) {
+                return List.of(
+                        token.decodeIdentifier().getUser().getUserName(),
+                        outcome(delegated, create),
+                        outcome(delegated, new Step("read", any -> Trees.read(any, secret))));
+            }
+        });
+
+        assertThat(compare(
+                        superuser,
+                        proxied("hive", "ada", create),
+                        proxied("hive", "ada", task),
+                        proxied("hive", "ada", new Step("read", fs -> Trees.read(fs, secret))),
+                        proxied("hive", "ada", new Step("rename", fs -> fs.rename(secret, secret.suffix("2")))),
+                        proxied(
+                                "hive",
+                                "ada",
+                                new Step(
+                                        "home",
+                                        fs -> fs.getHomeDirectory().toUri().getPath())),
+                        proxied("hive", "bob", create),
+                        proxied("hive", "root", create),
+                        proxied("ada", "hive", create)))
+                .isEmpty();
+        assertThat(outcome(superuser.metroon(), proxied("hive", "ada", task))).startsWith("[ada, ada, thrown");
+    }
+
+    private static void prepare(Action action) {
+        for (FileSystem fs : List.of(superuser.hdfs(), superuser.metroon())) {
+            assertThat(outcome(fs, Step.of("start", action))).isEqualTo("done");
+        }
+    }
+
+    /** HDFS lists a link as an empty entry, and names the target in a status. The plugin differs there on purpose. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void randomCallsThroughSymlinks_haveTheSameOutcomes(long seed) throws IOException {
+        Path top = new Path("/links-" + seed);
+        Random random = new Random(seed);
+        prepare(fs -> {
+            fs.mkdirs(new Path(top, "real"));
+            fs.createSymlink(new Path("real"), new Path(top, "way"), false);
+        });
+        for (int i = 0; i < STEPS / 3; i++) {
+            String name = NAMES.get(random.nextInt(NAMES.size()));
+            Path link = new Path(top, name);
+            Path target = new Path(
+                    (random.nextBoolean() ? top + "/way/" : "real/") + NAMES.get(random.nextInt(NAMES.size())));
+            Path path = random.nextInt(3) > 0 ? link : new Path(top, target);
+            boolean flag = random.nextBoolean();
+            Step step = switch (random.nextInt(10)) {
+                case 0, 1 -> Step.of("link", fs -> fs.createSymlink(target, link, flag));
+                case 2 -> Step.of("create", fs -> fill(fs.create(path, flag), new byte[] {'c'}));
+                case 3 -> Step.of("append", fs -> fill(fs.append(path), new byte[] {'a'}));
+                case 4 -> new Step("read", fs -> Trees.read(fs, path));
+                case 5 -> new Step("status", fs -> fs.getFileStatus(path).getLen());
+                case 6 ->
+                    new Step(
+                            "link status",
+                            fs -> fs.getFileLinkStatus(path)
+                                    .getSymlink()
+                                    .toUri()
+                                    .getPath());
+                case 7 -> new Step("target", fs -> fs.getLinkTarget(path));
+                default -> new Step("delete", fs -> fs.delete(path, flag));
+            };
+            assertThat(compare(superuser, step)).as("step %d at %s", i, path).isEmpty();
+        }
+        assertThat(compare(superuser, new Step("all", fs -> Trees.below(fs, new Path(top, "real")))))
+                .isEmpty();
+    }
+
+    @Test
+    void rarelyUsedCalls_haveTheSameOutcomes() {
+        Path file = new Path("/rare/file");
+        prepare(fs -> Trees.write(fs, file, "text"));
+        prepare(fs -> fs.mkdirs(fs.getHomeDirectory())); // or the trash would close /user to all others
+
+        assertThat(compare(
+                        superuser,
+                        Step.of("msync", FileSystem::msync),
+                        Step.of(
+                                "handle",
+                                fs -> fs.getPathHandle(
+                                        fs.listFiles(file.getParent(), true).next(), Options.HandleOpt.path())),
+                        new Step(
+                                "replication",
+                                fs -> List.of(
+                                        fs.setReplication(file, (short) 1),
+                                        fs.setReplication(file.getParent(), (short) 1),
+                                        fs.setReplication(file.suffix("0"), (short) 1))),
+                        new Step("progress", fs -> {
+                            AtomicBoolean told = new AtomicBoolean();
+                            fill(fs.create(file, () -> told.set(true)), new byte[1 << 20]);
+                            return told.get();
+                        }),
+                        new Step("time of the close", fs -> {
+                            long later;
+                            try (FSDataOutputStream out = fs.append(file)) {
+                                out.write(1);
+                                out.hsync();
+                                later = System.currentTimeMillis() + 100;
+                                Awaitility.await().until(() -> System.currentTimeMillis() > later + 100);
+                            }
+                            return fs.getFileStatus(file).getModificationTime() >= later;
+                        }),
+                        new Step("statistics of a vectored read", fs -> {
+                            long before = bytesReadByThisThread();
+                            FileRange range = FileRange.createFileRange(0, 1_000);
+                            try (FSDataInputStream in = fs.open(file)) {
+                                in.readVectored(List.of(range), ByteBuffer::allocate);
+                                range.getData().join();
+                            }
+                            return bytesReadByThisThread() - before;
+                        }),
+                        new Step("trash, beside a file that is being written", fs -> {
+                            Configuration trash = new Configuration(fs.getConf());
+                            trash.set("fs.trash.interval", "60");
+                            try (FSDataOutputStream out = fs.create(file.suffix("2"))) {
+                                out.write(1);
+                                return new Trash(fs, trash).moveToTrash(file) + " "
+                                        + fs.listStatus(file.getParent()).length;
+                            }
+                        })))
+                .isEmpty();
+    }
+
+    @SuppressWarnings("deprecation") // Spark reads these
+    private static long bytesReadByThisThread() {
+        return FileSystem.getAllStatistics().stream()
+                .mapToLong(one -> one.getThreadStatistics().getBytesRead())
+                .sum();
     }
 }

@@ -3,6 +3,7 @@ package io.metroon.hadoop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.metroon.testing.Effort;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.FileNotFoundException;
@@ -36,19 +37,20 @@ import org.apache.hadoop.fs.Options;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.permission.AclEntry;
 import org.apache.hadoop.hdfs.DistributedFileSystem;
-import org.apache.hadoop.hdfs.MiniDFSCluster;
 import org.apache.hadoop.hdfs.protocol.DSQuotaExceededException;
 import org.apache.hadoop.ipc.RemoteException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The plugin on three nodes: what the contract tests and the comparison with HDFS leave out. */
+@ExtendWith(Servers.Shared.class)
 class PluginTest {
     private static final String FENCED = "org.apache.hadoop.hdfs.server.namenode.LeaseExpiredException";
 
@@ -56,15 +58,14 @@ class PluginTest {
     private static FileSystem fs;
 
     @BeforeAll
-    static void start() throws IOException {
-        cluster = Cluster.start(3);
+    static void start(Servers servers) throws IOException {
+        cluster = servers.plain();
         fs = FileSystem.newInstance(cluster.uri(), new Configuration());
     }
 
     @AfterAll
     static void stop() throws IOException {
         fs.close();
-        cluster.close();
     }
 
     @Test
@@ -73,6 +74,48 @@ class PluginTest {
             assertThat(jar.stream().map(JarEntry::getName).filter(name -> name.endsWith(".class")))
                     .isNotEmpty()
                     .allMatch(name -> name.startsWith("io/metroon/hadoop/"));
+        }
+    }
+
+    @Test
+    void theServicesOfTheJar_loadInJava8() throws IOException {
+        try (JarFile jar = new JarFile(Cluster.plugin().toFile())) {
+            List<String> names = new ArrayList<>(List.of("io.metroon.hadoop.PluginClasses"));
+            for (JarEntry service : jar.stream()
+                    .filter(entry -> entry.getName().matches("META-INF/services/(?!io.metroon).+"))
+                    .toList()) {
+                names.add(new String(jar.getInputStream(service).readAllBytes(), StandardCharsets.UTF_8).strip());
+            }
+            assertThat(names).hasSize(6);
+            for (String name : names) {
+                assertThat(jar.getInputStream(jar.getEntry(name.replace('.', '/') + ".class"))
+                                .readNBytes(8))
+                        .as(name)
+                        .endsWith(0, 52);
+            }
+        }
+    }
+
+    @Test
+    void aListing_showsWhatItsLinksLeadTo_andNoLinkAsAnEmptyFile() throws IOException {
+        Trees.write(fs, new Path("/linked/target"), "x".repeat(1_000));
+        fs.createSymlink(new Path("../target"), new Path("/linked/in/a"), true);
+        fs.createSymlink(new Path("nothing"), new Path("/linked/in/b"), false);
+
+        assertThat(fs.listStatus(new Path("/linked/in")))
+                .extracting(status -> status.isFile() + " " + status.getLen())
+                .containsExactly("true 1000", "false 7");
+    }
+
+    @Test
+    void aUri_meansTheSame_withAndWithoutTheDefaultPort() throws IOException {
+        Configuration settings = new Configuration(false);
+        settings.set("fs.metroon.localhost:8420.endpoints", cluster.addresses().get(0));
+        try (FileSystem named = FileSystem.newInstance(URI.create("metroon://localhost"), settings)) {
+            assertThat(named).isInstanceOf(LeaseRecoverable.class);
+            assertThat(named.exists(new Path("metroon://localhost:8420/"))).isTrue();
+            assertThatThrownBy(() -> named.exists(new Path("metroon://localhost:1/")))
+                    .hasMessageContaining("Wrong FS");
         }
     }
 
@@ -323,7 +366,7 @@ class PluginTest {
 
     @Test
     void aFailover_isAPause_andOfThoseWhoRaceForANameOneWins() throws Exception {
-        int rounds = 30;
+        int rounds = Effort.of(10, 30);
         Path top = new Path("/failover");
         fs.mkdirs(top);
         List<Callable<Integer>> racers = IntStream.range(0, 6)
@@ -332,7 +375,7 @@ class PluginTest {
         ExecutorService threads = Executors.newFixedThreadPool(racers.size());
         int wins = 0;
         try {
-            for (Future<Integer> racer : cluster.killingTheLeaderAfter(100, () -> threads.invokeAll(racers))) {
+            for (Future<Integer> racer : cluster.killingTheLeaderAfter(50, () -> threads.invokeAll(racers))) {
                 wins += racer.get();
             }
         } finally {
@@ -367,39 +410,36 @@ class PluginTest {
     }
 
     @Test
-    void distcp_copiesATreeFromHdfs_andKeepsItEqualByDiffs_whileLeadersAreKilled() throws Exception {
-        try (MiniDFSCluster hdfs = Hdfs.start()) {
-            DistributedFileSystem from = hdfs.getFileSystem();
-            Path source = from.makeQualified(new Path("/source"));
-            Path target = fs.makeQualified(new Path("/distcp"));
-            for (int i = 0; i < 100; i++) {
-                Trees.write(from, new Path(source, i % 5 + "/" + i), ("file " + i).repeat(i == 0 ? 1 << 20 : 1));
-            }
-            from.allowSnapshot(source);
-            distcp(
-                    "-update",
-                    "-pp",
-                    from.makeQualified(from.createSnapshot(source, "s1")).toString(),
-                    target.toString());
-            assertThat(Trees.below(fs, target).equals(Trees.below(from, source)))
-                    .isTrue();
-            fs.createSnapshot(target, "s1");
-            long untouched = fs.getFileStatus(new Path(target, "0/0")).getModificationTime();
+    void distcp_copiesATreeFromHdfs_andKeepsItEqualByDiffs_whileLeadersAreKilled(Servers servers) throws Exception {
 
-            from.rename(new Path(source, "0"), new Path(source, "1/moved"));
-            from.delete(new Path(source, "2"), true);
-            for (int i = 50; i < 150; i++) {
-                Trees.write(from, new Path(source, "3/" + i), "changed");
-            }
-            from.createSnapshot(source, "s2");
-            distcp("-update", "-pp", "-diff", "s1", "s2", source.toString(), target.toString());
-
-            assertThat(Trees.below(fs, target).equals(Trees.below(from, source)))
-                    .isTrue();
-            assertThat(fs.getFileStatus(new Path(target, "1/moved/0")).getModificationTime())
-                    .as("moved, not copied again")
-                    .isEqualTo(untouched);
+        DistributedFileSystem from = servers.hdfs().getFileSystem();
+        Path source = from.makeQualified(new Path("/source"));
+        Path target = fs.makeQualified(new Path("/distcp"));
+        for (int i = 0; i < 100; i++) {
+            Trees.write(from, new Path(source, i % 5 + "/" + i), ("file " + i).repeat(i == 0 ? 1 << 20 : 1));
         }
+        from.allowSnapshot(source);
+        distcp(
+                "-update",
+                "-pp",
+                from.makeQualified(from.createSnapshot(source, "s1")).toString(),
+                target.toString());
+        assertThat(Trees.below(fs, target).equals(Trees.below(from, source))).isTrue();
+        fs.createSnapshot(target, "s1");
+        long untouched = fs.getFileStatus(new Path(target, "0/0")).getModificationTime();
+
+        from.rename(new Path(source, "0"), new Path(source, "1/moved"));
+        from.delete(new Path(source, "2"), true);
+        for (int i = 50; i < 150; i++) {
+            Trees.write(from, new Path(source, "3/" + i), "changed");
+        }
+        from.createSnapshot(source, "s2");
+        distcp("-update", "-pp", "-diff", "s1", "s2", source.toString(), target.toString());
+
+        assertThat(Trees.below(fs, target).equals(Trees.below(from, source))).isTrue();
+        assertThat(fs.getFileStatus(new Path(target, "1/moved/0")).getModificationTime())
+                .as("moved, not copied again")
+                .isEqualTo(untouched);
     }
 
     private static void distcp(String... arguments) throws Exception {

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs programs as processes of their own. */
 final class Program {
-    private static final long MINUTES_MAX = 5;
+    private static final long MINUTES_MAX = 10;
 
     private Program() {}
 
@@ -34,6 +34,7 @@ final class Program {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
                 "-Dmetroon.reports=" + System.getProperty("metroon.reports", "target"),
                 "-cp",
                 String.join(File.pathSeparator, classPath),

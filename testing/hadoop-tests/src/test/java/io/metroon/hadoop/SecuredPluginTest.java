@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.security.PrivilegedExceptionAction;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -18,13 +22,17 @@ import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.security.AccessControlException;
 import org.apache.hadoop.security.Credentials;
 import org.apache.hadoop.security.UserGroupInformation;
+import org.apache.hadoop.security.token.DtUtilShell;
 import org.apache.hadoop.security.token.Token;
-import org.junit.jupiter.api.AfterAll;
+import org.apache.hadoop.util.ToolRunner;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The plugin with TLS and a user who is no superuser. */
+@ExtendWith(Servers.Shared.class)
 class SecuredPluginTest {
     private static final Path HOME = new Path("/user/ada");
 
@@ -33,19 +41,14 @@ class SecuredPluginTest {
     private static Configuration ada;
 
     @BeforeAll
-    static void start() throws IOException {
-        cluster = Cluster.start(1, "--tls");
-        superuser = cluster.addUser("root");
+    static void start(Servers servers) throws IOException {
+        cluster = servers.secured();
+        superuser = cluster.login("root");
         try (FileSystem root = FileSystem.newInstance(cluster.uri(), superuser)) {
             root.mkdirs(HOME);
             root.setOwner(HOME, "ada", "ada");
         }
-        ada = cluster.addUser("ada");
-    }
-
-    @AfterAll
-    static void stop() throws IOException {
-        cluster.close();
+        ada = cluster.login("ada");
     }
 
     @Test
@@ -136,5 +139,71 @@ class SecuredPluginTest {
         } finally {
             threads.shutdownNow();
         }
+    }
+
+    @Test
+    void tokens_tellTheEndOfTheSubmittersToken_andNewOnesArePickedUp(@TempDir File temporary) throws Exception {
+        File file = new File(temporary, "token");
+        Files.writeString(file.toPath(), cluster.newToken("ada", "{'seconds':3600}"));
+        Configuration settings = cluster.anonymous();
+        settings.set("fs.metroon." + cluster.uri().getAuthority() + ".token.file", file.getPath());
+        UserGroupInformation task = UserGroupInformation.createRemoteUser("container");
+        try (FileSystem submitter = FileSystem.newInstance(cluster.uri(), settings);
+                FileSystem running = Users.open(task, cluster.uri(), cluster.anonymous())) {
+            Token<?> first = submitter.getDelegationToken("yarn");
+            Token<?> second = submitter.getDelegationToken("yarn");
+            long now = System.currentTimeMillis();
+            assertThat(List.of(
+                            first.renew(settings),
+                            ((DelegationTokens.Identifier) first.decodeIdentifier()).getMaxDate()))
+                    .allMatch(end -> end > now + 3_000_000 && end < now + 3_700_000);
+
+            for (Token<?> token : List.of(first, second)) {
+                task.addToken(token);
+                Files.write(file.toPath(), token.getPassword());
+                assertThat(running.exists(HOME) && submitter.exists(HOME)).isTrue();
+                assertThat(running.getTrashRoot(HOME).toUri().getPath()).isEqualTo("/user/ada/.Trash");
+                token.cancel(settings);
+            }
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThatThrownBy(() -> submitter.exists(HOME))
+                            .isInstanceOf(AccessControlException.class));
+        }
+    }
+
+    @Test
+    void theUsersOfAServer_shareItsThreads() throws Exception {
+        List<FileSystem> jobs = new ArrayList<>();
+        try (FileSystem server = FileSystem.newInstance(cluster.uri(), ada)) {
+            Set<Thread> before = Thread.getAllStackTraces().keySet();
+            for (int job = 0; job < 20; job++) {
+                UserGroupInformation user = UserGroupInformation.createRemoteUser("job");
+                user.addToken(server.getDelegationToken("yarn"));
+                jobs.add(Users.open(user, cluster.uri(), ada));
+                Trees.write(jobs.get(job), new Path("job"), "text");
+            }
+
+            assertThat(Thread.getAllStackTraces().keySet())
+                    .filteredOn(thread ->
+                            !before.contains(thread) && thread.getName().matches("(vert|metroon).*"))
+                    .hasSizeLessThan(10);
+        } finally {
+            for (FileSystem job : jobs) {
+                job.close();
+            }
+        }
+    }
+
+    @Test
+    void dtutil_writesATokenForAJob(@TempDir File temporary) throws Exception {
+        File file = new File(temporary, "job.tokens");
+
+        assertThat(ToolRunner.run(new Configuration(ada), new DtUtilShell(), new String[] {
+                    "get", cluster.uri().toString(), "-renewer", "yarn", file.getPath()
+                }))
+                .isZero();
+
+        assertThat(Credentials.readTokenStorageFile(file, ada).getAllTokens()).hasSize(1);
     }
 }
