@@ -548,7 +548,7 @@ public final class OpenFile implements AutoCloseable {
     }
 
     /** The fence of the locks that were granted through this open. There must have been one. */
-    public Fence fence() {
+    public Fence lockFence() {
         return new Fence(files, Objects.requireNonNull(handle));
     }
 

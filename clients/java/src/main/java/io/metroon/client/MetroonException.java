@@ -10,7 +10,7 @@ public abstract sealed class MetroonException extends RuntimeException
     }
 
     /** A copy with the stack trace of the current thread. One failure may reach several calls, and an exception can't suppress itself. */
-    public final MetroonException copy() {
+    public MetroonException copy() {
         MetroonException copy = withoutCause();
         if (getCause() != null) {
             copy.initCause(getCause());

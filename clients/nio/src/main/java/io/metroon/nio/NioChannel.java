@@ -421,7 +421,7 @@ final class NioChannel extends FileChannel {
                 }
                 boolean held = waits || open.tryLock(lock.wanted());
                 if (held) {
-                    lock.granted(open.fence());
+                    lock.granted(open.lockFence());
                 }
                 return held;
             });
