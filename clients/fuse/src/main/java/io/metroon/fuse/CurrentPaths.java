@@ -164,9 +164,13 @@ final class CurrentPaths extends Forwarding {
     @Override
     public Status change(Caller caller, long id, Changes changes) {
         Node node = cache.node(id);
-        return changes.handle() != 0
-                ? set(caller, node, changes)
-                : setting(caller, new End(node, changes.size() == null ? 0 : WRITE), () -> set(caller, node, changes));
+        Supplier<Status> request = () -> set(caller, node, changes);
+        if (changes.size() == null) {
+            return setting(caller, new End(node, 0), request);
+        }
+        return changes.handle() == 0 && host.intent(caller, new byte[0]) == Intent.SETS
+                ? resolving(caller, List.of(new End(node, WRITE)), request)
+                : request.get();
     }
 
     private <T> T setting(Caller caller, End end, Supplier<T> request) {
@@ -191,7 +195,7 @@ final class CurrentPaths extends Forwarding {
             if (failed.errno() != Errno.EBADF) {
                 throw failed;
             }
-            // That open was another program's, or may not write.
+            // That open was another program's, and is closed now.
             return request.get();
         }
     }

@@ -31,7 +31,7 @@ final class Delegation {
     /** A bound on the bytes of the paths in it, also of deleted ones: the cluster counts those too when a directory moves. */
     long pathBytes;
 
-    /** How many changes it has answered, and when the last. */
+    /** How many changes it has answered or was taken for, and when the last. */
     long changes;
 
     long changedNanos = System.nanoTime();

@@ -306,6 +306,11 @@ final class Delegations implements Unsent {
         });
     }
 
+    /** Precedes a read that restores the cache's trust in a local file. It may have lost that to other clients' changes, after an eviction. */
+    void verify(Delegation held) {
+        ask(List.of(held), false);
+    }
+
     private void prepareChange(Delegation held, Use use) {
         long age = System.nanoTime() - held.askedNanos;
         if (use == Use.CREATES && lacksNumbers(held)) {

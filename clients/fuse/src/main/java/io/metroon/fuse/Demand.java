@@ -15,14 +15,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses the existing directories that are worth a delegation. Guarded by the {@link Cache}.
  *
- * <p>After a few changes in a row it proposes the lowest directory above all of them. When the work goes on beside a delegation, it proposes
+ * <p>After a few changes in a row, or one among many reads, it proposes the lowest directory above all of them, or the one from which a program
+ * has just listed its way down there. When the work goes on beside a delegation, it proposes
  * the lowest above both. It never climbs to a directory of another owner, or to the mounted one: a mount that dies would hold up people
  * who have nothing to do with its work.
  *
  * <p>A directory that is refused, or recalled before it has saved anything, is left alone for a time that doubles. So are those above it.
  */
 final class Demand {
-    private static final int CHANGES_MIN = 4;
+    static final int CHANGES_MIN = 4;
+    private static final int READS_A_CHANGE = 4;
     private static final int CHANGES_MAX = 64;
 
     /** So many local changes pay for a grant and a recall. */
@@ -42,7 +44,7 @@ final class Demand {
     /** Grows with each refusal in a row, as near a quota, where no directory is granted. */
     private int changesNeeded = CHANGES_MIN;
 
-    /** Changes at or below a directory, and the time of the last. */
+    /** Changes at or below a directory, and the time of the last; none for a read. */
     record Work(Node directory, long changes, long nanos) {}
 
     private record Setbacks(int count, long nanos) {}
@@ -56,29 +58,44 @@ final class Demand {
     /** Notes a change or a read in a directory that is not delegated. Returns the directory to ask for; null for none. */
     @Nullable Node note(Node directory, boolean changes, List<Work> delegated) {
         long now = nanoClock.getAsLong();
-        if (changes) {
-            recent.add(new Work(directory, 1, now));
-            if (recent.size() > changesNeeded) {
-                recent.remove();
-            }
+        recent.add(new Work(directory, changes ? 1 : 0, now));
+        while (recent.size() > READS_A_CHANGE * changesNeeded) {
+            recent.remove();
+        }
+        List<Work> all = Stream.concat(recent.stream(), delegated.stream())
+                .filter(work -> now - work.nanos < RECENT_NANOS)
+                .toList();
+        if (all.stream().allMatch(work -> work.changes == 0)) {
+            return null;
         }
         List<Node> candidates = cache.way(directory).stream()
                 .takeWhile(above -> isCandidate(above, directory))
                 .toList();
         int top = 0;
         long count = 0;
-        for (Work work : Stream.concat(recent.stream(), delegated.stream()).toList()) {
-            int common = now - work.nanos < RECENT_NANOS ? lowestAbove(work.directory, candidates) : -1;
+        int reads = 0;
+        for (Work work : all) {
+            int common = lowestAbove(work.directory, candidates);
             if (common >= 0) {
                 top = Math.max(top, common);
                 count += work.changes;
+                reads += work.changes == 0 ? 1 : 0;
             }
         }
-        if (count < changesNeeded) {
+        if (count == 0 || count + reads / READS_A_CHANGE < changesNeeded) {
             return null;
+        }
+        while (top + 1 < candidates.size()
+                && wasListed(candidates.get(top), now)
+                && wasListed(candidates.get(top + 1), now)) {
+            top++;
         }
         recent.clear();
         return candidates.get(top);
+    }
+
+    private static boolean wasListed(Node directory, long now) {
+        return directory.listedNanos != 0 && now - directory.listedNanos < RECENT_NANOS;
     }
 
     private int lowestAbove(Node directory, List<Node> candidates) {

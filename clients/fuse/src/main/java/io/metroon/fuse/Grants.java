@@ -163,6 +163,7 @@ record Grants(
         }
         Delegation held = new Delegation(granted.lease().id(), top, path.anchored(null), granted.revision());
         held.renewed(granted.lease(), sent);
+        held.changes = inside.isEmpty() ? Demand.CHANGES_MIN : 0;
         held.pathBytes = delegations.wide ? PATH_BYTES_GRANTED : Integer.MAX_VALUE;
         if (!delegations.hold(held, inside)) {
             delegations.end(held.lease);

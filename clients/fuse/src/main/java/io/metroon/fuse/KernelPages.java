@@ -274,7 +274,11 @@ final class KernelPages extends Forwarding {
             if (!open.direct || flags == 0) {
                 resized(open.node, end -> Math.max(end, written));
                 super.write(caller, handle, offset, from, flags, clearsSetId);
-                shown(open.node, written);
+                // The kernel reads a page that is partly written without a read-ahead, so a size from long ago must not
+                // fail that read.
+                Node file = cache.node(open.node);
+                Optional.ofNullable(byNode.get(open.node))
+                        .ifPresent(paged -> file.sizeShown = Math.max(file.stat.size(), paged.end.get()));
                 return;
             }
             super.write(caller, handle, offset, from, flags, clearsSetId);

@@ -95,6 +95,13 @@ final class LocalFiles {
         return files.get(node);
     }
 
+    /** Thread-safe. */
+    boolean isHere(Node node) {
+        synchronized (cache) {
+            return files.containsKey(node);
+        }
+    }
+
     /** The local open with a number; null for an ordinary one. EIO if its file is lost. Thread-safe. */
     @Nullable LocalOpen open(long handle) {
         LocalOpen open;

@@ -85,6 +85,7 @@ final class LocalReads {
                 return;
             }
         }
+        Optional.ofNullable(files.isHere(node) ? delegations.of(node) : null).ifPresent(delegations::verify);
         if (link == null) {
             remote.refresh(node);
             return;

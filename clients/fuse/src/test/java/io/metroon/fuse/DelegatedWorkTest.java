@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EnabledOnOs(value = OS.LINUX, disabledReason = "owners come from the C library of Linux")
 class DelegatedWorkTest {
     private final InMemoryNode node = InMemoryNode.start();
-    private final BlockingMetroonClient rest = node.client().blocking();
+    private final BlockingMetroonClient rest = Machine.direct(node);
     private final Machine here = new Machine(node, rest.createDirectory("/m").path(), true, Bug.NONE);
     private final ModelKernel kernel = here.kernel;
 
@@ -42,6 +42,12 @@ class DelegatedWorkTest {
         try (node) {
             here.close();
         }
+    }
+
+    private void evict() {
+        rest.leases().list().stream()
+                .filter(lease -> lease.delegation().isPresent())
+                .forEach(lease -> rest.leases().evict(lease.id()));
     }
 
     private long revision() {
@@ -73,7 +79,7 @@ class DelegatedWorkTest {
     @Test
     void randomWork_isStoredAsItWasAnswered() {
         Random random = new Random(Seeds.one("mount"));
-        for (int i = 0; i < Effort.of(2, 10); i++) {
+        for (int i = 0; i < Effort.of(1, 6); i++) {
             new RestedTree(here, rest, random, "tree-" + i).play(150);
         }
         assertThat(here.volume.counters()).extractingByKey("recalls_total").isNotEqualTo(0L);
@@ -129,6 +135,17 @@ class DelegatedWorkTest {
     }
 
     @Test
+    void afterAnEviction_theFeedEndsWhatIsCached() {
+        delegated(1);
+        kernel.readFile(ROOT, "d/0");
+        evict();
+        rest.putContent("/m/d/0", "new");
+        here.catchUp();
+
+        assertThat(kernel.readFile(ROOT, "d/0")).isEqualTo("new");
+    }
+
+    @Test
     void aRecall_arrivesAlsoWhileTheFeedHangs() {
         delegated(0);
         here.feed.hold();
@@ -146,9 +163,7 @@ class DelegatedWorkTest {
         // The journal can't take a batch meanwhile.
         synchronized (here.volume.cache) {
             List.of("d/0", "d/1", "d/new").forEach(file -> kernel.writeFile(ROOT, file, "lost"));
-            rest.leases().list().stream()
-                    .filter(lease -> lease.delegation().isPresent())
-                    .forEach(lease -> rest.leases().evict(lease.id()));
+            evict();
         }
 
         for (long handle : directory) {

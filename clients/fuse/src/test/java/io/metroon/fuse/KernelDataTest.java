@@ -26,7 +26,7 @@ class KernelDataTest {
     private static final int APPENDS = ModelKernel.O_WRONLY | FileHandles.O_APPEND;
 
     private final InMemoryNode node = InMemoryNode.start();
-    private final BlockingMetroonClient rest = node.client().blocking();
+    private final BlockingMetroonClient rest = Machine.direct(node);
     private final Machine machine = new Machine(node, MetroonPath.ROOT, false, Bug.NONE);
     private final ModelKernel kernel = machine.kernel;
     private final Operations.Files files = machine.operations().files();

@@ -2,6 +2,7 @@ package io.metroon.fuse;
 
 import static org.awaitility.Awaitility.await;
 
+import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Operation;
@@ -51,6 +52,11 @@ final class Machine implements AutoCloseable {
                 kernel,
                 feed);
         operations = bug.plant(volume);
+    }
+
+    /** A client beside the mounts, with enough patience for a busy machine. */
+    static BlockingMetroonClient direct(InMemoryNode node) {
+        return node.client().within(Duration.ofMinutes(1)).blocking();
     }
 
     Operations operations() {

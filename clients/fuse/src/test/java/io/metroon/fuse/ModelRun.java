@@ -51,7 +51,7 @@ final class ModelRun implements AutoCloseable {
     private static final long PATIENCE_MILLIS = 30;
 
     private final InMemoryNode node = InMemoryNode.start();
-    private final BlockingMetroonClient rest = node.client().blocking();
+    private final BlockingMetroonClient rest = Machine.direct(node);
     private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(4);
     private final ModelTree tree = new ModelTree();
     private final List<String> history = new ArrayList<>();

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.condition.OS;
 @EnabledOnOs(value = OS.LINUX, disabledReason = "owners come from the C library of Linux")
 class MountCallsTest {
     private final InMemoryNode node = InMemoryNode.start();
-    private final BlockingMetroonClient rest = node.client().blocking();
+    private final BlockingMetroonClient rest = Machine.direct(node);
     private final Machine here = new Machine(node, MetroonPath.ROOT, false, Bug.NONE);
     private final ModelKernel kernel = here.kernel;
 

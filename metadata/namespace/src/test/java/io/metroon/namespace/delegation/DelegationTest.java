@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -223,12 +224,14 @@ class DelegationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 10_001})
+    @ValueSource(ints = {0, 10_500})
     void aWideGrant_takesATreeOfAnySize_unlessOthersUseOrLimitAPart(int files) {
         tester.must(
                 directory("/other/top"), directory("/other/top/in"), file("/other/top/in/f"), open("/other/top/in/f"));
-        for (int i = 0; i < files; i++) {
-            tester.must(file("/other/top/" + i));
+        for (int first = 0; first < files; first += 500) {
+            tester.must(new Command.Transaction(IntStream.range(first, first + 500)
+                    .<Command>mapToObj(i -> file("/other/top/" + i))
+                    .toList()));
         }
         assertThat(tester.refused(wide("/other", 0)).detail()).contains("open files");
         tester.must(quota("/other/top", Quota.UNLIMITED, 1L << 40));
