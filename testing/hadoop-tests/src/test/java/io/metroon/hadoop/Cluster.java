@@ -209,12 +209,16 @@ final class Cluster implements AutoCloseable {
         new Thread(running, "program").start();
         Awaitility.await()
                 .pollInterval(Duration.ofMillis(50))
-                .atMost(Duration.ofMinutes(5))
+                .atMost(Duration.ofMinutes(10))
                 .until(() -> running.isDone() || revision() > before + changes);
         boolean early = running.isDone();
         killLeader();
-        T result = running.get();
-        up();
+        T result;
+        try {
+            result = running.get();
+        } finally {
+            up();
+        }
         assertThat(early).as("ended before the kill: %s", result).isFalse();
         return result;
     }

@@ -189,7 +189,12 @@ class PluginTest {
 
         try (FSDataOutputStream second = fs.append(moved)) {
             first.writeBytes("never stored");
-            first.flush();
+            try {
+                first.flush();
+            } catch (RemoteException early) {
+                // After a second a write asks for its room, and learns of the recovery.
+                assertThat(early.getClassName()).isEqualTo(FENCED);
+            }
             second.writeBytes("two");
         }
         assertThatThrownBy(first::hflush)
