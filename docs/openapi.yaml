@@ -1523,6 +1523,96 @@ paths:
           $ref: "#/components/responses/ClusterChange"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/space:
+    get:
+      operationId: space
+      tags: [operations]
+      summary: Where the bytes are
+      responses:
+        "200":
+          description: The space as the node that answers sees it
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [bucket, keepHours, liveBytes, snapshotBytes, trashBytes, waitingBytes, chunkBytes, nodes]
+                properties:
+                  bucket: {type: [string, "null"], description: Without its parameters}
+                  keepHours: {type: integer, description: How long unused chunks stay for backups}
+                  liveBytes: {type: integer, description: Sizes of the files outside the trash}
+                  snapshotBytes: {type: integer, description: Sizes of the versions that snapshots keep}
+                  trashBytes: {type: integer, description: Sizes of the files in the trash}
+                  waitingBytes: {type: integer, description: Chunks that wait for deletion}
+                  chunkBytes: {type: [integer, "null"], description: One copy of all chunks}
+                  nodes:
+                    type: array
+                    description: Empty without a bucket
+                    items:
+                      type: object
+                      required: [id, bytesToMove]
+                      properties:
+                        id: {type: string}
+                        bytesToMove: {type: [integer, "null"], description: Chunks that are still on its disk}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/space/move:
+    post:
+      operationId: moveToBucket
+      tags: [operations]
+      summary: Move the chunks from the disks to a bucket
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [to]
+              properties:
+                to: {type: string, description: "s3://BUCKET/PREFIX?PARAMETERS"}
+      responses:
+        "204":
+          description: New chunks go to the bucket, and the others move in the background
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/space/take-over:
+    post:
+      operationId: takeOver
+      tags: [operations]
+      summary: Let this cluster delete chunks again after a restore
+      responses:
+        "204":
+          description: No other cluster can use the bucket any more
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/space/sweep:
+    post:
+      operationId: sweep
+      tags: [operations]
+      summary: Compare a part of the content store with the namespace, and delete its garbage
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [part]
+              properties:
+                part: {type: integer, minimum: 0, maximum: 255}
+      responses:
+        "200":
+          description: Numbers of chunks
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [kept, deleted, waiting, lacking]
+                properties:
+                  kept: {type: integer, description: In use}
+                  deleted: {type: integer, description: Garbage}
+                  waiting: {type: integer, description: Unused but not due}
+                  lacking: {type: integer, description: In use and not found}
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/cluster/cut:
     post:
       operationId: cutOff

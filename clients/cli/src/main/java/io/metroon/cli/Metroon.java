@@ -12,6 +12,7 @@ import io.metroon.cli.cluster.CompletionVerb;
 import io.metroon.cli.cluster.EngineVerb;
 import io.metroon.cli.cluster.InstallVerb;
 import io.metroon.cli.cluster.MembersVerb;
+import io.metroon.cli.cluster.SpaceVerb;
 import io.metroon.cli.cluster.StatusVerb;
 import io.metroon.cli.cluster.VersionVerb;
 import io.metroon.cli.console.ProductVersion;
@@ -125,6 +126,7 @@ final class Metroon implements Runnable {
         commands.put("s3", S3Verb.class);
         commands.put("backup", BackupVerb.class);
         commands.put("status", StatusVerb.class);
+        commands.put("space", SpaceVerb.class);
         commands.put("members", MembersVerb.class);
         commands.put("clients", ClientsVerb.class);
         commands.put("engine", EngineVerb.class);

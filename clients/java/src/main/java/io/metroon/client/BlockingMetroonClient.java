@@ -893,6 +893,11 @@ public final class BlockingMetroonClient implements AutoCloseable {
         return new Trash(operations);
     }
 
+    /** Where the bytes are, and the move to a bucket. */
+    public Space space() {
+        return new Space(operations);
+    }
+
     /** The snapshots of directories. */
     public Snapshots snapshots() {
         return new Snapshots(operations);

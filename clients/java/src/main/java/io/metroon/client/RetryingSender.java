@@ -90,9 +90,25 @@ final class RetryingSender {
     CompletableFuture<HttpReply> send(HttpCall call, long deadlineNanos) {
         sent.incrementAndGet();
         discovery.touch();
-        Attempts attempts = new Attempts(call, deadlineNanos, transport::send);
+        Attempts attempts = new Attempts(call, deadlineNanos, exchange(call, deadlineNanos));
         attempts.next();
         return attempts.answer;
+    }
+
+    /** Content may be on its way to or from a bucket. A large write is limited by silence, as an upload is; a read leaves time for another node. */
+    private Exchange exchange(HttpCall call, long deadlineNanos) {
+        if (!call.target().startsWith("/v1/content/")
+                || (call.changes() && call.body().length <= RequestBatcher.CONTENT_MAX)) {
+            return transport::send;
+        }
+        return (to, whole, timeout) -> transport.sendPatiently(
+                to,
+                whole,
+                timeout,
+                call.changes()
+                        ? CONTENT_IDLE
+                        : Duration.ofNanos(
+                                Math.min(CONTENT_IDLE.toNanos(), (deadlineNanos - nanoClock.getAsLong()) / 4 * 3)));
     }
 
     /**

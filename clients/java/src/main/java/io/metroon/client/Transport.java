@@ -102,4 +102,10 @@ interface Transport extends AutoCloseable {
          */
         CompletableFuture<Void> take(byte[] bytes);
     }
+
+    /** As {@link #send}, but for so long the time limit starts again whenever the node tells another connection that it is ready. */
+    default CompletableFuture<HttpReply> sendPatiently(
+            URI endpoint, HttpCall call, Duration timeout, Duration patience) {
+        return send(endpoint, call, timeout);
+    }
 }

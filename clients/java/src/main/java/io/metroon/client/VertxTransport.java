@@ -30,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -55,6 +56,8 @@ final class VertxTransport implements Transport {
 
     private static final int WRITTEN_BYTES = 256 << 10;
     private static final int ONE_ARRAY_BYTES_MAX = Operation.Read.LENGTH_MAX + (1 << 20);
+
+    private static final HttpCall READY = HttpCall.get("/health/ready", Map.of());
 
     private final Vertx vertx;
     private final Context context;
@@ -135,14 +138,41 @@ final class VertxTransport implements Transport {
 
     @Override
     public CompletableFuture<HttpReply> send(URI endpoint, HttpCall call, Duration timeout) {
+        return sendPatiently(endpoint, call, timeout, Duration.ZERO);
+    }
+
+    @Override
+    public CompletableFuture<HttpReply> sendPatiently(
+            URI endpoint, HttpCall call, Duration timeout, Duration patience) {
         CompletableFuture<HttpReply> reply = new CompletableFuture<>();
         http.request(options(endpoint, call, timeout))
                 .onFailure(unsent -> reply.completeExceptionally(failure(false, endpoint, unsent)))
-                .onSuccess(request -> write(request, call, timeout)
+                .onSuccess(request -> write(extended(request, endpoint, timeout, patience), call, timeout)
                         .compose(VertxTransport::whole)
                         .onFailure(lost -> reply.completeExceptionally(failure(true, endpoint, lost)))
                         .onSuccess(reply::complete));
         return reply;
+    }
+
+    /** A node that waits for a slow bucket is silent, and sending the bytes again would make it slower. One that hangs fails the check. */
+    private HttpClientRequest extended(HttpClientRequest request, URI endpoint, Duration idle, Duration patience) {
+        if (patience.compareTo(idle) <= 0) {
+            return request;
+        }
+        long lastNanos = System.nanoTime() + patience.minus(idle).toNanos();
+        long timer = vertx.setPeriodic(
+                Transport.millis(idle.dividedBy(2)),
+                id -> streams.request(options(endpoint, READY, idle))
+                        .compose(check -> check.send().compose(VertxTransport::whole))
+                        .onSuccess(ready -> {
+                            if (ready.status() == 200
+                                    && System.nanoTime() - lastNanos < 0
+                                    && !request.response().isComplete()) {
+                                request.idleTimeout(Transport.millis(idle));
+                            }
+                        }));
+        request.response().onComplete(answered -> vertx.cancelTimer(timer));
+        return request;
     }
 
     private RequestOptions options(URI endpoint, HttpCall call, Duration timeout) {

@@ -1,7 +1,11 @@
 package io.metroon.localcluster;
 
 import io.metroon.consensus.Hash128;
+import io.metroon.content.LackingChunks;
+import io.metroon.content.SharedStore;
+import io.metroon.content.Transfers;
 import io.metroon.namespace.dump.DamagedSnapshotException;
+import io.metroon.namespace.extent.ChunkSpace;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.query.StateReader;
@@ -18,6 +22,8 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of one revision, rebuilt from an archive in the temporary directory, which needs room for the namespace without its
@@ -27,9 +33,12 @@ public final class ArchivedState implements AutoCloseable {
     private final Archive archive;
     private final ScratchNamespace scratch;
     private final Namespace namespace;
+    private Optional<String> location;
+    private @Nullable SharedStore bucket;
 
     private ArchivedState(Archive archive) throws IOException {
         this.archive = archive;
+        location = archive.bucket();
         scratch = new ScratchNamespace(
                 Path.of(System.getProperty("java.io.tmpdir"), "metroon-replay-" + System.getProperty("user.name")));
         namespace = scratch.namespace();
@@ -60,13 +69,34 @@ public final class ArchivedState implements AutoCloseable {
         return new StateReader(namespace.state());
     }
 
-    Archive archive() {
-        return archive;
+    /** Reaches the bucket to which the archive refers by another URL, if there is one. */
+    public ArchivedState reaching(@Nullable String other) {
+        location = location.map(named -> other == null ? named : other);
+        return this;
+    }
+
+    private synchronized SharedStore bucket() throws IOException {
+        if (bucket == null) {
+            bucket = SharedStore.open(location.orElseThrow(), "", true);
+        }
+        return bucket;
+    }
+
+    /** The bytes of a chunk, from the archive or from the bucket to which it refers. */
+    byte[] chunk(Chunk chunk) throws IOException {
+        try {
+            return archive.chunk(chunk);
+        } catch (Archive.DamagedException absent) {
+            if (location.isEmpty()) {
+                throw absent;
+            }
+            return bucket().readWhole(chunk);
+        }
     }
 
     /**
      * Checks what a restore checks: that the rows form a tree and have the digest, that counts and link counts are right, and that
-     * every chunk is there and has its hash. Needs room for the namespace once more.
+     * every chunk is there and has its hash. A bucket is only listed. Needs room for the namespace once more.
      *
      * @throws IOException naming what is wrong
      */
@@ -78,12 +108,19 @@ public final class ArchivedState implements AutoCloseable {
         try (InputStream rows = Files.newInputStream(snapshot);
                 InputStream chunks = Files.newInputStream(snapshot)) {
             Namespace.checkSnapshot(rows);
-            long count = 0;
-            long bytes = 0;
-            for (Iterator<Chunk> held = Namespace.heldIn(chunks); held.hasNext(); count++) {
-                bytes += archive.chunk(held.next()).length;
+            try (Transfers checks = Transfers.ofChunks()) {
+                LackingChunks.Receiver check = chunk -> checks.start(() -> chunk(chunk));
+                if (location.isPresent()) {
+                    bucket().findLacking(Namespace.heldIn(chunks), check);
+                } else {
+                    for (Iterator<Chunk> held = Namespace.heldIn(chunks); held.hasNext(); ) {
+                        check.accept(held.next());
+                    }
+                }
+                checks.finish();
             }
-            return new BackupCheck.ChunkTotal(count, bytes);
+            return BackupCheck.ChunkTotal.of(
+                    new ChunkSpace(namespace.state().view()).held().iterator());
         } catch (DamagedSnapshotException e) {
             throw new IOException("revision " + namespace.revision() + " is inconsistent: " + e.getMessage(), e);
         }
@@ -91,7 +128,7 @@ public final class ArchivedState implements AutoCloseable {
 
     /** Makes a new cluster of it; {@code withoutContent} leaves all chunks in the archive. */
     public Restore restore(boolean withoutContent) {
-        return new Restore(new AsBackup(archive, namespace.state(), withoutContent), withoutContent);
+        return new Restore(new AsBackup(archive, namespace.state(), withoutContent), withoutContent, null);
     }
 
     private record AsBackup(Archive archive, NamespaceState state, boolean withoutContent) implements RestoreSource {
@@ -119,6 +156,24 @@ public final class ArchivedState implements AutoCloseable {
         }
 
         @Override
+        public Optional<String> bucket(InputStream rows) throws IOException {
+            return archive.bucket();
+        }
+
+        @Override
+        public BackupCheck.ChunkTotal fill(SharedStore bucket, Iterator<Chunk> held) throws IOException {
+            if (withoutContent) {
+                return BackupCheck.ChunkTotal.lackingIn(bucket, held);
+            }
+            try (Transfers copies = Transfers.ofChunks()) {
+                bucket.findLacking(
+                        held, chunk -> copies.start(() -> Transfers.await(bucket.put(chunk, archive.chunk(chunk)))));
+                copies.finish();
+            }
+            return new BackupCheck.ChunkTotal(0, 0);
+        }
+
+        @Override
         public String toString() {
             return "revision " + state.revision() + " of the archive";
         }
@@ -126,6 +181,9 @@ public final class ArchivedState implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        if (bucket != null) {
+            bucket.close();
+        }
         scratch.close();
     }
 }

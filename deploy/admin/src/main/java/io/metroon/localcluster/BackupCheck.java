@@ -1,9 +1,11 @@
 package io.metroon.localcluster;
 
 import io.metroon.cli.console.Unfinished;
+import io.metroon.content.SharedStore;
 import io.metroon.namespace.dump.DamagedSnapshotException;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.ContentChange;
 import io.metroon.namespace.model.Usage;
 import io.metroon.namespace.store.StateHeader;
 import io.metroon.node.backup.ContentMatch;
@@ -22,6 +24,9 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Iterator;
+import java.util.LongSummaryStatistics;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * Checks a backup: every byte against its checksums and hashes, then the state, which is loaded into a temporary store
@@ -41,9 +46,17 @@ public final class BackupCheck {
      * @param bytes length of the file
      * @param content what it contains of the content of large files
      * @param held all chunks of those files
+     * @param bucket in which they were found
      */
     public record Facts(
-            String cluster, long revision, String digest, Usage usage, long bytes, Contents content, ChunkTotal held) {}
+            String cluster,
+            long revision,
+            String digest,
+            Usage usage,
+            long bytes,
+            Contents content,
+            ChunkTotal held,
+            Optional<String> bucket) {}
 
     /**
      * How many chunks a state refers to.
@@ -52,6 +65,13 @@ public final class BackupCheck {
      * @param bytes their total length
      */
     public record ChunkTotal(long chunks, long bytes) {
+        /** Those that a bucket lacks. */
+        static ChunkTotal lackingIn(SharedStore bucket, Iterator<Chunk> chunks) throws IOException {
+            LongSummaryStatistics lacking = new LongSummaryStatistics();
+            bucket.findLacking(chunks, chunk -> lacking.accept(chunk.length()));
+            return new ChunkTotal(lacking.getCount(), lacking.getSum());
+        }
+
         static ChunkTotal of(Iterator<Chunk> chunks) {
             long count = 0;
             long bytes = 0;
@@ -69,7 +89,13 @@ public final class BackupCheck {
      * @throws LocalClusterException naming the damaged part, or that there is no such file
      */
     public static Facts check(Path file, BackupFile.Progress progress) throws IOException, LocalClusterException {
-        SnapshotManifest manifest = verify(file, progress);
+        return check(file, progress, named -> named);
+    }
+
+    /** The same; {@code buckets} says where to look for the chunks of a backup without content, given the bucket that it names. */
+    public static Facts check(Path file, BackupFile.Progress progress, UnaryOperator<Optional<String>> buckets)
+            throws IOException, LocalClusterException {
+        SnapshotManifest manifest = verify(file, progress).manifest();
         Path place = Path.of(System.getProperty("java.io.tmpdir"), "metroon-verify-" + System.getProperty("user.name"));
         try (Unfinished work = Unfinished.nextTo(place)) {
             Path throwaway = work.createDirectory();
@@ -86,11 +112,46 @@ public final class BackupCheck {
                         head.counters().usage(),
                         Files.size(file),
                         content,
-                        ChunkTotal.of(Namespace.heldIn(again)));
+                        ChunkTotal.of(Namespace.heldIn(again)),
+                        content.carried() ? Optional.empty() : requireInBucket(file, state, manifest, buckets));
             } catch (DamagedSnapshotException e) {
                 throw LocalClusterException.refused("EIO", file + ": " + e.getMessage());
             }
         }
+    }
+
+    /** The bucket of the cluster that a backup was taken from. */
+    static Optional<String> bucket(SnapshotManifest manifest, InputStream state) throws IOException {
+        return Namespace.bucketIn(state)
+                .filter(named -> named.cluster().equals(manifest.cluster().toString()))
+                .map(ContentChange.UseBucket::location);
+    }
+
+    private static Optional<String> requireInBucket(
+            Path file, Path extracted, SnapshotManifest manifest, UnaryOperator<Optional<String>> buckets)
+            throws IOException, LocalClusterException {
+        Optional<String> location;
+        try (InputStream state = state(extracted)) {
+            location = buckets.apply(bucket(manifest, state));
+        }
+        if (location.isPresent()) {
+            try (SharedStore bucket = SharedStore.open(location.get(), "", true);
+                    InputStream state = state(extracted)) {
+                ChunkTotal lacking = ChunkTotal.lackingIn(bucket, Namespace.heldIn(state));
+                if (lacking.chunks() > 0) {
+                    throw LocalClusterException.refused(
+                            "ENODATA",
+                            file + " refers to " + lacking.chunks() + " chunks, " + lacking.bytes()
+                                    + " bytes, that are not in " + SharedStore.place(location.get()));
+                }
+            } catch (IOException e) {
+                throw LocalClusterException.refused(
+                        "EIO",
+                        file + " is undamaged, but its content can't be checked: " + e.getMessage()
+                                + ". Give --bucket, or --without-content");
+            }
+        }
+        return location;
     }
 
     private static void extract(Path file, Path to) throws IOException {
@@ -139,13 +200,14 @@ public final class BackupCheck {
         return new ContentReader(in, BackupFile.length(manifest), Files.size(file), progress);
     }
 
+    record Verified(SnapshotManifest manifest, Contents contents) {}
+
     /** Checks every byte of the file; fails as {@link #check} does. */
-    static SnapshotManifest verify(Path file, BackupFile.Progress progress) throws IOException, LocalClusterException {
+    static Verified verify(Path file, BackupFile.Progress progress) throws IOException, LocalClusterException {
         try (InputStream in = open(file)) {
             long bytes = Files.size(file);
             SnapshotManifest manifest = BackupFile.verifyBeginning(in, (done, total) -> progress.at(done, bytes));
-            reader(in, manifest, file, progress).read((chunk, data) -> {});
-            return manifest;
+            return new Verified(manifest, reader(in, manifest, file, progress).read((chunk, data) -> {}));
         } catch (NoSuchFileException e) {
             throw LocalClusterException.refused("ENOENT", file + ": there is no such file");
         } catch (DamagedBackupException e) {

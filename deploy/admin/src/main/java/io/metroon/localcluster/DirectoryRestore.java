@@ -18,8 +18,8 @@ import io.metroon.namespace.model.Piece;
 import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.query.StateReader;
+import io.metroon.node.archive.Archive;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Copies one directory of a past state into a running cluster, as a client. The copy is built in a directory that only the caller can
@@ -48,6 +49,8 @@ public final class DirectoryRestore {
     /** The first copy of each file with several names. */
     private final Map<Long, MetroonPath> linked = new HashMap<>();
 
+    private @Nullable Chunk lastChunk;
+    private byte[] lastBytes = {};
     private long batchBytes;
     private long entries;
     private long properties;
@@ -164,7 +167,7 @@ public final class DirectoryRestore {
         });
         if (chunks.stream().mapToLong(Chunk::length).sum() == stat.size()) {
             send();
-            cluster.putContent(to, () -> state.archive().content(chunks));
+            cluster.putContent(to, () -> Archive.content(chunks, state::chunk));
             return;
         }
         add(Operation.Create.file(to), 0);
@@ -191,8 +194,13 @@ public final class DirectoryRestore {
     }
 
     private byte[] bytes(Chunk chunk) {
-        try (InputStream in = state.archive().content(List.of(chunk))) {
-            return in.readAllBytes();
+        try {
+            // The slices of a chunk mostly follow each other.
+            if (!Objects.equals(chunk, lastChunk)) {
+                lastBytes = state.chunk(chunk);
+                lastChunk = chunk;
+            }
+            return lastBytes;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

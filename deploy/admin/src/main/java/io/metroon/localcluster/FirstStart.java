@@ -7,6 +7,7 @@ import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonException;
 import io.metroon.client.OutcomeUnknownException;
 import io.metroon.consensus.epoch.StoreId;
+import io.metroon.content.ContentStoreProvider;
 import io.metroon.node.config.ConfigException;
 import io.metroon.node.config.ContentSettings;
 import io.metroon.node.config.Founding;
@@ -83,17 +84,32 @@ public final class FirstStart {
      */
     public Restore.Restored restore(Restore backup) throws IOException, LocalClusterException {
         requireFounder();
-        if (!backup.withoutContent() && !config.content().store().equals(ContentSettings.EMBEDDED)) {
+        boolean embedded = config.content().store().equals(ContentSettings.EMBEDDED);
+        if (!embedded && backup.bucket() != null) {
+            throw LocalClusterException.usage("--bucket excludes the setting content.store");
+        }
+        String bucket = embedded ? backup.bucket() : configuredBucket();
+        if (!backup.withoutContent() && !embedded && bucket == null) {
             throw LocalClusterException.refused(
                     "EINVAL",
-                    "content can only be restored to the disks of the nodes, and content.store is "
+                    "content can only be restored to the disks of the nodes or to a bucket, and content.store is "
                             + config.content().store() + ": use a backup without content, and --without-content");
         }
         try {
-            return backup.format(founding.cluster(), config.node(), store.directory());
+            return backup.into(bucket).format(founding.cluster(), config.node(), store.directory());
         } catch (IOException | LocalClusterException | RuntimeException e) {
             clear();
             throw e;
+        }
+    }
+
+    private @Nullable String configuredBucket() throws IOException, LocalClusterException {
+        try {
+            return ContentStoreProvider.named(config.content().store())
+                    .location(config.content().settings())
+                    .orElse(null);
+        } catch (IllegalArgumentException e) {
+            throw LocalClusterException.refused("EINVAL", String.valueOf(e.getMessage()));
         }
     }
 

@@ -43,7 +43,12 @@ record LocalArchive(ClusterDirectory directory) {
                 .map(location -> old == null
                         ? ArchiveSettings.at(location)
                         : new ArchiveSettings(
-                                location, old.flushSeconds(), old.baseHours(), old.keepHours(), old.sizeMibMax()))
+                                location,
+                                old.flushSeconds(),
+                                old.baseHours(),
+                                old.keepHours(),
+                                old.sizeMibMax(),
+                                old.copyBucket()))
                 .map(config::withArchive)
                 .orElse(config);
     }

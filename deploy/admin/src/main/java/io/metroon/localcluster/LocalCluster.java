@@ -66,11 +66,22 @@ public final class LocalCluster {
      * @throws LocalClusterException when the cluster can't be started
      */
     public RunningCluster up(UpRequest request) throws IOException, LocalClusterException {
+        return up(request, null);
+    }
+
+    /** The same, with the chunks in a bucket from now on. */
+    public RunningCluster up(UpRequest request, @Nullable String bucket) throws IOException, LocalClusterException {
         request.checked();
         directory.read();
         boolean existed = Files.exists(directory.path());
         try {
-            return directory.whileLocked(() -> start(prepare(request)));
+            return directory.whileLocked(() -> {
+                ClusterFile cluster = prepare(request);
+                if (bucket != null) {
+                    new LocalBucket(directory).use(bucket, cluster);
+                }
+                return start(cluster);
+            });
         } catch (LocalClusterException e) {
             leaveNothing(existed);
             throw e;

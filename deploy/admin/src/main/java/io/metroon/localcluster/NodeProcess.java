@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /** Starts the process of a node, with the installation and JVM of this process. */
 final class NodeProcess {
@@ -18,7 +17,7 @@ final class NodeProcess {
     private static final String HEAP = "-Xmx256m";
 
     private static final String MAIN = "io.metroon.node.Main";
-    private static final Pattern S3 = Pattern.compile("store|s3://");
+
     private static final Path SETSID = Path.of("/usr/bin/setsid");
     private static final Path HUGE_PAGES = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
 
@@ -70,7 +69,7 @@ final class NodeProcess {
         command.add("-Dmetroon.node.log=" + directory.nodeLog());
         command.add("-XX:ErrorFile=" + directory.root().resolve("hs_err.log"));
         words(environment.getOrDefault("METROON_JAVA_OPTS", "")).forEach(command::add);
-        command.addAll(List.of("-cp", classPath(directory), MAIN));
+        command.addAll(List.of("-cp", classPath(), MAIN));
         command.add(directory.config().toString());
         return command;
     }
@@ -81,16 +80,12 @@ final class NodeProcess {
     }
 
     /**
-     * The libraries of the installation without its tools, or those of this process if there is none. And those for S3, if the
-     * configuration may name another store than the nodes' own.
+     * The libraries of the installation without its tools, or those of this process if there is none. And those for S3: a running cluster may move there.
      */
-    private static String classPath(NodeDirectory directory) throws IOException {
+    private static String classPath() {
         String own = home("lib").map(lib -> lib.resolve("*").toString()).orElse(System.getProperty("java.class.path"));
         Optional<Path> others = home("lib/s3");
-        return others.isPresent()
-                        && S3.matcher(Files.readString(directory.config())).find()
-                ? own + File.pathSeparator + others.get().resolve("*")
-                : own;
+        return others.isPresent() ? own + File.pathSeparator + others.get().resolve("*") : own;
     }
 
     private static List<String> words(String text) {

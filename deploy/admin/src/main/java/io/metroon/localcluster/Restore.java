@@ -3,6 +3,8 @@ package io.metroon.localcluster;
 import io.metroon.cli.console.Unfinished;
 import io.metroon.consensus.Hash128;
 import io.metroon.content.ChunkDirectory;
+import io.metroon.content.SharedStore;
+import io.metroon.content.Transfers;
 import io.metroon.localcluster.BackupCheck.ChunkTotal;
 import io.metroon.namespace.dump.DamagedSnapshotException;
 import io.metroon.namespace.dump.RevisionJump;
@@ -22,6 +24,7 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,6 +32,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -38,13 +42,22 @@ import org.jspecify.annotations.Nullable;
  *
  * @param backup a file, or a revision of an archive
  * @param withoutContent whether to restore files whose content is not in the backup
+ * @param bucket where the new cluster has its chunks; absent for the bucket to which the backup refers, or else the disks
  */
-public record Restore(RestoreSource backup, boolean withoutContent) {
+public record Restore(
+        RestoreSource backup,
+        boolean withoutContent,
+        @Nullable String bucket) {
     private static final String SNAPSHOTS = "snapshots";
 
     /** A restore of a backup file, with the progress of reading it. */
     public Restore(Path file, boolean withoutContent, BackupFile.Progress progress) {
-        this(new FileSource(file, progress), withoutContent);
+        this(new FileSource(file, progress), withoutContent, null);
+    }
+
+    /** The same with a bucket. */
+    public Restore into(@Nullable String location) {
+        return new Restore(backup, withoutContent, location);
     }
 
     /**
@@ -53,8 +66,9 @@ public record Restore(RestoreSource backup, boolean withoutContent) {
      * @param revision of the backup
      * @param kept chunks of content that every node got
      * @param lacking chunks that no node got, since the backup only refers to them
+     * @param bucket has the chunks, instead of the nodes
      */
-    public record Restored(long revision, ChunkTotal kept, ChunkTotal lacking) {}
+    public record Restored(long revision, ChunkTotal kept, ChunkTotal lacking, Optional<String> bucket) {}
 
     /**
      * Creates a cluster on this machine. It is built next to its directory and renamed when complete: if anything fails, the directory is
@@ -108,16 +122,66 @@ public record Restore(RestoreSource backup, boolean withoutContent) {
         }
         requireSound(Objects.requireNonNull(snapshot));
         ChunkTotal held = held(snapshot);
-        boolean carried = fill(contents, snapshot);
-        if (!carried && held.chunks() > 0 && !withoutContent) {
-            throw lacksContent(held);
+        Optional<String> location = location(snapshot);
+        ChunkTotal lacking;
+        if (location.isPresent()) {
+            lacking = fill(location.get(), founding, snapshot);
+        } else {
+            lacking = fill(contents, snapshot) ? new ChunkTotal(0, 0) : held;
+            if (lacking.chunks() > 0 && !withoutContent) {
+                throw lacksContent(held);
+            }
+        }
+        for (NodeDirectory home : homes.values()) {
+            // The operator may bring the directory of an old node, with the last copies of later chunks.
+            if (location.isPresent() || lacking.chunks() > 0) {
+                Unfinished.file(
+                        location.isPresent() ? home.firstBucket() : home.keepChunks(),
+                        true,
+                        out -> out.write(location.orElse("").getBytes(StandardCharsets.UTF_8)));
+            }
         }
         // Last, so that no node can start with a part of the backup.
         for (Map.Entry<Integer, NodeDirectory> home : homes.entrySet()) {
             founding.format(home.getKey(), home.getValue().root(), snapshot.slot());
         }
-        ChunkTotal nothing = new ChunkTotal(0, 0);
-        return new Restored(state.revision(), carried ? held : nothing, carried ? nothing : held);
+        return new Restored(
+                state.revision(),
+                new ChunkTotal(held.chunks() - lacking.chunks(), held.bytes() - lacking.bytes()),
+                lacking,
+                location);
+    }
+
+    /** Without content, only a bucket that was asked for: the one of the backup may be gone. */
+    private Optional<String> location(SnapshotStore.Snapshot snapshot) throws IOException {
+        try (InputStream in = snapshot.openStream()) {
+            return bucket != null || withoutContent ? Optional.ofNullable(bucket) : backup.bucket(Replica.stateIn(in));
+        }
+    }
+
+    /** Joins the bucket first, so that its cluster deletes none of the chunks that were found. Returns those that it lacks. */
+    private ChunkTotal fill(String location, ClusterBootstrap founding, SnapshotStore.Snapshot snapshot)
+            throws IOException, LocalClusterException {
+        try (SharedStore store = SharedStore.open(location, founding.cluster().toString(), false);
+                InputStream in = snapshot.openStream()) {
+            boolean joined = store.join();
+            try {
+                ChunkTotal lacking = backup.fill(store, Namespace.heldIn(Replica.stateIn(in)));
+                if (lacking.chunks() > 0 && !withoutContent) {
+                    throw LocalClusterException.refused(
+                            "ENODATA",
+                            backup + " refers to " + lacking.chunks() + " chunks, " + lacking.bytes()
+                                    + " bytes, that are not in the bucket. To restore everything else, add --without-content --bucket '"
+                                    + location + "'");
+                }
+                return lacking;
+            } catch (IOException | LocalClusterException e) {
+                if (joined) {
+                    store.leave();
+                }
+                throw e;
+            }
+        }
     }
 
     private void requireSound(SnapshotStore.Snapshot snapshot) throws IOException, LocalClusterException {
@@ -166,10 +230,39 @@ public record Restore(RestoreSource backup, boolean withoutContent) {
                 out -> backup.writeState(new RenumberedState(out, first.revision())));
     }
 
-    private record FileSource(Path file, BackupFile.Progress progress) implements RestoreSource {
+    private static final class FileSource implements RestoreSource {
+        private final Path file;
+        private final BackupFile.Progress progress;
+        private BackupCheck.@Nullable Verified verified;
+
+        FileSource(Path file, BackupFile.Progress progress) {
+            this.file = file;
+            this.progress = progress;
+        }
+
+        @Override
+        public Optional<String> bucket(InputStream state) throws IOException {
+            BackupCheck.Verified backup = Objects.requireNonNull(verified);
+            return backup.contents().carried() ? Optional.empty() : BackupCheck.bucket(backup.manifest(), state);
+        }
+
+        /** Also replaces the objects that are there: they may be the reason for the restore. */
+        @Override
+        public ChunkTotal fill(SharedStore bucket, Iterator<Chunk> held) throws IOException {
+            if (!Objects.requireNonNull(verified).contents().carried()) {
+                return ChunkTotal.lackingIn(bucket, held);
+            }
+            try (Transfers puts = Transfers.ofChunks()) {
+                readContent(held, (chunk, bytes) -> puts.start(() -> Transfers.await(bucket.put(chunk, bytes))));
+                puts.finish();
+            }
+            return new ChunkTotal(0, 0);
+        }
+
         @Override
         public State verify() throws IOException, LocalClusterException {
-            SnapshotManifest manifest = BackupCheck.verify(file, progress);
+            verified = BackupCheck.verify(file, progress);
+            SnapshotManifest manifest = verified.manifest();
             return new State(manifest.slot(), manifest.runningHash());
         }
 

@@ -1,11 +1,14 @@
 package io.metroon.localcluster;
 
 import io.metroon.consensus.Hash128;
+import io.metroon.content.SharedStore;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.node.backup.ContentReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Iterator;
+import java.util.Optional;
 
 /** What a new cluster begins with: a backup file, or a revision of an archive. Every method blocks. */
 public interface RestoreSource {
@@ -29,4 +32,14 @@ public interface RestoreSource {
      * @return false if the source only refers to them
      */
     boolean readContent(Iterator<Chunk> held, ContentReader.Sink sink) throws IOException;
+
+    /** The bucket to which the source refers for chunks that it lacks. */
+    Optional<String> bucket(InputStream state) throws IOException;
+
+    /**
+     * Gives a bucket the chunks of the state that the source has.
+     *
+     * @return the chunks that neither has
+     */
+    BackupCheck.ChunkTotal fill(SharedStore bucket, Iterator<Chunk> held) throws IOException;
 }

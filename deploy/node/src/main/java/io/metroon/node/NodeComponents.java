@@ -20,6 +20,7 @@ import io.metroon.node.admin.ClusterAdmin;
 import io.metroon.node.admin.LiveClusterView;
 import io.metroon.node.admin.NamespaceBackups;
 import io.metroon.node.admin.PeerStatusFacade;
+import io.metroon.node.admin.SpaceFacade;
 import io.metroon.node.archive.Archiver;
 import io.metroon.node.config.Address;
 import io.metroon.node.config.DirectoryLock;
@@ -165,7 +166,8 @@ final class NodeComponents {
         }
         readers = new QueryThreads(config.node(), READER_THREADS);
         service = new ReplicatedNamespace(namespace, readers, metrics::onCommitted);
-        content = new NodeContent(vertx, config, meta.identity(), namespace, service::clockMillis, keys, guard);
+        content =
+                new NodeContent(vertx, config, meta.identity(), namespace, service, service::clockMillis, keys, guard);
         archiver = config.archive() == null ? null : new Archiver(config.archive(), namespace, service, content);
         view = new LiveClusterView(
                 config,
@@ -181,6 +183,7 @@ final class NodeComponents {
         backups = new NamespaceBackups(vertx, content);
         List<Facade> facades = new ArrayList<>(content.facades());
         facades.add(new AdminFacade(view, admin, backups));
+        facades.add(new SpaceFacade(content.admin()));
         facades.add(new PeerStatusFacade(view, guard));
         facades.add(guard);
         facades.add(new AuditFacade(directory.auditLog()));
@@ -378,6 +381,7 @@ final class NodeComponents {
         }
         ContentRedundancy holders = new ContentRedundancy(view);
         metrics.watch(holders);
+        metrics.watch(content);
         metrics.watch(content.serve(opened, holders));
         Housekeeping duty = new Housekeeping(
                 namespace, service, opened, content, config.content().lingerMillis(), readers);

@@ -9,6 +9,7 @@ import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.model.Retained;
 import io.metroon.node.content.ContentMaintenance;
 import io.metroon.node.content.ContentRedundancy;
+import io.metroon.node.content.NodeContent;
 import io.metroon.node.namespace.QueryThreads;
 import io.metroon.node.runtime.ThreadExecutor;
 import io.metroon.node.runtime.ThreadedEnvironment;
@@ -199,6 +200,28 @@ final class NodeMetrics implements Observer {
                 Retained::trashEntries);
         gauge("metroon.retained.trash.bytes", "sizes of the files in the trash", kept, Retained::trashBytes);
         gauge("metroon.retained.pins", "revisions that this node holds for readers", kept, Retained::pins);
+    }
+
+    /** Adds the space, and the work on it. */
+    void watch(NodeContent content) {
+        Gauge.builder("metroon.space.live.bytes", content, of -> of.space().liveBytes())
+                .description("sizes of all files outside the trash")
+                .register(registry);
+        Gauge.builder("metroon.space.waiting.bytes", content, of -> of.space().waitingBytes())
+                .description("chunks of deleted and overwritten content that wait for deletion")
+                .register(registry);
+        Gauge.builder("metroon.space.chunk.bytes", content, of -> of.space().chunkBytes())
+                .description("one copy of all chunks, also of those that wait; -1 until they are counted")
+                .register(registry);
+        Gauge.builder("metroon.content.cache.bytes", content, NodeContent::cacheBytes)
+                .description("disk space for copies of the bucket's chunks")
+                .register(registry);
+        FunctionCounter.builder("metroon.content.bucket.requests", content, NodeContent::bucketRequests)
+                .description("requests to the bucket of the content")
+                .register(registry);
+        FunctionCounter.builder("metroon.content.packed.bytes", content, NodeContent::packedBytes)
+                .description("bytes that packing has written into new chunks")
+                .register(registry);
     }
 
     /** Adds gauges for the redundancy of content. */

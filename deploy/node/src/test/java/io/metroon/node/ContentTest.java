@@ -2,12 +2,14 @@ package io.metroon.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.metroon.content.Hashes;
 import io.metroon.node.config.ClusterBootstrap;
 import io.metroon.node.config.ContentSettings;
 import io.metroon.node.config.NodeConfig;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -23,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -256,5 +259,36 @@ class ContentTest {
         assertThat(again.headers().firstValue("idempotency-replayed")).contains("true");
         assertThat(other.statusCode()).isEqualTo(422);
         awaitChunks(2, 1, 2, 3);
+    }
+
+    @Test
+    @Tag("full")
+    void aSlowReader_getsItsBytes_afterTheirChunkWasPackedAndDeleted() throws Exception {
+        byte[] expected = bytes(6 * CHUNK + 100_000);
+        put(1, "/f", expected);
+        String last = HexFormat.of().formatHex(Hashes.of(Arrays.copyOfRange(expected, 6 * CHUNK, expected.length)));
+        // The snapshot holds packing back until the readers know the old chunk.
+        send(1, "POST", "/v1/snapshots/?name=s", new byte[0]);
+        send(1, "PATCH", "/v1/content/f?offset=" + 6 * CHUNK, new byte[50_000]);
+        Arrays.fill(expected, 6 * CHUNK, 6 * CHUNK + 50_000, (byte) 0);
+        List<InputStream> readers = new ArrayList<>();
+        for (String query : List.of("", "?offset=0")) {
+            readers.add(URI.create("http://" + nodes.get(0).own().http() + "/v1/content/f" + query)
+                    .toURL()
+                    .openStream());
+        }
+
+        send(1, "DELETE", "/v1/snapshots/?name=s", new byte[0]);
+        Awaitility.await()
+                .atMost(60, TimeUnit.SECONDS)
+                .ignoreExceptions()
+                .until(() -> Stream.of(1, 2, 3)
+                        .noneMatch(node -> chunks(node).toString().contains(last)));
+
+        for (InputStream reader : readers) {
+            try (reader) {
+                assertThat(Arrays.mismatch(reader.readAllBytes(), expected)).isEqualTo(-1);
+            }
+        }
     }
 }

@@ -1,5 +1,5 @@
 import { Dialog, h, tags, useEffect, useRef, useRepeated, useState } from "./dom.js";
-import { request, send } from "./api.js";
+import { get, request, send } from "./api.js";
 import { bytes, count, engineName, millis, time } from "./format.js";
 
 const { a, article, button, code, div, footer, h2, li, ol, p, section, span, table, tbody, td, th, thead, tr } = tags;
@@ -129,6 +129,23 @@ function Charts({ nodes }) {
   );
 }
 
+/** Where the bytes are. Shows nothing while the node doesn't tell. */
+function Space() {
+  const [space, setSpace] = useState(null);
+  useRepeated(async () => setSpace(await get("/v1/space").catch(() => null)), SAMPLE_MILLIS, []);
+  if (space === null) {
+    return null;
+  }
+  const toMove = sum(space.nodes.map((node) => node.bytesToMove ?? 0));
+  return p(
+    null,
+    `Space: ${bytes(space.liveBytes)} live, ${bytes(space.snapshotBytes)} in snapshots, ${bytes(space.trashBytes)} in the trash, `,
+    `${bytes(space.waitingBytes)} waiting for deletion. `,
+    space.chunkBytes !== null && `Chunks take ${bytes(space.chunkBytes)} ${space.bucket === null ? "on each node" : `in ${space.bucket}`}. `,
+    toMove > 0 && `${bytes(toMove)} on all disks are still to move.`,
+  );
+}
+
 /** Says what a change will do, and does it after a confirmation. */
 function Confirm({ change, onClose }) {
   const [state, setState] = useState({ busy: false, failure: "" });
@@ -244,6 +261,7 @@ export function Cluster({ cluster, events }) {
       code(null, "metroon node join"),
       " prepares one on another.",
     ),
+    h(Space),
     h(Charts, { nodes: cluster.nodes }),
     h2(null, "Since this page was opened"),
     events.length === 0

@@ -90,6 +90,23 @@ public final class ChunkDirectory {
         }
     }
 
+    /** Writes a file into a channel. */
+    interface Filling {
+        void into(FileChannel file, ByteBuffer buffer) throws IOException;
+    }
+
+    /** Stores a copy that a crash may lose or damage, for a cache. Nobody may read it before this returns. */
+    void writeUnsynced(Chunk chunk, Filling filling) throws IOException {
+        Files.createDirectories(root.resolve(folder(chunk.hash()[0] & 0xFF)));
+        try (FileChannel channel = FileChannel.open(
+                path(chunk),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.TRUNCATE_EXISTING,
+                StandardOpenOption.WRITE)) {
+            filling.into(channel, BUFFER.get());
+        }
+    }
+
     private static void writeSynced(Path file, Chunk chunk, byte[] bytes) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             ChunkFormat.write(chunk, bytes, BUFFER.get(), channel);

@@ -114,6 +114,12 @@ public final class ChunkFormat {
         return decode(chunk, offset, length, ByteBuffer.wrap(blocks));
     }
 
+    /** The same from a whole file of the right length. */
+    static byte[] decodeIn(Chunk chunk, int offset, int length, byte[] file) throws ContentStoreException {
+        Span span = span(chunk, offset, length);
+        return decode(chunk, offset, length, ByteBuffer.wrap(file).slice((int) span.position(), span.bytes()));
+    }
+
     static byte[] decode(Chunk chunk, int offset, int length, ByteBuffer blocks) throws ContentStoreException {
         Span span = span(chunk, offset, length);
         byte[] bytes = new byte[length];

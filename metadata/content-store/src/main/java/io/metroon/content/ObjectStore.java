@@ -1,11 +1,8 @@
 package io.metroon.content;
 
 import java.io.IOException;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.ServiceLoader;
 
 /**
  * Named objects of a few MiB in a directory or a bucket. A name consists of words with slashes between them. Thread-safe; every
@@ -29,19 +26,7 @@ public interface ObjectStore extends AutoCloseable {
         if (!location.contains("://")) {
             return new DirectoryObjectStore(Path.of(location));
         }
-        try {
-            URI url = new URI(location);
-            for (ObjectStoreProvider provider : ServiceLoader.load(ObjectStoreProvider.class)) {
-                if (provider.scheme().equals(url.getScheme())) {
-                    return provider.open(url);
-                }
-            }
-            throw new IOException("no store is installed for " + url.getScheme() + "://; use a directory or s3://");
-        } catch (URISyntaxException e) {
-            throw new IOException("the location is no URL: " + e.getReason() + " at character " + e.getIndex());
-        } catch (IllegalArgumentException e) {
-            throw new IOException(e.getMessage(), e);
-        }
+        return ObjectStoreProvider.at(location, ObjectStoreProvider::open);
     }
 
     /** Writes or replaces an object in one step. It is durable when this returns. */

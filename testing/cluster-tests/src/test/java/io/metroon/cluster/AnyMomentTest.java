@@ -145,7 +145,7 @@ class AnyMomentTest {
     }
 
     /** Waits until the archive reaches the current revision without a gap, and returns that. */
-    private static long awaitArchived(TestCluster cluster) throws IOException {
+    static long awaitArchived(TestCluster cluster) throws IOException {
         long revision = status(cluster).path("revision").asLong();
         await().atMost(TIMEOUT)
                 .until(

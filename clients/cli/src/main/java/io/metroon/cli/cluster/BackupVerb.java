@@ -9,10 +9,14 @@ import io.metroon.cli.console.Terminal;
 import io.metroon.cli.console.Unfinished;
 import io.metroon.client.Backup;
 import io.metroon.client.MetroonClient;
+import io.metroon.client.Space;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -45,7 +49,8 @@ public final class BackupVerb implements Callable<Integer>, Resumable {
 
     @Option(
             names = "--without-content",
-            description = "Leave out the content of files above 64 KiB. After a restore they can't be read.")
+            description =
+                    "Leave out the content of files above 64 KiB. A restore finds it in the bucket, if there is one.")
     private boolean withoutContent;
 
     @Parameters(paramLabel = "FILE", description = "The backup to write, or - for standard output.")
@@ -63,11 +68,15 @@ public final class BackupVerb implements Callable<Integer>, Resumable {
         }
         try (MetroonClient client = cluster.connect(PREPARATION_SECONDS);
                 Progress progress = print.progress("backup", Progress.Unit.BYTES)) {
+            Instant began = Instant.now();
+            Optional<Space.Status> space = withoutContent ? SpaceVerb.ask(client) : Optional.empty();
             if (toStandardOutput) {
                 Backup unused = client.blocking().backup(progress.counting(terminal.out()), !withoutContent);
             } else {
                 Unfinished.file(
-                        file, true, out -> report(client.blocking().backup(progress.counting(out), !withoutContent)));
+                        file,
+                        true,
+                        out -> report(client.blocking().backup(progress.counting(out), !withoutContent), began, space));
             }
         }
         return 0;
@@ -78,14 +87,22 @@ public final class BackupVerb implements Callable<Integer>, Resumable {
         return "To start again";
     }
 
-    private void report(Backup backup) {
+    private void report(Backup backup, Instant began, Optional<Space.Status> space) {
         // "octets" is the deprecated name of "bytes".
         print.json(json -> json.put("revision", backup.revision())
                 .put("bytes", backup.octets())
                 .put("octets", backup.octets()));
         print.line("Backup of revision " + backup.revision() + ", " + ByteSize.text(backup.octets()) + ", in " + file);
         if (withoutContent) {
-            print.line("Without content: files above 64 KiB can't be read after a restore");
+            print.line(space.flatMap(Space.Status::bucket)
+                    .map(bucket -> "Without content: files above 64 KiB are in " + bucket)
+                    .orElse("Without content: files above 64 KiB can't be read after a restore"));
+            space.map(Space.Status::keep)
+                    .ifPresent(keep -> print.line(
+                            keep.isZero()
+                                    ? "The cluster doesn't keep their chunks for this backup; see content.keepHours"
+                                    : "Good until " + began.plus(keep).truncatedTo(ChronoUnit.MINUTES)
+                                            + ": the cluster keeps their chunks so long"));
         }
     }
 }

@@ -8,6 +8,8 @@ import io.metroon.client.Cluster;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonException;
 import io.metroon.client.RefusedException;
+import io.metroon.client.Space;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
@@ -54,7 +56,7 @@ public final class StatusVerb implements Callable<Integer> {
     private int showOnce(MetroonClient client) {
         try {
             Cluster seen = client.blocking().cluster();
-            show(seen);
+            show(client, seen);
             return seen.leader().isPresent() ? ExitCode.DONE : ExitCode.UNAVAILABLE;
         } catch (RefusedException refused) {
             if (refused.status() != 401
@@ -74,14 +76,19 @@ public final class StatusVerb implements Callable<Integer> {
             print.line("\u001B[H\u001B[2J");
         }
         try {
-            show(client.blocking().cluster());
+            show(client, client.blocking().cluster());
         } catch (MetroonException unavailable) {
             print.line(String.valueOf(unavailable.getMessage()));
         }
     }
 
-    private void show(Cluster seen) {
-        print.json(json -> ClusterText.fill(json, seen));
+    private void show(MetroonClient client, Cluster seen) {
+        Optional<Space.Status> space = seen.leader().flatMap(leader -> SpaceVerb.ask(client));
+        print.json(json -> {
+            ClusterText.fill(json, seen);
+            space.ifPresent(known -> SpaceVerb.fill(json.putObject("space"), known));
+        });
         ClusterText.lines(seen).forEach(print::line);
+        space.map(SpaceVerb::line).ifPresent(print::line);
     }
 }

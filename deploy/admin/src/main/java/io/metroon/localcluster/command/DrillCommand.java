@@ -39,6 +39,12 @@ public final class DrillCommand extends LocalCommand {
                     "A history of the archive, if the cluster was copied or set back. Default: the one that began last.")
     private @Nullable Integer historyNumber;
 
+    @Option(
+            names = "--bucket",
+            paramLabel = "URL",
+            description = "Another URL of the bucket to which the archive refers. Its chunks are listed, not read.")
+    private @Nullable String bucket;
+
     @Override
     void run(Output out) throws IOException {
         long began = System.nanoTime();
@@ -55,9 +61,9 @@ public final class DrillCommand extends LocalCommand {
         }
     }
 
-    private static Passed drill(History history, long began) throws IOException {
+    private Passed drill(History history, long began) throws IOException {
         try (ArchivedState state = ArchivedState.of(history, history.newest())) {
-            BackupCheck.ChunkTotal content = state.check();
+            BackupCheck.ChunkTotal content = state.reaching(bucket).check();
             return new Passed(state.header(), content, history.ranges(), millisSince(began));
         }
     }

@@ -5,6 +5,7 @@ import io.metroon.cli.console.PathArguments;
 import io.metroon.cli.console.Progress;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
+import io.metroon.content.SharedStore;
 import io.metroon.localcluster.ArchivedState;
 import io.metroon.localcluster.ClusterDirectory;
 import io.metroon.localcluster.DirectoryRestore;
@@ -86,6 +87,13 @@ public final class RestoreCommand extends LocalCommand {
                     "Accept a backup without the content of large files, or leave it in the archive. Those files can't be read afterwards.")
     private boolean withoutContent;
 
+    @Option(
+            names = "--bucket",
+            paramLabel = "URL",
+            description =
+                    "The s3:// URL where the chunks are, or are to be put. Default: the bucket to which the source refers, or else the disks.")
+    private @Nullable String bucket;
+
     @Override
     void run(Output out) throws IOException, LocalClusterException {
         requireOneTarget();
@@ -120,8 +128,8 @@ public final class RestoreCommand extends LocalCommand {
         try (Archive archive = Archive.open(source)) {
             History history = History.of(archive, historyNumber);
             try (ArchivedState state = ArchivedState.of(history, revision(history))) {
-                List<String> lines =
-                        new ArrayList<>(path == null ? restore(state.restore(withoutContent)) : copy(state, path));
+                List<String> lines = new ArrayList<>(
+                        path == null ? restore(state.restore(withoutContent)) : copy(state.reaching(bucket), path));
                 history.choice().ifPresent(lines::add);
                 return lines;
             }
@@ -163,24 +171,33 @@ public final class RestoreCommand extends LocalCommand {
         if (config == null) {
             ClusterDirectory directory = directory(cluster.givenData().orElseThrow());
             int nodes = nodeCount == null ? NODES : nodeCount;
-            restored = restore.create(directory, nodes);
+            restored = restore.into(bucket).create(directory, nodes);
             lines.add("Restored revision " + restored.revision() + " to " + directory.display() + ", "
                     + (nodes == 1 ? "1 node" : nodes + " nodes") + "; start it with metroon up --data "
                     + directory.display());
         } else {
             FirstStart node = new FirstStart(settings.read(config));
-            restored = node.restore(restore);
+            restored = node.restore(restore.into(bucket));
             lines.add("Restored revision " + restored.revision()
                     + " for this node. Restore the same on the machines of the others, and start the nodes");
         }
         if (restored.kept().chunks() > 0) {
             lines.add("Content: " + restored.kept().chunks() + " chunks, "
-                    + restored.kept().bytes() + " bytes, at every node");
+                    + restored.kept().bytes() + " bytes, "
+                    + restored.bucket()
+                            .map(location -> "in " + SharedStore.place(location))
+                            .orElse("at every node"));
         }
         if (restored.lacking().chunks() > 0) {
             lines.add("Without content: files of " + restored.lacking().chunks() + " chunks, "
-                    + restored.lacking().bytes() + " bytes, can't be read until these chunks are in the directory"
-                    + " content of a node");
+                    + restored.lacking().bytes() + " bytes, can't be read until these chunks are in "
+                    + (restored.bucket().isPresent() ? "the bucket" : "the directory content of a node"));
+        }
+        if (restored.bucket().isPresent()) {
+            lines.add(
+                    "If another cluster has used the bucket, neither deletes a chunk until you run metroon space take-over on the one that stays");
+        } else if (restored.lacking().chunks() > 0) {
+            lines.add("The cluster deletes no chunk until you run metroon space take-over");
         }
         return lines;
     }

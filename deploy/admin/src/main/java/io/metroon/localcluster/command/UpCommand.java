@@ -60,6 +60,12 @@ public final class UpCommand extends LocalCommand {
             description = "Archive the log in this directory or s3:// URL from now on, for \"metroon restore --at\".")
     private @Nullable String archive;
 
+    @Option(
+            names = "--bucket",
+            paramLabel = "URL",
+            description = "Store the chunks of a new cluster in s3://BUCKET/PREFIX?PARAMETERS.")
+    private @Nullable String bucket;
+
     @Override
     void run(Output out) throws IOException, LocalClusterException {
         ClusterDirectory directory = directory(data);
@@ -68,7 +74,7 @@ public final class UpCommand extends LocalCommand {
         }
         String location = archive == null ? null : checked(archive);
         RunningCluster running = new LocalCluster(directory, out::progress)
-                .up(new UpRequest(nodes, httpPort, engine, tls, location, s3Port));
+                .up(new UpRequest(nodes, httpPort, engine, tls, location, s3Port), bucket);
 
         out.result(new UpReport(running));
         if (running.loss().isPresent()) {

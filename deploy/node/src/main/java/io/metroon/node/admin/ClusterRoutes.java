@@ -115,7 +115,7 @@ final class ClusterRoutes {
     }
 
     /** An unknown value is null, so that every field is always present. */
-    private static void write(JsonGenerator json, String name, @Nullable Long value) throws IOException {
+    static void write(JsonGenerator json, String name, @Nullable Long value) throws IOException {
         if (value == null) {
             json.writeNullField(name);
         } else {

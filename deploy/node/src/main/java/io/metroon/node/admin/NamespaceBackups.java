@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -55,9 +56,11 @@ public final class NamespaceBackups implements BackupSource {
         }
         // Before the snapshot, so that none of its chunks is deleted here.
         NodeContent.Hold hold = content.hold();
+        Instant keptUntil =
+                content.promisedMillis() == 0 ? Instant.EPOCH : Instant.now().plusMillis(content.promisedMillis());
         return serving.readIndex(TIMEOUT)
                 .thenCompose(index -> snapshots.since(index, serving::takeSnapshot))
-                .<Backup>thenApply(snapshot -> new SnapshotBackup(snapshot, withContent, hold))
+                .<Backup>thenApply(snapshot -> new SnapshotBackup(snapshot, withContent, keptUntil, hold))
                 .whenComplete((backup, failure) -> {
                     if (failure != null) {
                         hold.close();
@@ -70,12 +73,14 @@ public final class NamespaceBackups implements BackupSource {
     private final class SnapshotBackup implements Backup {
         private final Snapshot snapshot;
         private final boolean withContent;
+        private final Instant keptUntil;
         private final NodeContent.Hold hold;
         private final InputStream bytes;
         private final AtomicBoolean closed = new AtomicBoolean();
         private @Nullable ContentWriter chunks;
 
-        SnapshotBackup(Snapshot pinned, boolean withContent, NodeContent.Hold hold) {
+        SnapshotBackup(Snapshot pinned, boolean withContent, Instant keptUntil, NodeContent.Hold hold) {
+            this.keptUntil = keptUntil;
             snapshot = pinned;
             this.withContent = withContent;
             this.hold = hold;
@@ -102,7 +107,7 @@ public final class NamespaceBackups implements BackupSource {
                 if (piece.length > 0) {
                     return CompletableFuture.completedFuture(piece);
                 }
-                chunks = withContent ? carried() : ContentWriter.referring(content.store());
+                chunks = withContent ? carried() : ContentWriter.referring(content.store(), keptUntil);
             }
             try {
                 return chunks.next();

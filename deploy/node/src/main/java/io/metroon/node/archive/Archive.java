@@ -2,6 +2,7 @@ package io.metroon.node.archive;
 
 import io.metroon.content.Hashes;
 import io.metroon.content.ObjectStore;
+import io.metroon.namespace.extent.PackPlan;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.store.NamespaceState;
@@ -37,7 +38,8 @@ public final class Archive implements AutoCloseable {
     private static final String OWNER = "owner";
     private static final String HEAD = "head";
     private static final String DRILL = "drill";
-    private static final int TEXT_BYTES_MAX = 256;
+    private static final String BUCKET = "bucket";
+    private static final int TEXT_BYTES_MAX = 4_096;
     private static final int PART_BYTES = 4 << 20;
     private static final byte[] MARKER = {'\n'};
     private static final Pattern OWNER_FORM = Pattern.compile(
@@ -167,6 +169,15 @@ public final class Archive implements AutoCloseable {
         return text(store, HEAD).orElse("");
     }
 
+    /** The bucket with those chunks of this history that the archive lacks; empty if all were copied. */
+    public Optional<String> bucket() throws IOException {
+        return text(store, BUCKET);
+    }
+
+    void referTo(String location) throws IOException {
+        put(store, BUCKET, location);
+    }
+
     void setHead(String sign) throws IOException {
         put(store, HEAD, sign);
     }
@@ -233,7 +244,7 @@ public final class Archive implements AutoCloseable {
     }
 
     /** The store has answered, but an object is missing or wrong. */
-    static final class DamagedException extends IOException {
+    public static final class DamagedException extends IOException {
         private static final long serialVersionUID = 1L;
 
         DamagedException(String message, @Nullable IOException cause) {
@@ -333,9 +344,9 @@ public final class Archive implements AutoCloseable {
         return bytes;
     }
 
-    /** The bytes of these chunks, each fetched by {@link #chunk} when it is needed. */
-    public InputStream content(List<Chunk> chunks) {
-        return new PieceStream(chunks.size(), number -> chunk(chunks.get(number)));
+    /** The bytes of these chunks, each fetched when it is needed. */
+    public static InputStream content(List<Chunk> chunks, PackPlan.ChunkReader reader) {
+        return new PieceStream(chunks.size(), number -> reader.read(chunks.get(number)));
     }
 
     /** Leaves the result of a drill for the leader, which shows it in its metrics. */

@@ -1,5 +1,7 @@
 package io.metroon.node.archive;
 
+import io.metroon.content.LackingChunks;
+import io.metroon.content.Transfers;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.store.NamespaceState;
@@ -10,9 +12,10 @@ import io.metroon.node.status.ArchiveStatus;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.ArrayList;
-import java.util.Iterator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -38,6 +41,10 @@ final class ArchiveWriter {
     private static final long LOG_BYTES_PER_BASE_MIN = 256 << 20;
 
     private static final long MAINTENANCE_MILLIS = TimeUnit.HOURS.toMillis(1);
+    /** Requests to a bucket cost money, so it is read and listed less often while nothing is due. */
+    private static final long IDLE_BUCKET_MILLIS = TimeUnit.MINUTES.toMillis(10);
+
+    private static final long BUCKET_MAINTENANCE_MILLIS = TimeUnit.DAYS.toMillis(1);
     private static final long RETRY_MILLIS = TimeUnit.MINUTES.toMillis(1);
     /** So long after a history was last written, it raises an alarm in clusters that write another. */
     private static final long RIVAL_MILLIS = TimeUnit.DAYS.toMillis(1);
@@ -66,6 +73,9 @@ final class ArchiveWriter {
     private @Nullable CompletableFuture<Void> maintenance;
     private long maintainedMillis;
     private boolean failing;
+    private long steppedMillis;
+    private volatile long copiedRevision;
+    private volatile String referred = "";
     private volatile boolean stopped;
     private volatile long completeMillis;
     private volatile List<ArchiveStatus.Range> ranges = List.of();
@@ -85,6 +95,11 @@ final class ArchiveWriter {
 
         /** The bytes of a chunk; empty if no copy is left. Blocks. */
         Optional<byte[]> read(Chunk chunk) throws IOException;
+
+        /** The bucket in which chunks stay for as long as the archive needs them; empty if they must be copied. */
+        default Optional<String> bucket() {
+            return Optional.empty();
+        }
 
         /** Keeps the node from deleting chunks. */
         NodeContent.Hold hold();
@@ -113,6 +128,11 @@ final class ArchiveWriter {
     void step() {
         try {
             long nowMillis = source.nowMillis();
+            if (isIdle(nowMillis)) {
+                completeMillis = nowMillis;
+                return;
+            }
+            steppedMillis = nowMillis;
             Catalog known = refresh(true).orElseThrow();
             noteRivals(nowMillis);
             try {
@@ -121,6 +141,7 @@ final class ArchiveWriter {
                 // Also after a failure, since the store may be full.
                 maintain(needsBase || !known.isWhole() || isBaseDue(known, nowMillis), nowMillis);
                 ranges = known.ranges();
+                copiedRevision = known.logEnd();
             }
             boolean whole = known.isWhole();
             if (whole) {
@@ -138,6 +159,30 @@ final class ArchiveWriter {
             logAlarm = logged(logAlarm, "the archive can't be written: " + reason(e));
             failing = true;
         }
+    }
+
+    private boolean isInBucket() {
+        return settings.location().contains("://");
+    }
+
+    private boolean isIdle(long nowMillis) {
+        return isInBucket()
+                && !failing
+                && maintenance == null
+                && maintenanceAlarm.isEmpty()
+                && !ranges.isEmpty()
+                && ranges.get(ranges.size() - 1).to() == namespace.revision()
+                && Math.abs(nowMillis - steppedMillis) < IDLE_BUCKET_MILLIS;
+    }
+
+    /** See {@link NodeContent.Archived}. Another history that was written lately may need any chunk. */
+    long oldestRevision() {
+        List<ArchiveStatus.Range> offered = ranges;
+        return offered.isEmpty() || !historyAlarm.isEmpty() ? 0 : offered.get(0).from();
+    }
+
+    long copiedRevision() {
+        return copiedRevision;
     }
 
     /** Whether a step is worth taking before its time. For the thread that takes them. */
@@ -243,10 +288,14 @@ final class ArchiveWriter {
         long applied = namespace.revision();
         List<ArchivedEntry> batch = tail.after(known.logEnd(), SEGMENT_BYTES);
         while (!batch.isEmpty() && batch.get(0).revision() <= applied) {
-            for (ArchivedEntry entry : batch) {
-                copy(entry.chunks().iterator(), archive);
+            List<ArchivedEntry> complete = withChunks(batch);
+            if (complete.isEmpty()) {
+                // A gap, rather than revisions that can't be read.
+                batch = tail.after(batch.get(0).revision(), SEGMENT_BYTES);
+                continue;
             }
-            Segment segment = archive.append(batch);
+            Segment segment = archive.append(complete);
+            copiedRevision = segment.last();
             known.segments().add(segment);
             bytes.addAndGet(segment.bytes());
             if (!archive.head().equals(head)) {
@@ -260,24 +309,79 @@ final class ArchiveWriter {
         }
     }
 
-    private void copy(Iterator<Chunk> chunks, Archive into) throws IOException {
-        while (chunks.hasNext()) {
-            requireRunning();
-            Chunk chunk = chunks.next();
-            String object = Archive.name(Archive.CHUNKS, chunk);
-            if (into.store().has(object)) {
-                continue;
-            }
-            Optional<byte[]> content = source.read(chunk);
-            if (content.isPresent()) {
-                into.store().put(object, content.get());
-                bytes.addAndGet(chunk.length());
-            } else {
-                // One unreadable file must not end the archiving of all others.
-                into.markLost(chunk);
-                lostChunks.incrementAndGet();
-            }
+    /** Copies the chunks of entries. Returns the entries before the first one whose chunks the cluster has deleted already. */
+    private List<ArchivedEntry> withChunks(List<ArchivedEntry> batch) throws IOException {
+        Archive into = archive;
+        if (refers(into)) {
+            return batch;
         }
+        AtomicLong gap = new AtomicLong(Long.MAX_VALUE);
+        Set<Chunk> seen = new HashSet<>();
+        try (Transfers copies = Transfers.ofChunks()) {
+            for (ArchivedEntry entry : batch) {
+                for (Chunk chunk : entry.chunks()) {
+                    if (entry.revision() < gap.get() && seen.add(chunk)) {
+                        copies.start(() -> {
+                            if (into.store().has(Archive.name(Archive.CHUNKS, chunk)) || copy(chunk, into)) {
+                                return;
+                            }
+                            if (namespace.isGarbage(chunk)) {
+                                gap.accumulateAndGet(entry.revision(), Math::min);
+                            } else {
+                                markLost(chunk, into);
+                            }
+                        });
+                    }
+                }
+            }
+            copies.finish();
+        }
+        return batch.stream().takeWhile(entry -> entry.revision() < gap.get()).toList();
+    }
+
+    private void copyChunks(Base base, Archive into) throws IOException {
+        try (Transfers copies = Transfers.ofChunks()) {
+            LackingChunks lacking = new LackingChunks(
+                    Namespace.heldIn(into.snapshot(base)),
+                    Chunk::length,
+                    chunk -> copies.start(() -> {
+                        if (!refers(into) && !copy(chunk, into)) {
+                            markLost(chunk, into);
+                        }
+                    }));
+            into.store().list(Archive.CHUNKS, lacking);
+            lacking.finish();
+            copies.finish();
+        }
+    }
+
+    /** Whether chunks stay in the cluster's bucket instead of being copied. The history then names it. */
+    private boolean refers(Archive history) throws IOException {
+        String location = settings.copyBucket() ? "" : source.bucket().orElse("");
+        if (!location.isEmpty() && !referred.equals(history.history() + location)) {
+            history.referTo(location);
+            referred = history.history() + location;
+        }
+        return !location.isEmpty();
+    }
+
+    /** False if no copy is left. */
+    private boolean copy(Chunk chunk, Archive into) throws IOException {
+        requireRunning();
+        Optional<byte[]> content = source.read(chunk);
+        if (content.isPresent()) {
+            into.store().put(Archive.name(Archive.CHUNKS, chunk), content.get());
+            bytes.addAndGet(chunk.length());
+        } else {
+            requireRunning();
+        }
+        return content.isPresent();
+    }
+
+    /** One unreadable file must not end the archiving of all others. */
+    private void markLost(Chunk chunk, Archive into) throws IOException {
+        into.markLost(chunk);
+        lostChunks.incrementAndGet();
     }
 
     private boolean isBaseDue(Catalog known, long nowMillis) {
@@ -295,7 +399,7 @@ final class ArchiveWriter {
     }
 
     private void maintain(boolean withBase, long nowMillis) {
-        long pauseMillis = MAINTENANCE_MILLIS;
+        long pauseMillis = isInBucket() ? BUCKET_MAINTENANCE_MILLIS : MAINTENANCE_MILLIS;
         if (withBase && maintenanceAlarm.isEmpty()) {
             pauseMillis = 0;
         } else if (isTooLarge() || !maintenanceAlarm.isEmpty()) {
@@ -335,7 +439,9 @@ final class ArchiveWriter {
         Base base;
         try (hold) {
             base = history.writeParts(state, timeMillis, () -> stopped);
-            copy(Namespace.heldIn(history.snapshot(base)), history);
+            if (!refers(history)) {
+                copyChunks(base, history);
+            }
             requireRunning();
         } catch (IOException | RuntimeException e) {
             history.discardParts(state.revision(), timeMillis);

@@ -1,8 +1,8 @@
 package io.metroon.node.archive;
 
-import io.metroon.content.ContentStore;
 import io.metroon.content.ContentStoreException;
 import io.metroon.content.ObjectStore;
+import io.metroon.content.Transfers;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.node.config.ArchiveSettings;
@@ -13,7 +13,6 @@ import io.metroon.replica.ReadLevel;
 import io.metroon.replica.Replica;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +22,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
@@ -36,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * The archiving of one node: it notes each applied entry, and writes the archive while the node leads. Only a node with the section
  * {@code archive} has one. Thread-safe.
  */
-public final class Archiver implements AutoCloseable {
+public final class Archiver implements AutoCloseable, NodeContent.Archived {
     private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
     private static final long TICK_MILLIS = 100;
     private static final long CLOSE_SECONDS = 5;
@@ -48,8 +46,9 @@ public final class Archiver implements AutoCloseable {
     private final NodeContent content;
     private final Archive archive;
     private final Tail tail = new Tail(Runtime.getRuntime().maxMemory() / HEAP_TO_TAIL);
-    private final ScheduledExecutorService logThread = Executors.newSingleThreadScheduledExecutor(named("archive"));
-    private final ExecutorService baseThread = Executors.newSingleThreadExecutor(named("archive-base"));
+    private final ScheduledExecutorService logThread =
+            Executors.newSingleThreadScheduledExecutor(Transfers.threads("archive"));
+    private final ExecutorService baseThread = Executors.newSingleThreadExecutor(Transfers.threads("archive-base"));
     private volatile @Nullable Replica<?> replica;
     private volatile @Nullable ArchiveWriter writer;
     private long steppedNanos;
@@ -66,14 +65,22 @@ public final class Archiver implements AutoCloseable {
         this.content = content;
         archive = new Archive(ObjectStore.open(settings.location()));
         machine.listen(tail.noting(namespace));
+        content.keepFor(this);
     }
 
-    private static ThreadFactory named(String name) {
-        return task -> {
-            Thread thread = new Thread(task, "metroon-" + name);
-            thread.setDaemon(true);
-            return thread;
-        };
+    @Override
+    public long oldestRevision() {
+        return writer().map(ArchiveWriter::oldestRevision).orElse(0L);
+    }
+
+    @Override
+    public long copiedRevision() {
+        return writer().map(ArchiveWriter::copiedRevision).orElse(0L);
+    }
+
+    @Override
+    public long lagMillis() {
+        return writer().map(ArchiveWriter::lagMillis).orElse(0L);
     }
 
     /** Starts writing whenever the replica leads, and adds the metrics. */
@@ -166,29 +173,20 @@ public final class Archiver implements AutoCloseable {
 
         @Override
         public Optional<byte[]> read(Chunk chunk) throws IOException {
-            ByteArrayOutputStream bytes = new ByteArrayOutputStream(chunk.length());
             try {
-                while (bytes.size() < chunk.length()) {
-                    int length = Math.min(ContentStore.READ_BYTES_MAX, chunk.length() - bytes.size());
-                    bytes.write(content.store()
-                            .read(chunk, bytes.size(), length)
-                            .toCompletableFuture()
-                            .get());
-                }
-                return Optional.of(bytes.toByteArray());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new IOException("the node stops", e);
-            } catch (ExecutionException e) {
-                boolean gone = e.getCause() instanceof ContentStoreException failure
-                        && (failure.kind() == ContentStoreException.Kind.MISSING
-                                || failure.kind() == ContentStoreException.Kind.DAMAGED);
+                return Optional.of(content.store().readWhole(chunk));
+            } catch (ContentStoreException e) {
                 // A node that doesn't answer deletes garbage when it returns, so waiting for it is of no use.
-                if (gone || isGarbage.test(chunk)) {
+                if (e.isLoss() || isGarbage.test(chunk)) {
                     return Optional.empty();
                 }
-                throw new IOException(e.getMessage(), e);
+                throw e;
             }
+        }
+
+        @Override
+        public Optional<String> bucket() {
+            return content.completeBucket();
         }
 
         @Override

@@ -7,6 +7,7 @@ import io.metroon.replica.snapshot.DamagedBackupException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Locale;
 
@@ -30,8 +31,9 @@ public final class ContentReader {
      * @param carried whether the backup contains the content, rather than only referring to it
      * @param chunks how many it contains
      * @param bytes that they have together
+     * @param keptUntil until when the cluster keeps content that is not carried; 1970 for no promise
      */
-    public record Contents(boolean carried, long chunks, long bytes) {}
+    public record Contents(boolean carried, long chunks, long bytes, Instant keptUntil) {}
 
     /**
      * A reader.
@@ -53,7 +55,8 @@ public final class ContentReader {
      * @throws DamagedBackupException naming the damaged part
      */
     public Contents read(Sink sink) throws IOException {
-        boolean carried = head();
+        int kept = head();
+        boolean carried = kept == 1;
         long chunks = 0;
         long bytes = 0;
         int magic = magic();
@@ -68,10 +71,10 @@ public final class ContentReader {
             throw damaged("there is more data after the end");
         }
         progress.at(position, total);
-        return new Contents(carried, chunks, bytes);
+        return new Contents(carried, chunks, bytes, Instant.ofEpochSecond(carried ? 0 : 60L * kept));
     }
 
-    private boolean head() throws IOException {
+    private int head() throws IOException {
         byte[] bytes = take(ContentSection.HEAD_BYTES, "the head of the content");
         ByteBuffer head = ByteBuffer.wrap(bytes);
         if (head.getLong() != ContentSection.HEAD_MAGIC || !ContentSection.isSealed(bytes)) {
@@ -82,7 +85,7 @@ public final class ContentReader {
             throw new IOException("the content of the backup has format " + format + ", but this version knows"
                     + " format " + ContentSection.FORMAT + ": use the version that wrote it, or a newer one");
         }
-        return head.getInt() == 1;
+        return head.getInt();
     }
 
     private int magic() throws IOException {

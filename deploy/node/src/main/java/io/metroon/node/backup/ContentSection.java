@@ -2,6 +2,7 @@ package io.metroon.node.backup;
 
 import io.metroon.namespace.model.Chunk;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.zip.CRC32C;
 
 /**
@@ -9,7 +10,7 @@ import java.util.zip.CRC32C;
  *
  * <pre>
  * section = head record* trailer
- * head    = magic(8)="MRconten" format(4)=1 carried(4) crc(4)             carried: 1, or 0 when the content is referred to
+ * head    = magic(8)="MRconten" format(4)=1 carried(4) crc(4)             carried: 1; else 0, or the minute until which it is kept
  * record  = magic(4)="MRrc" hash(32) deadline(8) length(4) crc(4) bytes  in order of hash and deadline
  * trailer = magic(4)="MRce" chunks(8) bytes(8) crc(4)                    of all records together
  * crc     = CRC-32C of everything before it in the part
@@ -29,9 +30,13 @@ final class ContentSection {
 
     private ContentSection() {}
 
-    static byte[] head(boolean carried) {
+    /** Readers of earlier releases take any value but 1 for "not carried". */
+    static byte[] head(boolean carried, Instant keptUntil) {
         byte[] part = new byte[HEAD_BYTES];
-        ByteBuffer.wrap(part).putLong(HEAD_MAGIC).putInt(FORMAT).putInt(carried ? 1 : 0);
+        ByteBuffer.wrap(part)
+                .putLong(HEAD_MAGIC)
+                .putInt(FORMAT)
+                .putInt(carried ? 1 : (int) (keptUntil.getEpochSecond() / 60));
         return sealed(part);
     }
 

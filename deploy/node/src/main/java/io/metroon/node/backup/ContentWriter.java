@@ -3,6 +3,7 @@ package io.metroon.node.backup;
 import io.metroon.content.ContentStore;
 import io.metroon.namespace.model.Chunk;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,7 @@ public final class ContentWriter {
     private static final byte[] END = {};
 
     private final boolean carried;
+    private final Instant keptUntil;
     private final Iterator<Chunk> held;
     private final ContentStore store;
     private @Nullable Chunk chunk;
@@ -25,20 +27,21 @@ public final class ContentWriter {
     private boolean begun;
     private boolean ended;
 
-    private ContentWriter(boolean carried, Iterator<Chunk> held, ContentStore store) {
+    private ContentWriter(boolean carried, Instant keptUntil, Iterator<Chunk> held, ContentStore store) {
         this.carried = carried;
+        this.keptUntil = keptUntil;
         this.held = held;
         this.store = store;
     }
 
     /** A section with these chunks, in order of hash and deadline. */
     public static ContentWriter carrying(Iterator<Chunk> held, ContentStore store) {
-        return new ContentWriter(true, held, store);
+        return new ContentWriter(true, Instant.EPOCH, held, store);
     }
 
-    /** A section without chunks, for a backup that only refers to them. */
-    public static ContentWriter referring(ContentStore store) {
-        return new ContentWriter(false, Collections.emptyIterator(), store);
+    /** A section without chunks, for a backup that only refers to them. The cluster keeps them until a time; 1970 for no promise. */
+    public static ContentWriter referring(ContentStore store, Instant keptUntil) {
+        return new ContentWriter(false, keptUntil, Collections.emptyIterator(), store);
     }
 
     /**
@@ -57,7 +60,7 @@ public final class ContentWriter {
     private byte[] nextPart() {
         if (!begun) {
             begun = true;
-            return ContentSection.head(carried);
+            return ContentSection.head(carried, keptUntil);
         }
         if (held.hasNext()) {
             Chunk next = held.next();

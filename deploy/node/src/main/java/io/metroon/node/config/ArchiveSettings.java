@@ -1,6 +1,7 @@
 package io.metroon.node.config;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.concurrent.TimeUnit;
 
@@ -15,13 +16,16 @@ import java.util.concurrent.TimeUnit;
  * @param keepHours how far back a restore can go, 1 to 8,784. Default: {@code 168}.
  * @param sizeMibMax above this size the oldest revisions are deleted early. The newest base and the log after it
  *     always stay; an alarm says when they are too large. Default: no limit.
+ * @param copyBucket whether chunks that are in a bucket are copied too. Otherwise the archive refers to them, and they
+ *     stay there for as long as it needs them. Default: {@code false}.
  */
 public record ArchiveSettings(
         @JsonProperty(required = true) String location,
         int flushSeconds,
         int baseHours,
         int keepHours,
-        int sizeMibMax) {
+        int sizeMibMax,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean copyBucket) {
     /** The leader has the list of segments in memory. */
     private static final long FLUSHES_MAX = 750_000;
 
@@ -44,6 +48,11 @@ public record ArchiveSettings(
             throw new IllegalArgumentException("the archive would have more than " + FLUSHES_MAX
                     + " segments: raise flushSeconds or lower keepHours");
         }
+    }
+
+    /** Without copies of a bucket's chunks. */
+    public ArchiveSettings(String location, int flushSeconds, int baseHours, int keepHours, int sizeMibMax) {
+        this(location, flushSeconds, baseHours, keepHours, sizeMibMax, false);
     }
 
     /** With the defaults. */

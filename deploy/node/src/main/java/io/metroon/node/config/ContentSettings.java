@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Where a node keeps content that is too large for the namespace, and how it maintains it. The times may differ
@@ -26,7 +27,11 @@ import java.util.TreeMap;
  *     days. Default: {@code 600000}.
  * @param sweepMillis the interval between comparisons of the store with the namespace, 100 ms to one day. Default:
  *     {@code 60000}.
- * @param scrubBytesPerSecond how fast chunks are read back to find damage; 0 for never. Default: {@code 8388608}.
+ * @param scrubBytesPerSecond how fast chunks are read back to find damage; 0 for never. A bucket is read back only
+ *     if {@code store} is {@code s3} and this is set. Default: {@code 8388608}.
+ * @param keepHours how long chunks that nothing uses any more stay for backups without content, at most 8,784. All nodes need
+ *     the same. Default: 168 in a bucket, and 0 on disks.
+ * @param cacheMib the disk space for copies of a bucket's chunks. Default: {@code 4096}.
  */
 @JsonDeserialize(using = ContentSettings.Reader.class)
 public record ContentSettings(
@@ -36,7 +41,15 @@ public record ContentSettings(
         long chunkLifeMillis,
         long lingerMillis,
         long sweepMillis,
-        long scrubBytesPerSecond) {
+        long scrubBytesPerSecond,
+        long keepHours,
+        long cacheMib) {
+    /** As {@code keepHours}: the default of the store. */
+    public static final long BY_STORE = -1;
+
+    private static final long BUCKET_KEEP_HOURS = 168;
+    private static final long CACHE_MIB = 4_096;
+
     /** The store that needs only the nodes. */
     public static final String EMBEDDED = "embedded";
 
@@ -56,6 +69,34 @@ public record ContentSettings(
         requireWithin("lingerMillis", lingerMillis, 0, 30 * 86_400_000L);
         requireWithin("sweepMillis", sweepMillis, 100, 86_400_000);
         requireWithin("scrubBytesPerSecond", scrubBytesPerSecond, 0, 1L << 40);
+        requireWithin("keepHours", keepHours == BY_STORE ? 0 : keepHours, 0, 8_784);
+        requireWithin("cacheMib", cacheMib, 0, 1L << 24);
+    }
+
+    /** With the defaults of {@code keepHours} and {@code cacheMib}. */
+    public ContentSettings(
+            String store,
+            Map<String, String> settings,
+            long fileBytesMax,
+            long chunkLifeMillis,
+            long lingerMillis,
+            long sweepMillis,
+            long scrubBytesPerSecond) {
+        this(
+                store,
+                settings,
+                fileBytesMax,
+                chunkLifeMillis,
+                lingerMillis,
+                sweepMillis,
+                scrubBytesPerSecond,
+                BY_STORE,
+                CACHE_MIB);
+    }
+
+    /** How long unused chunks stay. */
+    public long keepMillis(boolean inBucket) {
+        return TimeUnit.HOURS.toMillis(keepHours != BY_STORE ? keepHours : inBucket ? BUCKET_KEEP_HOURS : 0);
     }
 
     private static void requireWithin(String name, long value, long least, long most) {
@@ -124,7 +165,13 @@ public record ContentSettings(
                     number(values, "chunkLifeMillis", DEFAULT.chunkLifeMillis, context),
                     number(values, "lingerMillis", DEFAULT.lingerMillis, context),
                     number(values, "sweepMillis", DEFAULT.sweepMillis, context),
-                    number(values, "scrubBytesPerSecond", DEFAULT.scrubBytesPerSecond, context));
+                    number(
+                            values,
+                            "scrubBytesPerSecond",
+                            store != null && store.asText().equals("s3") ? 0 : DEFAULT.scrubBytesPerSecond,
+                            context),
+                    number(values, "keepHours", BY_STORE, context),
+                    number(values, "cacheMib", CACHE_MIB, context));
         }
 
         private static JsonNode section(String name, JsonNode value, DeserializationContext context)

@@ -207,6 +207,13 @@ public final class NodeConfigFile {
         tree.put("lingerMillis", content.lingerMillis());
         tree.put("sweepMillis", content.sweepMillis());
         tree.put("scrubBytesPerSecond", content.scrubBytesPerSecond());
+        // Only if they are set: an earlier release refuses them.
+        if (content.keepHours() != ContentSettings.BY_STORE) {
+            tree.put("keepHours", content.keepHours());
+        }
+        if (content.cacheMib() != ContentSettings.DEFAULT.cacheMib()) {
+            tree.put("cacheMib", content.cacheMib());
+        }
         return tree;
     }
 

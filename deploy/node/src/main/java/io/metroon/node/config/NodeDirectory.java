@@ -47,6 +47,26 @@ public record NodeDirectory(Path root) {
         return root.resolve("content");
     }
 
+    /** Copies of a bucket's chunks. They may be deleted at any time. */
+    public Path cache() {
+        return root.resolve("cache");
+    }
+
+    /** The location of the bucket that a restore or {@code metroon up} has chosen. It counts until the log names one. */
+    public Path firstBucket() {
+        return root.resolve("first-bucket");
+    }
+
+    /** While this exists, the node deletes no chunk. A restore without content makes it. */
+    public Path keepChunks() {
+        return root.resolve("keep-chunks");
+    }
+
+    /** How far the scrub of chunks has come. */
+    public Path scrubPosition() {
+        return root.resolve("scrub-position");
+    }
+
     /** The node's log messages. */
     public Path nodeLog() {
         return root.resolve("node.log");

@@ -5,7 +5,11 @@ import io.metroon.content.ContentStore.Scrub;
 import io.metroon.content.ContentStore.Sweep;
 import io.metroon.content.ContentStoreException;
 import io.metroon.node.config.ContentSettings;
+import io.metroon.node.config.NodeConfig;
+import io.metroon.node.config.NodeDirectory;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,17 +21,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintains the content store on two threads. One compares the store with the namespace, at the start and at each
- * interval. The other reads chunks back at a limited rate to find damage, again and again. Thread-safe.
+ * Maintains the content store, with a thread for each duty. One compares the store with the namespace, at the start and at each interval.
+ * One reads chunks back at a limited rate to find damage, again and again. Others are added by {@link #repeat}. Thread-safe.
  */
 public final class ContentMaintenance implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ContentMaintenance.class);
     private static final int FIRST_BYTES = 256;
     private static final long SOON_MILLIS = 1_000;
-    private static final long LOW_DISK_MILLIS = 5_000;
+    private static final int LOW_DISK_SECONDS = 5;
+    private static final long POSITION_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final long CLOSE_MILLIS = 5_000;
 
+    private final NodeConfig config;
     private final ContentStore store;
+    private final BucketControl bucket;
     private final NodeState holdings;
     private final ContentRedundancy holders;
     private final ContentSettings settings;
@@ -62,15 +69,56 @@ public final class ContentMaintenance implements AutoCloseable {
     public record Compared(long revision, long lacking) {}
 
     ContentMaintenance(
-            int node, ContentStore store, NodeState holdings, ContentRedundancy holders, ContentSettings settings) {
+            NodeConfig config,
+            ContentStore store,
+            BucketControl bucket,
+            NodeState holdings,
+            ContentRedundancy holders) {
+        this.config = config;
         this.store = store;
+        this.bucket = bucket;
         this.holdings = holdings;
         this.holders = holders;
-        this.settings = settings;
-        threads.add(start("metroon-" + node + "-sweep", this::sweep));
+        settings = config.content();
+        threads.add(start("metroon-" + config.node() + "-sweep", this::sweep));
         if (settings.scrubBytesPerSecond() > 0) {
-            threads.add(start("metroon-" + node + "-scrub", this::scrub));
+            repeat("scrub", settings.sweepMillis(), this::scrubOnce);
         }
+    }
+
+    /** One round of a duty. */
+    interface Round {
+        void run() throws IOException, InterruptedException;
+    }
+
+    /** Runs rounds with a pause before each. After failures the pause grows to {@code sweepMillis}, since requests may cost money. */
+    void repeat(String name, long pauseMillis, Round round) {
+        threads.add(start("metroon-" + config.node() + '-' + name, () -> {
+            long pause = pauseMillis;
+            while (!closing.await(pause, TimeUnit.MILLISECONDS)) {
+                pause = attempt(name, round) ? pauseMillis : Math.min(2 * pause, settings.sweepMillis());
+            }
+        }));
+    }
+
+    private boolean attempt(String name, Round round) throws InterruptedException {
+        try {
+            round.run();
+            return true;
+        } catch (ContentStoreException e) {
+            if (closing.getCount() > 0 && store.alarms().isEmpty()) {
+                LOG.warn("a {} of the content store failed and will be repeated: {}", name, e.getMessage());
+            }
+        } catch (IOException | RuntimeException e) {
+            if (closing.getCount() > 0) {
+                LOG.warn("a {} of the content store failed and will be repeated", name, e);
+            }
+        }
+        return false;
+    }
+
+    void deleted(int chunks) {
+        collected.addAndGet(chunks);
     }
 
     private interface Duty {
@@ -94,28 +142,21 @@ public final class ContentMaintenance implements AutoCloseable {
 
     private void sweep() throws InterruptedException {
         do {
-            try {
+            attempt("sweep", () -> {
                 sweepOnce();
                 look();
-            } catch (ContentStoreException e) {
-                if (closing.getCount() > 0 && store.alarms().isEmpty()) {
-                    LOG.warn("a sweep of the content store failed and will be repeated: {}", e.getMessage());
-                }
-            } catch (IOException | RuntimeException e) {
-                if (closing.getCount() > 0) {
-                    LOG.warn("a sweep of the content store failed and will be repeated", e);
-                }
-            }
+            });
         } while (awaitNextSweep());
     }
 
     /** False if the node is closing. */
     private boolean awaitNextSweep() throws InterruptedException {
-        for (long left = pauseMillis(); left > 0; left -= LOW_DISK_MILLIS) {
-            if (closing.await(Math.min(left, LOW_DISK_MILLIS), TimeUnit.MILLISECONDS)) {
+        int seconds = 0;
+        for (long left = pauseMillis(); left > 0; left -= SOON_MILLIS) {
+            if (closing.await(Math.min(left, SOON_MILLIS), TimeUnit.MILLISECONDS)) {
                 return false;
             }
-            if (holdings.freesAtOnce()) {
+            if (bucket.isMoving() || (++seconds >= LOW_DISK_SECONDS && holdings.freesAtOnce())) {
                 break;
             }
         }
@@ -129,7 +170,7 @@ public final class ContentMaintenance implements AutoCloseable {
     }
 
     private void look() throws InterruptedException {
-        if (holdings.leads()) {
+        if (holdings.leads() && !bucket.isMoving()) {
             holders.look();
         } else {
             holders.lookAway();
@@ -140,8 +181,11 @@ public final class ContentMaintenance implements AutoCloseable {
         boolean settled = holdings.isSettled();
         long revision = holdings.revision();
         Sweep round = Sweep.NONE;
-        for (int firstByte = 0; firstByte < FIRST_BYTES && closing.getCount() > 0; firstByte++) {
+        for (int firstByte = 0; firstByte < FIRST_BYTES && !bucket.isActive() && closing.getCount() > 0; firstByte++) {
             round = round.plus(store.sweep(firstByte, holdings));
+        }
+        if (bucket.isActive()) {
+            round = bucket.round();
         }
         // An interrupted sweep has not seen everything.
         compared = settled && closing.getCount() > 0 ? new Compared(revision, round.lacking()) : null;
@@ -165,23 +209,23 @@ public final class ContentMaintenance implements AutoCloseable {
         missing = inTwoSweeps;
     }
 
-    private void scrub() throws InterruptedException {
-        while (!closing.await(settings.sweepMillis(), TimeUnit.MILLISECONDS)) {
-            try {
-                scrubOnce();
-            } catch (ContentStoreException e) {
-                LOG.warn("a scrub of the content store failed and will be repeated: {}", e.getMessage());
-            } catch (IOException | RuntimeException e) {
-                LOG.warn("a scrub of the content store failed and will be repeated", e);
+    /** A scrub of many terabytes takes longer than a node runs, so it notes its place. */
+    private void scrubOnce() throws IOException {
+        Path position = new NodeDirectory(config.data()).scrubPosition();
+        byte[] noted = Files.exists(position) ? Files.readAllBytes(position) : new byte[0];
+        long notedNanos = System.nanoTime();
+        Scrub round = Scrub.NONE;
+        for (int firstByte = noted.length == 1 ? noted[0] & 0xFF : 0; firstByte < FIRST_BYTES; firstByte++) {
+            if (System.nanoTime() - notedNanos > POSITION_NANOS) {
+                Files.write(position, new byte[] {(byte) firstByte});
+                notedNanos = System.nanoTime();
+            }
+            round = round.plus(store.scrub(firstByte, holdings, this::pace));
+            if (closing.getCount() == 0) {
+                return;
             }
         }
-    }
-
-    private void scrubOnce() throws IOException {
-        Scrub round = Scrub.NONE;
-        for (int firstByte = 0; firstByte < FIRST_BYTES && closing.getCount() > 0; firstByte++) {
-            round = round.plus(store.scrub(firstByte, holdings, this::pace));
-        }
+        Files.deleteIfExists(position);
         repaired.addAndGet(round.repaired());
         if (round.repaired() + round.damaged() > 0) {
             LOG.error(
@@ -203,8 +247,9 @@ public final class ContentMaintenance implements AutoCloseable {
     List<String> alarms() {
         List<String> alarms = new ArrayList<>(holders.alarms());
         alarms.addAll(store.alarms());
+        alarms.addAll(bucket.alarms());
         if (missing > 0) {
-            alarms.add(missing + " chunks of files are on no node");
+            alarms.add(missing + " chunks of files are " + (bucket.isActive() ? "not in the bucket" : "on no node"));
         }
         if (lastScrub.damaged() > 0) {
             alarms.add(lastScrub.damaged() + " chunks on this node are damaged and could not be repaired");
@@ -229,7 +274,7 @@ public final class ContentMaintenance implements AutoCloseable {
 
     /** The result of the last sweep; empty until this node has caught up as a member. */
     public Optional<Compared> compared() {
-        return Optional.ofNullable(compared);
+        return Optional.ofNullable(compared).filter(last -> last.lacking() > 0 || !bucket.isMoving());
     }
 
     /** Chunks of files that two sweeps in a row found on no node. */
@@ -247,7 +292,7 @@ public final class ContentMaintenance implements AutoCloseable {
         return lastScrub;
     }
 
-    /** Stops both threads, within a few seconds. */
+    /** Stops all threads, within a few seconds. */
     @Override
     public void close() {
         closing.countDown();

@@ -84,6 +84,15 @@ public final class EmbeddedContentStore implements ContentStore {
         return new EmbeddedContentStore(vertx, ChunkDirectory.open(content), keys, guard, members, heapBytes);
     }
 
+    ChunkDirectory directory() {
+        return directory;
+    }
+
+    /** Reads from this node's disk alone. */
+    CompletionStage<byte[]> readHere(Chunk chunk, int offset, int length) {
+        return onDisk(() -> directory.read(chunk, offset, length)).toCompletionStage();
+    }
+
     /** The routes for other nodes. */
     public Facade facade() {
         return facade;

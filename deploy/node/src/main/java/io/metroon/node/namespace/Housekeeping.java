@@ -6,10 +6,7 @@ import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.TrashChange;
-import io.metroon.namespace.extent.DeadChunks;
 import io.metroon.namespace.machine.Namespace;
-import io.metroon.namespace.model.Chunk;
-import io.metroon.namespace.model.ContentChange;
 import io.metroon.node.content.NodeContent;
 import io.metroon.replica.Replica;
 import io.metroon.replica.health.DiskSpace;
@@ -134,13 +131,6 @@ public final class Housekeeping implements Runnable {
         } else if ((restoredLast || !restores) && hasReclaimable(leads)) {
             restoredLast = false;
             propose(new Command.Reclaim(entries, retention(), false), restores, freeing::answered);
-        } else if (leads
-                && DeadChunks.waiting(namespace.state().view()).findAny().isPresent()) {
-            List<Chunk> dead = DeadChunks.waiting(namespace.state().view())
-                    .limit(ContentChange.ITEMS_MAX)
-                    .map(DeadChunks.Waiting::chunk)
-                    .toList();
-            propose(new Command.Content(new ContentChange.Collect(dead)), false, freeing::answered);
         } else if (restores) {
             restoredLast = true;
             propose(new Command.Reclaim(entries, retentionMillis, true), true, restoring::answered);

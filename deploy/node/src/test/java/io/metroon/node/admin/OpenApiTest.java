@@ -52,7 +52,7 @@ final class OpenApiTest {
     @BeforeAll
     static void start(Vertx vertx) throws IOException {
         document = document();
-        metroon = new RunningGateway(vertx, administration(), audit());
+        metroon = new RunningGateway(vertx, administration(), audit(), new SpaceFacade(new FixedSpace()));
         metroon.service.raiseLevel();
     }
 
@@ -87,6 +87,7 @@ final class OpenApiTest {
                 .resources());
         resources.addAll(administration().resources());
         resources.addAll(audit().resources());
+        resources.addAll(new SpaceFacade(new FixedSpace()).resources());
         Set<String> routes = new TreeSet<>();
         for (Resource resource : resources) {
             String path = resource.path() + (resource.isSubtree() ? "/{path}" : "");
@@ -248,6 +249,10 @@ final class OpenApiTest {
                 new Step("setQuorums", "POST", "/v1/cluster/quorums", "{\"phase1\":3,\"phase2\":1}"),
                 new Step("transferLeader", "POST", "/v1/cluster/leader", "{\"node\":2}"),
                 new Step("switchEngine", "POST", "/v1/cluster/engine", "{\"engine\":\"raft\"}"),
+                new Step("space", "GET", "/v1/space", ""),
+                new Step("moveToBucket", "POST", "/v1/space/move", "{\"to\":\"s3://files/one\"}"),
+                new Step("takeOver", "POST", "/v1/space/take-over", ""),
+                new Step("sweep", "POST", "/v1/space/sweep", "{\"part\":0}"),
                 new Step("backup", "GET", "/v1/backup", ""),
                 new Step("live", "GET", "/health/live", ""),
                 new Step("ready", "GET", "/health/ready", ""),

@@ -13,6 +13,7 @@ import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.machine.RandomCommands;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.ContentChange;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.store.MemoryRunFiles;
@@ -374,5 +375,24 @@ class ArchiveTest implements ArchiveWriter.Source {
         public void close() {
             real.close();
         }
+    }
+
+    @Test
+    void aChunkThatWasDeletedBeforeItWasCopied_leavesAGap_andNoUnreadableRevision() throws IOException {
+        put("/kept", 1);
+        Chunk gone = put("/a", 2);
+        put("/a", 3);
+        apply(new Command.Reclaim(100, 0, false));
+        assertThat(writer.copiedRevision()).isEqualTo(1);
+        apply(new Command.Content(new ContentChange.Collect(List.of(gone))));
+        content.remove(gone);
+        settle();
+
+        assertThat(writer.status().ranges())
+                .map(range -> range.from() + "-" + range.to())
+                .containsExactly("1-2", "6-6");
+        assertThat(writer.alarms()).isEmpty();
+        requireExact(2);
+        requireExact(6);
     }
 }

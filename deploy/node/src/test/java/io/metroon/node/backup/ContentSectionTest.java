@@ -10,6 +10,7 @@ import io.metroon.replica.snapshot.DamagedBackupException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -31,7 +32,7 @@ class ContentSectionTest {
         }
         contents.sort(Comparator.comparing(bytes -> chunk(bytes).name()));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        out.write(ContentSection.head(true));
+        out.write(ContentSection.head(true, Instant.EPOCH));
         for (byte[] bytes : contents) {
             chunks.add(chunk(bytes));
             out.write(ContentSection.recordHead(chunk(bytes)));
@@ -60,14 +61,14 @@ class ContentSectionTest {
             assertThat(chunk(bytes)).isEqualTo(chunk);
             read.add(chunk);
         });
-        assertThat(contents).isEqualTo(new ContentReader.Contents(true, 3, 70_301));
+        assertThat(contents).isEqualTo(new ContentReader.Contents(true, 3, 70_301, Instant.EPOCH));
         assertThat(read).isEqualTo(chunks);
     }
 
     @Test
     void aSectionWithoutContent_saysSo() throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        out.write(ContentSection.head(false));
+        out.write(ContentSection.head(false, Instant.EPOCH));
         out.write(ContentSection.trailer(0, 0));
         assertThat(read(out.toByteArray(), (chunk, bytes) -> {}).carried()).isFalse();
     }

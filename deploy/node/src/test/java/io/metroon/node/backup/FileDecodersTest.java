@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,7 +55,7 @@ class FileDecodersTest extends DecoderContract {
                         "the content of a backup",
                         FileDecodersTest::content,
                         List.of(IOException.class),
-                        List.of(Buffer.buffer(ContentSection.head(true))
+                        List.of(Buffer.buffer(ContentSection.head(true, Instant.EPOCH))
                                 .appendBytes(ContentSection.recordHead(chunk))
                                 .appendBytes(bytes)
                                 .appendBytes(ContentSection.trailer(1, bytes.length))

@@ -46,11 +46,15 @@ final class Packing {
     }
 
     void apply() {
-        if (Unpacked.find(rows, pack.content()) != null && !DeadChunks.isKnown(rows, pack.chunk())) {
+        if (DeadChunks.isKnown(rows, pack.chunk())) {
+            return;
+        }
+        if (Unpacked.find(rows, pack.content()) != null) {
             packBelow(pack.content());
         }
         if (references == 0) {
-            extents.abandon(null, List.of(pack.chunk()));
+            // With this revision, since the archive will look for the chunks of this entry.
+            DeadChunks.add(rows, new DeadChunks.Waiting(pack.chunk(), rows.revision(), 0));
         } else {
             extents.take(pack.chunk(), references);
         }

@@ -1,15 +1,21 @@
 package io.metroon.content.s3;
 
 import io.metroon.content.ContentStoreException;
+import java.io.ByteArrayInputStream;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.UUID;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.interceptor.Context;
+import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
+import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
@@ -26,28 +32,46 @@ import software.amazon.awssdk.utils.Md5Utils;
  * {@link ContentStoreException}.
  */
 final class Bucket implements AutoCloseable {
-    /** The most concurrent requests. More wait for a connection. */
-    static final int CONNECTIONS = 16;
+    /** For deletions and listings, beside those for chunks. */
+    static final int SPARE_CONNECTIONS = 16;
 
     private static final Duration CONNECT = Duration.ofSeconds(5);
     private static final Duration SILENCE = Duration.ofSeconds(30);
-    private static final Duration ATTEMPT = Duration.ofMinutes(1);
+    /** Sixteen chunks that share 1 MiB/s take over a minute. */
     private static final Duration CALL = Duration.ofMinutes(2);
 
     private final S3Client client;
     private final S3Settings settings;
 
-    private Bucket(S3Client client, S3Settings settings) {
-        this.client = client;
+    private final LongAdder requests = new LongAdder();
+
+    private Bucket(S3Settings settings) {
         this.settings = settings;
+        client = client(
+                settings,
+                settings.role() == null
+                        ? Credentials.from(settings.source(), settings.credentialsFile())
+                        : Credentials.ofRole(settings.role()),
+                new Counting(requests));
+    }
+
+    private record Counting(LongAdder requests) implements ExecutionInterceptor {
+        @Override
+        public void beforeTransmission(Context.BeforeTransmission request, ExecutionAttributes attributes) {
+            requests.increment();
+        }
+    }
+
+    long requests() {
+        return requests.sum();
     }
 
     /** Creates a client. Sends no request yet. */
     static Bucket open(S3Settings settings) {
-        return new Bucket(client(settings, Credentials.from(settings.source(), settings.credentialsFile())), settings);
+        return new Bucket(settings);
     }
 
-    private static S3Client client(S3Settings settings, AwsCredentialsProvider credentials) {
+    private static S3Client client(S3Settings settings, AwsCredentialsProvider credentials, Counting counting) {
         S3ClientBuilder builder = S3Client.builder()
                 .credentialsProvider(credentials)
                 .region(Region.of(settings.region()))
@@ -55,12 +79,16 @@ final class Bucket implements AutoCloseable {
                 // Send Content-MD5, which every S3 store supports. Some refuse the SDK's trailing checksums.
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-                .serviceConfiguration(
-                        S3Configuration.builder().chunkedEncodingEnabled(false).build())
-                .overrideConfiguration(
-                        override -> override.apiCallAttemptTimeout(ATTEMPT).apiCallTimeout(CALL))
+                .serviceConfiguration(S3Configuration.builder()
+                        .chunkedEncodingEnabled(false)
+                        .expectContinueEnabled(false)
+                        .build())
+                .overrideConfiguration(override -> override.apiCallTimeout(CALL).addExecutionInterceptor(counting))
                 .httpClientBuilder(Apache5HttpClient.builder()
-                        .maxConnections(CONNECTIONS + 4)
+                        .maxConnections(settings.connections() + SPARE_CONNECTIONS)
+
+                        // Asking first would cost a round trip for each chunk.
+                        .expectContinueEnabled(false)
                         .connectionTimeout(CONNECT)
                         .socketTimeout(SILENCE));
         return settings.endpoint() == null
@@ -102,7 +130,8 @@ final class Bucket implements AutoCloseable {
                                 .key(settings.prefix() + name)
                                 .contentLength((long) bytes.length)
                                 .contentMD5(md5),
-                        RequestBody.fromBytes(bytes)));
+                        RequestBody.fromContentProvider(
+                                () -> new ByteArrayInputStream(bytes), bytes.length, "application/octet-stream")));
     }
 
     /** Reads an object, at most its first {@code bytesMax} bytes. */
@@ -164,8 +193,8 @@ final class Bucket implements AutoCloseable {
             return request.get();
         } catch (SdkException e) {
             throw S3Errors.of(settings, verb, name, e);
-        } catch (IllegalStateException e) {
-            throw S3Errors.closed(settings, verb, name, e);
+        } catch (IllegalStateException | UncheckedIOException e) {
+            throw S3Errors.unusable(settings, verb, name, e);
         }
     }
 

@@ -55,7 +55,7 @@ final class BucketMaintenance {
         if (holdings.holds(listed)) {
             return Sweep.KEPT;
         }
-        if (!holdings.isGarbage(listed)) {
+        if (!ownership.others().isEmpty() || !holdings.isGarbage(listed)) {
             return Sweep.waiting(listed);
         }
         chunks.delete(listed);

@@ -3,10 +3,15 @@ package io.metroon.content.s3;
 import io.metroon.content.ChunkFormat;
 import io.metroon.content.ContentStoreException;
 import io.metroon.content.ContentStoreException.Kind;
+import io.metroon.content.LackingChunks;
+import io.metroon.content.SharedStore;
 import io.metroon.namespace.model.Chunk;
 import java.util.Locale;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.utils.BinaryUtils;
+import software.amazon.awssdk.utils.Md5Utils;
 
 /** Reads and writes chunks as objects of a bucket, and verifies them. Thread-safe. Every method blocks. */
 final class ChunkObjects {
@@ -17,7 +22,7 @@ final class ChunkObjects {
     }
 
     private static String name(Chunk chunk) {
-        return chunk.name().substring(0, 2) + '/' + chunk.name();
+        return LackingChunks.name(chunk);
     }
 
     /** Stores a chunk, replacing any existing object, which repairs a damaged one. */
@@ -33,10 +38,7 @@ final class ChunkObjects {
     byte[] read(Chunk chunk, int offset, int length) throws ContentStoreException {
         ChunkFormat.Span span = ChunkFormat.span(chunk, offset, length);
         ObjectPart part = bucket.get(name(chunk), span.position(), span.bytes());
-        if (part.objectBytes() != ChunkFormat.fileBytes(chunk.length())) {
-            throw new ContentStoreException(
-                    Kind.DAMAGED, "chunk " + chunk + ": the object in " + bucket.place() + " has the wrong length");
-        }
+        requireLength(chunk, part.objectBytes());
         if (part.position() != span.position() || part.bytes().length != span.bytes()) {
             throw new ContentStoreException(
                     Kind.UNAVAILABLE,
@@ -51,8 +53,38 @@ final class ChunkObjects {
      * @throws ContentStoreException MISSING, DAMAGED or UNAVAILABLE
      */
     void check(Chunk chunk) throws ContentStoreException {
-        int bytesMax = (int) ChunkFormat.fileBytes(Chunk.BYTES_MAX) + 1;
-        ChunkFormat.decodeWhole(chunk, bucket.get(name(chunk), bytesMax));
+        ChunkFormat.decodeWhole(chunk, file(chunk));
+    }
+
+    /** The whole object of a chunk. */
+    byte[] file(Chunk chunk) throws ContentStoreException {
+        byte[] file = bucket.get(name(chunk), (int) ChunkFormat.fileBytes(chunk.length()) + 1);
+        requireLength(chunk, file.length);
+        return file;
+    }
+
+    private void requireLength(Chunk chunk, long objectBytes) throws ContentStoreException {
+        if (objectBytes != ChunkFormat.fileBytes(chunk.length())) {
+            throw new ContentStoreException(
+                    Kind.DAMAGED, "chunk " + chunk + ": the object in " + bucket.place() + " has the wrong length");
+        }
+    }
+
+    /** See {@link SharedStore#isSound}. The ETag is the MD5, unless the store encrypts with the keys of a customer. */
+    boolean isSound(Chunk chunk, byte @Nullable [] bytes) throws ContentStoreException {
+        try {
+            String tag = bucket.get(name(chunk), 0, 1).tag();
+            if (bytes == null
+                    || !tag.contains(BinaryUtils.toHex(Md5Utils.computeMD5Hash(ChunkFormat.encode(chunk, bytes))))) {
+                check(chunk);
+            }
+            return true;
+        } catch (ContentStoreException e) {
+            if (!e.isLoss()) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     /** Deletes a chunk, if it exists. */

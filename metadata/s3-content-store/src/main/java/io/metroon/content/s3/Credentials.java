@@ -8,8 +8,11 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.ContainerCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.EnvironmentVariableCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.InstanceProfileCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.WebIdentityTokenFileCredentialsProvider;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.profiles.ProfileFile;
 
@@ -27,6 +30,19 @@ final class Credentials {
      */
     static AwsCredentialsProvider from(String source, @Nullable String file) {
         return file == null ? environment(source) : new Renewed(source, Path.of(file));
+    }
+
+    /**
+     * The credentials of a role, which the SDK fetches for the first request and renews. Its default chain is never used: that would ask a
+     * metadata address on any machine.
+     */
+    static AwsCredentialsProvider ofRole(String role) {
+        return switch (role) {
+            case "web-identity" -> WebIdentityTokenFileCredentialsProvider.create();
+            case "container" -> ContainerCredentialsProvider.builder().build();
+            case "instance" -> InstanceProfileCredentialsProvider.create();
+            default -> throw new IllegalArgumentException("unknown role " + role);
+        };
     }
 
     /** The credentials in a file that may be replaced. While it can't be used, as when it is half written, the last ones count. */
@@ -72,7 +88,7 @@ final class Credentials {
         requireSome(
                 environment,
                 "no credentials for S3: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment of the node, or "
-                        + source + "credentialsFile");
+                        + source + "credentialsFile or role");
         return environment;
     }
 

@@ -1,6 +1,9 @@
 package io.metroon.content.s3;
 
+import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import software.amazon.awssdk.core.exception.RetryableException;
@@ -13,16 +16,19 @@ import software.amazon.awssdk.services.s3.model.GetObjectResponse;
  * @param bytes the bytes received
  * @param objectBytes length of the whole object
  * @param position of the first byte in the object
+ * @param tag the ETag of the object
  */
 @SuppressWarnings("ArrayRecordComponent")
-record ObjectPart(byte[] bytes, long objectBytes, long position) {
+record ObjectPart(byte[] bytes, long objectBytes, long position, String tag) {
     // RFC 9110, 14.4.
     private static final Pattern CONTENT_RANGE = Pattern.compile("bytes ([0-9]{1,15})-[0-9]{1,15}/([0-9]{1,15})");
 
     /** Reads at most {@code bytesMax} bytes of a response. */
     static ObjectPart read(GetObjectResponse head, AbortableInputStream body, int bytesMax) {
         try {
-            byte[] bytes = body.readNBytes(bytesMax);
+            byte[] bytes = head.contentLength() == null
+                    ? body.readNBytes(bytesMax)
+                    : exactly(body, (int) Math.min(bytesMax, head.contentLength()));
             if (body.read() >= 0) {
                 // The server ignored the range. Don't download the rest.
                 body.abort();
@@ -34,11 +40,25 @@ record ObjectPart(byte[] bytes, long objectBytes, long position) {
         }
     }
 
+    private static byte[] exactly(InputStream body, int length) throws IOException {
+        byte[] bytes = new byte[length];
+        new DataInputStream(body).readFully(bytes);
+        return bytes;
+    }
+
     private static ObjectPart of(GetObjectResponse head, byte[] bytes) {
         String range = head.contentRange();
         Matcher matcher = CONTENT_RANGE.matcher(range == null ? "" : range);
         return matcher.matches()
-                ? new ObjectPart(bytes, Long.parseLong(matcher.group(2)), Long.parseLong(matcher.group(1)))
-                : new ObjectPart(bytes, head.contentLength(), 0);
+                ? new ObjectPart(
+                        bytes,
+                        Long.parseLong(matcher.group(2)),
+                        Long.parseLong(matcher.group(1)),
+                        String.valueOf(head.eTag()))
+                : new ObjectPart(
+                        bytes,
+                        Objects.requireNonNullElse(head.contentLength(), (long) bytes.length),
+                        0,
+                        String.valueOf(head.eTag()));
     }
 }

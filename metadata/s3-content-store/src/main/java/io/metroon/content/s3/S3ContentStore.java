@@ -1,83 +1,98 @@
 package io.metroon.content.s3;
 
 import io.metroon.content.ChunkFormat;
-import io.metroon.content.ContentStore;
 import io.metroon.content.ContentStoreException;
 import io.metroon.content.ContentStoreException.Kind;
+import io.metroon.content.LackingChunks;
+import io.metroon.content.SharedStore;
+import io.metroon.content.Transfers;
 import io.metroon.namespace.model.Chunk;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
  * Stores chunks as objects {@code PREFIX/ab/NAME} in a bucket that all nodes share, where {@code ab} is the start of
  * the name. Objects have the {@link ChunkFormat}, so every read is verified. Chunks are as durable as the bucket: there
  * are no other copies for repairs.
  *
- * <p>Nothing is read, written or deleted before {@link #verify} has succeeded once. Reads and writes are retried while
- * their failure is temporary. A failure raises an alarm, and each sweep verifies the bucket again until that succeeds.
+ * <p>Nothing is read, written or deleted before {@link #check} has succeeded once. Reads and writes are retried while
+ * their failure is temporary. A failure raises an alarm, which ends when a check succeeds.
  * Thread-safe.
  */
-final class S3ContentStore implements ContentStore {
+final class S3ContentStore implements SharedStore {
     private static final int WAITING_MAX = 1_024;
     private static final long IDLE_SECONDS = 60;
     private static final long RETRY_MILLIS = 500;
     private static final Logger LOG = LoggerFactory.getLogger(S3ContentStore.class);
-    private static final AtomicInteger THREADS = new AtomicInteger();
 
     private final Bucket bucket;
     private final ChunkObjects chunks;
     private final BucketMaintenance maintenance;
-    private final ThreadPoolExecutor workers;
+    private final S3Settings settings;
+    private final boolean inUse;
+    private final ThreadPoolExecutor uploads;
+    private final ThreadPoolExecutor downloads;
     private final BucketOwnership ownership;
     private final Duration patience;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final AtomicReference<String> alarm = new AtomicReference<>("");
     private volatile boolean verified;
 
-    S3ContentStore(Bucket bucket, BucketOwnership ownership, Duration patience) {
-        this.ownership = ownership;
+    S3ContentStore(S3Settings settings, boolean inUse, Duration patience) {
+        this.settings = settings;
+        this.inUse = inUse;
         this.patience = patience;
-        this.bucket = bucket;
+        bucket = Bucket.open(settings);
+        ownership = new BucketOwnership(bucket, settings.cluster());
         chunks = new ChunkObjects(bucket);
         maintenance = new BucketMaintenance(chunks, ownership);
-        workers = new ThreadPoolExecutor(
-                Bucket.CONNECTIONS,
-                Bucket.CONNECTIONS,
+        // Each has a chunk on the heap.
+        int threads = (int) Math.max(
+                1, Math.min(settings.connections() / 2, Runtime.getRuntime().maxMemory() / 7 / Chunk.BYTES_MAX));
+        uploads = pool(threads);
+        downloads = pool(threads);
+        verified = settings.cluster().isEmpty();
+    }
+
+    private static ThreadPoolExecutor pool(int threads) {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                threads,
+                threads,
                 IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(WAITING_MAX),
-                S3ContentStore::thread);
-        workers.allowCoreThreadTimeOut(true);
+                Transfers.threads("s3"));
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
-    private static Thread thread(Runnable work) {
-        Thread thread = new Thread(work, "metroon-s3-" + THREADS.incrementAndGet());
-        thread.setDaemon(true);
-        return thread;
-    }
-
-    /** Checks that the prefix is this cluster's, and that all kinds of requests work. Ends the alarm if so. */
-    void verify() throws ContentStoreException {
+    @Override
+    public void check() throws ContentStoreException {
         try {
             if (verified) {
                 ownership.check();
             } else {
-                ownership.take();
+                ownership.take(inUse);
             }
-            bucket.probe();
+            if (!verified || isFailing()) {
+                bucket.probe();
+            }
         } catch (ContentStoreException e) {
             raise(e);
             throw e;
@@ -97,13 +112,97 @@ final class S3ContentStore implements ContentStore {
 
     @Override
     public List<String> alarms() {
-        String sentence = String.valueOf(alarm.get());
-        return sentence.isEmpty() ? List.of() : List.of(sentence);
+        if (isFailing()) {
+            return List.of(String.valueOf(alarm.get()));
+        }
+        return ownership.others().isEmpty()
+                ? List.of()
+                : List.of("no chunk is deleted: since a restore, cluster " + String.join(" and ", ownership.others())
+                        + " may need the bucket too. Run \"metroon space take-over\" on the cluster that is to stay");
+    }
+
+    @Override
+    public boolean isFailing() {
+        return !"".equals(alarm.get());
+    }
+
+    @Override
+    public String location() {
+        return settings.location();
+    }
+
+    @Override
+    public long requests() {
+        return bucket.requests();
+    }
+
+    @Override
+    public boolean join() throws ContentStoreException {
+        return ownership.join();
+    }
+
+    @Override
+    public void leave() throws ContentStoreException {
+        ownership.leave();
+    }
+
+    @Override
+    public void takeOver() throws ContentStoreException {
+        ownership.takeOver();
+    }
+
+    @Override
+    public CompletionStage<byte[]> fetch(Chunk chunk) {
+        return on(downloads, chunk, () -> chunks.file(chunk));
+    }
+
+    @Override
+    public byte[] readWhole(Chunk chunk) throws ContentStoreException {
+        return ChunkFormat.decodeWhole(chunk, Transfers.await(fetch(chunk)));
+    }
+
+    @Override
+    public boolean isSound(Chunk chunk, byte @Nullable [] bytes) throws ContentStoreException {
+        return Transfers.await(on(uploads, chunk, () -> chunks.isSound(chunk, bytes)));
+    }
+
+    @Override
+    public void findLacking(Iterator<Chunk> wanted, LackingChunks.Receiver receiver) throws IOException {
+        // Not every store lists in the order of the names, so each one that seems to lack is looked up.
+        LackingChunks lacking = new LackingChunks(wanted, chunk -> ChunkFormat.fileBytes(chunk.length()), chunk -> {
+            if (!chunks.isSound(chunk, null)) {
+                receiver.accept(chunk);
+            }
+        });
+        for (Listing all = bucket.list(""); all.hasNext(); ) {
+            S3Object object = all.next();
+            if (ChunkObjects.named(object).isPresent()) {
+                lacking.visit(object.key().substring(bucket.prefix().length()), object.size());
+            }
+        }
+        lacking.finish();
+    }
+
+    @Override
+    public boolean delete(List<Chunk> dead) throws ContentStoreException {
+        try (Transfers deletions = new Transfers(Bucket.SPARE_CONNECTIONS - 2)) {
+            if (!ownership.others().isEmpty() || !ownership.check()) {
+                return false;
+            }
+            for (Chunk chunk : dead) {
+                deletions.start(() -> chunks.delete(chunk));
+            }
+            deletions.finish();
+            return true;
+        } catch (ContentStoreException e) {
+            raise(e);
+            throw e;
+        }
     }
 
     @Override
     public CompletionStage<Void> put(Chunk chunk, byte[] bytes) {
-        return onWorker(chunk, () -> {
+        return on(uploads, chunk, () -> {
             chunks.put(chunk, bytes);
             return null;
         });
@@ -111,10 +210,10 @@ final class S3ContentStore implements ContentStore {
 
     @Override
     public CompletionStage<byte[]> read(Chunk chunk, int offset, int length) {
-        return onWorker(chunk, () -> chunks.read(chunk, offset, length));
+        return on(downloads, chunk, () -> chunks.read(chunk, offset, length));
     }
 
-    private <T> CompletionStage<T> onWorker(Chunk chunk, Callable<T> work) {
+    private <T> CompletionStage<T> on(Executor workers, Chunk chunk, Callable<T> work) {
         CompletableFuture<T> done = new CompletableFuture<>();
         long deadlineNanos = System.nanoTime() + patience.toNanos();
         try {
@@ -128,8 +227,8 @@ final class S3ContentStore implements ContentStore {
     private <T> T retried(Callable<T> work, long deadlineNanos) throws Exception {
         while (true) {
             try {
-                if (!verified) {
-                    verify();
+                if (!verified || ownership.isExcluded()) {
+                    check();
                 }
                 return work.call();
             } catch (ContentStoreException e) {
@@ -145,7 +244,7 @@ final class S3ContentStore implements ContentStore {
     }
 
     private void raiseUnlessAboutAChunk(ContentStoreException failure) {
-        if (failure.kind() != Kind.MISSING && failure.kind() != Kind.DAMAGED) {
+        if (!failure.isLoss()) {
             raise(failure);
         }
     }
@@ -167,19 +266,13 @@ final class S3ContentStore implements ContentStore {
     @Override
     public Sweep sweep(int firstByte, Holdings holdings) throws IOException {
         try {
-            if ((!verified && holdings.leads()) || (firstByte == 0 && !alarms().isEmpty())) {
-                verify();
-            } else if (firstByte == 0 && !holdings.leads()) {
-                ownership.check(); // so that an idle follower notices credentials that have ended
+            if (!verified || isFailing()) {
+                check();
             }
             return maintenance.sweep(firstByte, holdings);
         } catch (ContentStoreException e) {
             raise(e);
-            // A follower holds no chunks, so it lacks none.
-            if (holdings.leads()) {
-                throw e;
-            }
-            return Sweep.NONE;
+            throw e;
         }
     }
 
@@ -193,6 +286,7 @@ final class S3ContentStore implements ContentStore {
         // Waiting requests fail, because the client is closed.
         closed.countDown();
         bucket.close();
-        workers.shutdown();
+        uploads.shutdown();
+        downloads.shutdown();
     }
 }

@@ -6,11 +6,12 @@ import io.metroon.content.ContentStoreProvider;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 
 /** Provides the store {@code s3}: a bucket that all nodes of a cluster share. */
 public final class S3ContentStoreProvider implements ContentStoreProvider {
     /** Outlasts a restart of the store, and ends before an idle connection of a client is closed. */
-    private static final Duration PATIENCE = Duration.ofSeconds(50);
+    static final Duration PATIENCE = Duration.ofSeconds(50);
 
     private final Duration patience;
 
@@ -31,11 +32,23 @@ public final class S3ContentStoreProvider implements ContentStoreProvider {
 
     @Override
     public ContentStore open(Map<String, String> settings) throws IOException {
-        S3Settings read = S3Settings.of("content.settings.", settings);
-        Bucket bucket = Bucket.open(read);
-        S3ContentStore store = new S3ContentStore(bucket, new BucketOwnership(bucket, read.cluster()), patience);
+        return open(settings, false);
+    }
+
+    @Override
+    public ContentStore reopen(Map<String, String> settings) throws IOException {
+        return open(settings, true);
+    }
+
+    @Override
+    public Optional<String> location(Map<String, String> settings) {
+        return Optional.of(S3Settings.of("content.settings.", settings).location());
+    }
+
+    private ContentStore open(Map<String, String> settings, boolean inUse) throws IOException {
+        S3ContentStore store = new S3ContentStore(S3Settings.of("content.settings.", settings), inUse, patience);
         try {
-            store.verify();
+            store.check();
         } catch (ContentStoreException e) {
             // After a power cut the store may come up later than the node, which serves the namespace meanwhile.
             if (!S3Errors.isTemporary(e)) {

@@ -68,10 +68,11 @@ final class S3Errors {
         return new ContentStoreException(Kind.UNAVAILABLE, what + failure.getMessage(), failure);
     }
 
-    static ContentStoreException closed(S3Settings settings, String verb, String name, IllegalStateException failure) {
+    /** The client is closed, or a role lacks a variable or its token. */
+    static ContentStoreException unusable(S3Settings settings, String verb, String name, RuntimeException failure) {
         return new ContentStoreException(
                 Kind.UNAVAILABLE,
-                settings.place() + ": can't " + verb + " \"" + settings.prefix() + name + "\": the store is closed",
+                settings.place() + ": can't " + verb + " \"" + settings.prefix() + name + "\": " + failure.getMessage(),
                 failure);
     }
 

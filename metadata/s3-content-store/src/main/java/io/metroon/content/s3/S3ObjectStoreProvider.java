@@ -3,14 +3,10 @@ package io.metroon.content.s3;
 import io.metroon.content.ContentStoreException;
 import io.metroon.content.ObjectStore;
 import io.metroon.content.ObjectStoreProvider;
+import io.metroon.content.SharedStore;
 import java.io.IOException;
 import java.net.URI;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** Opens locations of the form {@code s3://BUCKET/PREFIX?NAME=VALUE&...}, whose parameters are the settings of the content store. */
@@ -25,17 +21,12 @@ public final class S3ObjectStoreProvider implements ObjectStoreProvider {
 
     @Override
     public ObjectStore open(URI location) {
-        Map<String, String> settings = new TreeMap<>();
-        if (location.getRawQuery() != null) {
-            for (String parameter : location.getRawQuery().split("&", -1)) {
-                String[] pair = parameter.split("=", 2);
-                settings.put(pair[0], pair.length == 1 ? "" : URLDecoder.decode(pair[1], StandardCharsets.UTF_8));
-            }
-        }
-        settings.put("bucket", Objects.requireNonNullElse(location.getAuthority(), ""));
-        settings.put(
-                "prefix", Objects.requireNonNullElse(location.getPath(), "").replaceFirst("^/", ""));
-        return new BucketObjects(Bucket.open(S3Settings.of("the location's ", settings)));
+        return new BucketObjects(Bucket.open(S3Settings.at(location, "")));
+    }
+
+    @Override
+    public SharedStore openChunks(URI location, String cluster, boolean inUse) {
+        return new S3ContentStore(S3Settings.at(location, cluster), inUse, S3ContentStoreProvider.PATIENCE);
     }
 
     private record BucketObjects(Bucket bucket) implements ObjectStore {

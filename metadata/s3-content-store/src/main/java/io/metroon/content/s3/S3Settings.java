@@ -3,8 +3,15 @@ package io.metroon.content.s3;
 import io.metroon.content.ContentStoreProvider;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param prefix of every key, empty or ending in a slash
  * @param pathStyle whether URLs have the bucket in the path instead of the host name
  * @param credentialsFile in the format of AWS's shared credentials file; null for the environment
+ * @param role where the credentials of a role come from, one of {@link #ROLES}; null for none
+ * @param connections the most requests for chunks at a time, half of them uploads
  * @param cluster id of the cluster that owns the chunks
  */
 record S3Settings(
@@ -29,9 +38,21 @@ record S3Settings(
         String prefix,
         boolean pathStyle,
         @Nullable String credentialsFile,
+        @Nullable String role,
+        int connections,
         String cluster) {
     private static final Set<String> NAMES = Set.of(
-            "endpoint", "bucket", "region", "prefix", "pathStyle", "credentialsFile", ContentStoreProvider.CLUSTER);
+            "endpoint",
+            "bucket",
+            "region",
+            "prefix",
+            "pathStyle",
+            "credentialsFile",
+            "role",
+            "connections",
+            ContentStoreProvider.CLUSTER);
+    private static final List<String> ROLES = List.of("web-identity", "container", "instance");
+    private static final int CONNECTIONS = 32;
     private static final Pattern BUCKET = Pattern.compile("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]");
     private static final Pattern PREFIX =
             Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]*(/[A-Za-z0-9_-][A-Za-z0-9._-]*)*/?");
@@ -61,7 +82,64 @@ record S3Settings(
                 prefix(settings.getOrDefault("prefix", "")),
                 pathStyle(settings.get("pathStyle"), endpoint),
                 settings.get("credentialsFile"),
+                role(settings),
+                connections(settings.get("connections")),
                 settings.getOrDefault(ContentStoreProvider.CLUSTER, ""));
+    }
+
+    /** The settings in {@code s3://BUCKET/PREFIX?NAME=VALUE&...}. */
+    static S3Settings at(URI location, String cluster) {
+        Map<String, String> settings = new TreeMap<>();
+        if (location.getRawQuery() != null) {
+            for (String parameter : location.getRawQuery().split("&", -1)) {
+                String[] pair = parameter.split("=", 2);
+                settings.put(pair[0], pair.length == 1 ? "" : URLDecoder.decode(pair[1], StandardCharsets.UTF_8));
+            }
+        }
+        settings.put("bucket", Objects.requireNonNullElse(location.getAuthority(), ""));
+        settings.put(
+                "prefix", Objects.requireNonNullElse(location.getPath(), "").replaceFirst("^/", ""));
+        settings.put(ContentStoreProvider.CLUSTER, cluster);
+        return of("the location's ", settings);
+    }
+
+    /** The URL that {@link #at} reads. */
+    String location() {
+        return "s3://" + bucket + '/' + prefix.replaceFirst("/$", "") + '?'
+                + parameter("region", region).substring(1) + parameter("endpoint", endpoint)
+                + parameter("pathStyle", pathStyle == (endpoint != null) ? null : pathStyle)
+                + parameter(
+                        "credentialsFile",
+                        credentialsFile == null
+                                ? null
+                                : Path.of(credentialsFile).toAbsolutePath())
+                + parameter("role", role) + parameter("connections", connections == CONNECTIONS ? null : connections);
+    }
+
+    private static String parameter(String name, @Nullable Object value) {
+        return value == null
+                ? ""
+                : '&'
+                        + name
+                        + '='
+                        + URLEncoder.encode(value.toString(), StandardCharsets.UTF_8)
+                                .replace("%2F", "/")
+                                .replace("%3A", ":");
+    }
+
+    private static @Nullable String role(Map<String, String> settings) {
+        String role = settings.get("role");
+        if (role != null && (!ROLES.contains(role) || settings.containsKey("credentialsFile"))) {
+            throw wrong("role", "must be one of " + String.join(", ", ROLES) + ", and excludes credentialsFile");
+        }
+        return role;
+    }
+
+    private static int connections(@Nullable String given) {
+        if (given != null && !given.matches("[2-9]|[1-9][0-9]{1,2}")) {
+            throw wrong("connections", "must be 2 to 999");
+        }
+        return given == null ? CONNECTIONS : Integer.parseInt(given);
     }
 
     private static void requireKnown(Set<String> given) {

@@ -1,0 +1,98 @@
+package io.metroon.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Where the bytes of a cluster are. Changes are for superusers. Thread-safe. The methods wait, and throw a {@link MetroonException} if they fail. */
+public final class Space {
+    /** A sweep has the parts 0 to 255. */
+    public static final int PARTS = 256;
+
+    private static final String TARGET = "/v1/space";
+
+    private final ClientOperations operations;
+
+    /**
+     * The space as one node sees it.
+     *
+     * @param keep how long unused chunks stay for backups without content
+     * @param liveBytes the sizes of all files outside the trash
+     * @param snapshotBytes the sizes of the versions that snapshots keep, shared or not
+     * @param waitingBytes chunks of deleted and overwritten content that are not deleted yet
+     * @param chunkBytes one copy of all chunks; empty until they are counted
+     * @param bytesToMove with a bucket, what each member still has on its disk; empty if it doesn't tell
+     */
+    public record Status(
+            Optional<String> bucket,
+            Duration keep,
+            long liveBytes,
+            long snapshotBytes,
+            long trashBytes,
+            long waitingBytes,
+            OptionalLong chunkBytes,
+            Map<String, OptionalLong> bytesToMove) {}
+
+    /** Numbers of chunks: in use, deleted, unused but not due, and in use but not found. */
+    public record Swept(long kept, long deleted, long waiting, long lacking) {
+        /** The sum of both. */
+        public Swept plus(Swept other) {
+            return new Swept(
+                    kept + other.kept, deleted + other.deleted, waiting + other.waiting, lacking + other.lacking);
+        }
+    }
+
+    Space(ClientOperations operations) {
+        this.operations = operations;
+    }
+
+    /** The space now. A node of an earlier release refuses with the status 404. */
+    public Status status() {
+        JsonNode json = operations.document(TARGET);
+        Map<String, OptionalLong> left = new LinkedHashMap<>();
+        json.path("nodes").forEach(node -> left.put(node.path("id").asText(), number(node.path("bytesToMove"))));
+        return new Status(
+                Optional.ofNullable(json.path("bucket").textValue()),
+                Duration.ofHours(json.path("keepHours").asLong()),
+                json.path("liveBytes").asLong(),
+                json.path("snapshotBytes").asLong(),
+                json.path("trashBytes").asLong(),
+                json.path("waitingBytes").asLong(),
+                number(json.path("chunkBytes")),
+                left);
+    }
+
+    private static OptionalLong number(JsonNode value) {
+        return value.isNumber() ? OptionalLong.of(value.asLong()) : OptionalLong.empty();
+    }
+
+    /** Begins to move all chunks to {@code s3://BUCKET/PREFIX?PARAMETERS}. Refused unless every member can use it. May be repeated. */
+    public void move(String location) {
+        JsonNode unused = operations.json(
+                "POST",
+                TARGET + "/move",
+                Snapshots.bytes(JsonNodeFactory.instance.objectNode().put("to", location)));
+    }
+
+    /** Lets this cluster delete chunks again after a restore. Other clusters that use its bucket lose their content. */
+    public void takeOver() {
+        JsonNode unused = operations.json("POST", TARGET + "/take-over", HttpCall.NO_BODY);
+    }
+
+    /** Compares a part of the store with the namespace, and deletes its garbage. */
+    public Swept sweep(int part) {
+        JsonNode json = operations.json(
+                "POST",
+                TARGET + "/sweep",
+                Snapshots.bytes(JsonNodeFactory.instance.objectNode().put("part", part)));
+        return new Swept(
+                json.path("kept").asLong(),
+                json.path("deleted").asLong(),
+                json.path("waiting").asLong(),
+                json.path("lacking").asLong());
+    }
+}

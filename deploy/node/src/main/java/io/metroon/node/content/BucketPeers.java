@@ -1,0 +1,136 @@
+package io.metroon.node.content;
+
+import io.metroon.content.ContentStoreException;
+import io.metroon.content.Transfers;
+import io.metroon.gateway.auth.Access;
+import io.metroon.gateway.facade.Facade;
+import io.metroon.gateway.facade.Resource;
+import io.metroon.gateway.http.Response;
+import io.metroon.node.peer.Peer;
+import io.metroon.node.peer.PeerClient;
+import io.metroon.node.peer.PeerGuard;
+import io.metroon.node.peer.PeerKeys;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** {@code /peer/v1/bucket}: what nodes ask each other about the bucket. Internal, as {@link ChunkFacade} is. Thread-safe. */
+final class BucketPeers {
+    private static final String PATH = "/peer/v1/bucket";
+    private static final String TEXT = "text/plain";
+    private static final int CONNECTIONS_MAX = 4;
+    private static final long TIMEOUT_MILLIS = 25_000;
+    private static final long LEFT_MILLIS = 2_000;
+
+    private final PeerClient client;
+    private final Supplier<Members> members;
+
+    /** What a node is asked to do. */
+    enum Step {
+        /** Checks that it can use a location. */
+        TRY,
+        /** Uses the bucket that the log names. */
+        FOLLOW,
+        /** Ends the protection of chunks after a restore. */
+        RESUME
+    }
+
+    /** Takes a step on this node. Blocks. */
+    interface Steps {
+        void take(Step step, String location) throws IOException;
+    }
+
+    /**
+     * What a node has left to move.
+     *
+     * @param chunks negative until it has counted them
+     * @param stuck whether it can't go on for now
+     */
+    record Left(long chunks, long bytes, boolean stuck) {
+        static final Left UNKNOWN = new Left(-1, 0, false);
+    }
+
+    BucketPeers(Vertx vertx, PeerKeys keys, Supplier<Members> members) {
+        this.members = members;
+        client = new PeerClient(vertx, keys, CONNECTIONS_MAX, TIMEOUT_MILLIS);
+    }
+
+    static Facade facade(PeerGuard guard, Supplier<Left> left, Steps steps) {
+        return () -> List.of(Resource.under(Access.PEER, PATH)
+                .reads(HttpMethod.GET, TEXT, call -> {
+                    guard.require(call);
+                    Left now = left.get();
+                    return Future.succeededFuture(text(now.chunks() + " " + now.bytes() + " " + now.stuck()));
+                })
+                .changes(HttpMethod.POST, TEXT, call -> {
+                    guard.require(call);
+                    String tail = call.tail();
+                    return call.onWorker(() -> take(steps, tail));
+                }));
+    }
+
+    /** Answers with the reason of a failure, or with nothing. */
+    private static Response take(Steps steps, String tail) {
+        String[] words = tail.substring(1).split("-", 2);
+        try {
+            steps.take(Step.valueOf(words[0]), new String(HexFormat.of().parseHex(words[1]), StandardCharsets.UTF_8));
+            return text("");
+        } catch (IOException e) {
+            return text(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static Response text(String text) {
+        return Response.whole(Response.OK, TEXT, Buffer.buffer(text));
+    }
+
+    /** Has all other members take a step, and fails with the reason of one that didn't. Blocks. */
+    void require(Step step, String location) throws ContentStoreException {
+        // In the path, which the proof of the request covers.
+        String tail = step + "-" + HexFormat.of().formatHex(location.getBytes(StandardCharsets.UTF_8));
+        List<Future<Void>> answers = members.get().others().stream()
+                .map(peer -> ask(peer, HttpMethod.POST, tail)
+                        .otherwise(silent -> "it doesn't answer")
+                        .<Void>compose(reason -> reason.isEmpty()
+                                ? Future.succeededFuture()
+                                : Future.failedFuture("node " + peer.node() + ": " + reason)))
+                .toList();
+        Transfers.await(Future.join(answers).toCompletionStage());
+    }
+
+    /** What each other member has left. One that doesn't answer counts as stuck. */
+    CompletionStage<SortedMap<Integer, Left>> left() {
+        SortedMap<Integer, Left> all = new ConcurrentSkipListMap<>();
+        return Future.join(members.get().others().stream()
+                        .map(peer -> ask(peer, HttpMethod.GET, "left")
+                                .timeout(LEFT_MILLIS, TimeUnit.MILLISECONDS)
+                                .map(text -> text.split(" ", -1))
+                                .map(words -> new Left(
+                                        Long.parseLong(words[0]),
+                                        Long.parseLong(words[1]),
+                                        Boolean.parseBoolean(words[2])))
+                                .otherwise(new Left(-1, 0, true))
+                                .andThen(left -> all.put(peer.node(), left.result())))
+                        .toList())
+                .map(all)
+                .toCompletionStage();
+    }
+
+    private Future<String> ask(Peer peer, HttpMethod method, String tail) {
+        return client.send(peer, method, PATH + '/' + tail, Map.of(), Buffer.buffer())
+                .compose(reply -> reply.statusCode() == Response.OK
+                        ? Future.succeededFuture(reply.body().toString())
+                        : Future.failedFuture("status " + reply.statusCode()));
+    }
+}

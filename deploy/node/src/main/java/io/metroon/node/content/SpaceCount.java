@@ -1,0 +1,66 @@
+package io.metroon.node.content;
+
+import io.metroon.namespace.Feature;
+import io.metroon.namespace.extent.ChunkSpace;
+import io.metroon.namespace.machine.Namespace;
+import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.Retained;
+import io.metroon.namespace.store.NamespaceState;
+import io.metroon.node.status.SpaceStatus;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Counts the space, from sums that the namespace keeps. Only the chunks from before those sums are read, once. Thread-safe. */
+final class SpaceCount {
+    private static final long PAUSE_NANOS_MAX = 10_000_000_000L;
+
+    private final Namespace namespace;
+    private volatile long earlierBytes = -1;
+    private volatile long lingeringBytes;
+    private boolean summed;
+    private long countedRevision = -1;
+    private int rounds;
+    private long nextNanos = System.nanoTime();
+
+    SpaceCount(Namespace namespace) {
+        this.namespace = namespace;
+    }
+
+    /** Does the slow parts. For one thread. */
+    void round() {
+        NamespaceState state = namespace.state();
+        ChunkSpace space = new ChunkSpace(state.view());
+        boolean hasSums = Feature.DEAD_CHUNKS.isIn(state.head().counters().level());
+        if (!summed && (hasSums || rounds++ % 100 == 0)) {
+            earlierBytes = space.held()
+                            .takeWhile(chunk -> !Thread.currentThread().isInterrupted())
+                            .mapToLong(Chunk::length)
+                            .sum()
+                    - space.heldGrowth();
+            summed = hasSums;
+        }
+        long began = System.nanoTime();
+        if (state.revision() != countedRevision && began - nextNanos >= 0) {
+            lingeringBytes = space.lingeringBytes();
+            countedRevision = state.revision();
+            // About a hundredth of the time.
+            nextNanos = began + Math.min(PAUSE_NANOS_MAX, 100 * (System.nanoTime() - began));
+        }
+    }
+
+    /** Reads a few rows. */
+    SpaceStatus status(@Nullable String bucket, long keepMillis) {
+        ChunkSpace space = new ChunkSpace(namespace.state().view());
+        Retained retained = namespace.retained();
+        return new SpaceStatus(
+                bucket,
+                TimeUnit.MILLISECONDS.toHours(keepMillis),
+                Math.max(0, namespace.usage().bytes() - retained.trashBytes()),
+                retained.snapshotBytes(),
+                retained.trashBytes(),
+                lingeringBytes + space.waitingBytes(),
+                earlierBytes < 0 ? -1 : earlierBytes + space.heldGrowth() + space.waitingBytes(),
+                new TreeMap<>());
+    }
+}

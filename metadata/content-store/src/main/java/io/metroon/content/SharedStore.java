@@ -1,0 +1,66 @@
+package io.metroon.content;
+
+import io.metroon.namespace.model.Chunk;
+import java.io.IOException;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A store that all nodes share and where each request costs time and money: a bucket. Nodes cache its chunks, delete from a list, and
+ * compare it with the namespace only slowly.
+ *
+ * <p>It names the clusters that use it. A restored cluster joins the one it comes from, and while there are several, none deletes
+ * anything. Methods that return no stage block.
+ */
+public interface SharedStore extends ContentStore {
+    /**
+     * Opens a store without contacting it.
+     *
+     * @param cluster empty for a tool that only reads
+     * @param inUse whether the cluster has used it before, so that an empty one must be the wrong one
+     * @throws IOException naming the invalid part of the location
+     */
+    static SharedStore open(String location, String cluster, boolean inUse) throws IOException {
+        return ObjectStoreProvider.at(location, (provider, url) -> provider.openChunks(url, cluster, inUse));
+    }
+
+    /** A location without its parameters. */
+    static String place(String location) {
+        return location.replaceFirst("/?(\\?.*)?$", "");
+    }
+
+    /** The URL for {@link #open}. It has no secrets. */
+    String location();
+
+    /** The whole file of a chunk in {@link ChunkFormat}. Only its length is verified. */
+    CompletionStage<byte[]> fetch(Chunk chunk);
+
+    /** Whether there is a sound copy. With the chunk's bytes, that is mostly known without a download. */
+    boolean isSound(Chunk chunk, byte @Nullable [] bytes) throws ContentStoreException;
+
+    /** Finds those of some chunks, in the order of their names, that have no object of their length. Lists a thousand at a time. */
+    void findLacking(Iterator<Chunk> chunks, LackingChunks.Receiver lacking) throws IOException;
+
+    /** Deletes chunks. Returns false, and deletes none, while another cluster uses the store. */
+    boolean delete(List<Chunk> chunks) throws ContentStoreException;
+
+    /** Checks that this cluster may use the store: with one request, or with one of each kind at first and after a failure. */
+    void check() throws ContentStoreException;
+
+    /** Whether the last request that tells about the whole store has failed. */
+    boolean isFailing();
+
+    /** Adds this cluster to those that use the store. Returns false if it was among them. */
+    boolean join() throws ContentStoreException;
+
+    /** Takes back a {@link #join}. */
+    void leave() throws ContentStoreException;
+
+    /** Makes this cluster the only one. The others lose their content. */
+    void takeOver() throws ContentStoreException;
+
+    /** Requests sent so far, with repetitions. Never blocks. */
+    long requests();
+}

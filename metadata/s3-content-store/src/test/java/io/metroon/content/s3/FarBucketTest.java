@@ -1,0 +1,272 @@
+package io.metroon.content.s3;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.metroon.content.BucketSweep;
+import io.metroon.content.ChunkCache;
+import io.metroon.content.ChunkFormat;
+import io.metroon.content.ContentStore;
+import io.metroon.content.FakeHoldings;
+import io.metroon.content.Hashes;
+import io.metroon.content.LackingChunks;
+import io.metroon.content.SharedStore;
+import io.metroon.content.Transfers;
+import io.metroon.namespace.model.Chunk;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a bucket costs in requests, and what its failures may cause. */
+@Tag("full")
+class FarBucketTest {
+    private static final int MIB = 1 << 20;
+    private static final AtomicInteger PREFIXES = new AtomicInteger();
+    private static LoopbackS3 server;
+
+    @TempDir
+    Path directory;
+
+    private final String prefix = "p" + PREFIXES.incrementAndGet();
+    private final FakeHoldings holdings = new FakeHoldings();
+    private final AtomicLong spareBytes = new AtomicLong(1L << 40);
+    private FaultyLink link;
+    private SharedStore store;
+
+    @BeforeAll
+    static void startServer(@TempDir Path credentials) throws Exception {
+        server = LoopbackS3.start(credentials);
+    }
+
+    @AfterAll
+    static void stopServer() throws Exception {
+        server.close();
+    }
+
+    @BeforeEach
+    void start() throws IOException {
+        link = new FaultyLink(server.port());
+        store = open("c1", prefix, false);
+        store.check();
+        link.requests.clear();
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        store.close();
+        link.close();
+    }
+
+    private SharedStore open(String cluster, String at, boolean inUse) {
+        Map<String, String> settings = server.settings();
+        settings.putAll(Map.of("endpoint", link.url(), "prefix", at));
+        URI location = URI.create(S3Settings.of("", settings).location());
+        return new S3ContentStore(S3Settings.at(location, cluster), inUse, Duration.ZERO);
+    }
+
+    private static byte[] bytes(int length) {
+        byte[] bytes = new byte[length];
+        new Random(length).nextBytes(bytes);
+        return bytes;
+    }
+
+    private String key(Chunk chunk) {
+        return prefix + '/' + LackingChunks.name(chunk);
+    }
+
+    private Chunk stored(int length) {
+        Chunk chunk = new Chunk(Hashes.of(bytes(length)), length, 1);
+        server.write(key(chunk), ChunkFormat.encode(chunk, bytes(length)));
+        return chunk;
+    }
+
+    private ChunkCache cache(long bytesMax) throws IOException {
+        return new ChunkCache(() -> store, directory.resolve("cache"), bytesMax, spareBytes::get);
+    }
+
+    private List<Path> cached() throws IOException {
+        try (Stream<Path> all = Files.walk(directory)) {
+            return all.filter(Files::isRegularFile).toList();
+        }
+    }
+
+    private static void requireReadable(ChunkCache cache, Chunk chunk) throws IOException {
+        assertThat(Transfers.await(cache.read(chunk, 0, chunk.length()))).isEqualTo(bytes(chunk.length()));
+    }
+
+    /** An hour concerns one part, so only that has its 256th of the chunks. */
+    @ParameterizedTest
+    @ValueSource(ints = {1_000, 1_000_000})
+    void threeIdleNodes_sendFewRequestsInAnHour(int chunks) throws IOException {
+        byte[] hash = new byte[Chunk.HASH_BYTES];
+        hash[0] = 1;
+        for (int i = 1; i <= chunks / 256; i++) {
+            Chunk chunk = new Chunk(hash, 1, i);
+            server.write(key(chunk), ChunkFormat.encode(chunk, new byte[1]));
+            holdings.hold(chunk);
+        }
+        holdings.hold(new Chunk(hash, 1, chunks));
+        long kept = 0;
+        for (int node = 1; node <= 3; node++) {
+            holdings.lead(node == 1);
+            BucketSweep sweep = new BucketSweep(60_000, 0);
+            for (int second = 1; second <= 3_600; second++) {
+                kept += sweep.round(store, holdings, false, second * 1_000L).kept();
+            }
+            assertThat(sweep.missing()).isEqualTo(node == 1 ? 1 : 0);
+        }
+
+        assertThat(kept).isEqualTo(chunks / 256);
+        assertThat(link.requests).hasSize(chunks == 1_000 ? 21 : 24);
+    }
+
+    @Test
+    void readersOfAChunk_shareOneRequest_andALoneSmallReadFetchesOnlyItsBlock() throws IOException {
+        Chunk chunk = stored(MIB);
+        link.delayMillis = 30;
+        try (ChunkCache cache = cache(64 * MIB)) {
+            assertThat(Transfers.await(cache.read(chunk, 500_000, 1))).containsExactly(bytes(MIB)[500_000]);
+            assertThat(cache.isCached(chunk)).isFalse();
+            for (CompletionStage<byte[]> read : IntStream.range(0, 20)
+                    .mapToObj(at -> cache.read(chunk, at, 9))
+                    .toList()) {
+                Transfers.await(read);
+            }
+            requireReadable(cache, chunk);
+            Awaitility.await()
+                    .until(() -> cached().size() == 1 && Files.size(cached().get(0)) == ChunkFormat.fileBytes(MIB));
+        }
+        try (ChunkCache restarted = cache(64 * MIB)) {
+            requireReadable(restarted, chunk);
+        }
+        assertThat(link.ofChunks("GET")).isEqualTo(2);
+    }
+
+    @Test
+    void theCache_keepsItsBoundWithChunksOfAllSizes_survivesDamage_andYieldsToALowDisk() throws IOException {
+        try (ChunkCache cache = cache(2 * MIB)) {
+            List<Chunk> chunks = IntStream.of(1, 2, 3, 4, 5, 6, 7, 8, 900_000, 900_001, 900_002)
+                    .mapToObj(this::stored)
+                    .toList();
+            for (CompletionStage<Void> put : chunks.stream()
+                    .map(chunk -> cache.put(chunk, bytes(chunk.length())))
+                    .toList()) {
+                Transfers.await(put);
+            }
+            assertThat(cached().stream()
+                            .mapToLong(file -> file.toFile().length())
+                            .sum())
+                    .isBetween(1L, 2L * MIB);
+
+            for (Path file : cached()) {
+                Files.write(file, new byte[(int) Files.size(file)]);
+            }
+            Files.delete(cached().get(0));
+            for (Chunk chunk : chunks.stream()
+                    .sorted(Comparator.comparing(one -> !cache.isCached(one)))
+                    .toList()) {
+                requireReadable(cache, chunk);
+            }
+
+            spareBytes.set(-2 * MIB);
+            Awaitility.await().until(() -> {
+                cache.trim();
+                return cache.bytes() == 0;
+            });
+            requireReadable(cache, chunks.get(0));
+            assertThat(cached()).isEmpty();
+        }
+    }
+
+    @Test
+    void refusalsAndCutResponses_areNeverTakenForAbsenceOrDamage() throws IOException {
+        Chunk chunk = stored(MIB);
+        int part = chunk.hash()[0] & 0xFF;
+        holdings.hold(chunk);
+        holdings.clock(2);
+        link.cuts.set(1);
+        assertThat(store.readWhole(chunk)).isEqualTo(bytes(MIB));
+        assertThat(link.ofChunks("GET")).isEqualTo(2);
+
+        link.refused = line -> !line.contains("/cluster");
+        assertThatThrownBy(() -> store.sweep(part, holdings)).hasMessageContaining("503");
+        assertThatThrownBy(() -> store.isSound(chunk, bytes(MIB))).hasMessageContaining("503");
+        link.refused = line -> false;
+        ContentStore.Holdings unreadable = (ContentStore.Holdings) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {ContentStore.Holdings.class},
+                (self, method, arguments) -> {
+                    if (method.getName().equals("leads")) {
+                        return true;
+                    }
+                    throw new IllegalStateException("the namespace is damaged");
+                });
+        assertThatThrownBy(() -> store.sweep(part, unreadable)).hasMessageContaining("damaged");
+        assertThat(link.ofChunks("DELETE")).isZero();
+    }
+
+    @Test
+    void aDamagedObjectOfTheRightLength_isNoReasonToDeleteTheLocalCopy() throws IOException {
+        Chunk chunk = stored(1_000);
+        assertThat(store.isSound(chunk, bytes(1_000))).isTrue();
+        assertThat(link.requests).hasSize(1);
+        server.write(key(chunk), new byte[(int) ChunkFormat.fileBytes(1_000)]);
+        assertThat(store.isSound(chunk, bytes(1_000))).isFalse();
+    }
+
+    @Test
+    void whileTwoClustersUseAPrefix_neitherDeletes() throws IOException {
+        Chunk chunk = stored(10);
+        holdings.clock(2);
+        try (SharedStore restored = open("c2", prefix, false)) {
+            assertThat(restored.join()).isTrue();
+            for (SharedStore one : List.of(store, restored)) {
+                assertThat(one.delete(List.of(chunk))).isFalse();
+                assertThat(one.sweep(chunk.hash()[0] & 0xFF, holdings).waiting())
+                        .isEqualTo(1);
+                assertThat(one.alarms()).singleElement().asString().contains("take-over");
+            }
+
+            restored.takeOver();
+            assertThatThrownBy(store::check).hasMessageContaining("belongs to cluster c2");
+            assertThatThrownBy(() -> Transfers.await(store.put(chunk, bytes(10))))
+                    .hasMessageContaining("belongs to cluster c2");
+            assertThat(restored.delete(List.of(chunk))).isTrue();
+            assertThat(server.has(key(chunk))).isFalse();
+        }
+    }
+
+    @Test
+    void chunksWithoutAnOwner_areKept_andAnEmptyPrefixIsNotTakenForTheOwnOne() throws IOException {
+        Chunk chunk = stored(10);
+        server.delete(prefix + "/cluster");
+        try (SharedStore next = open("c2", prefix, false);
+                SharedStore mistyped = open("c1", prefix + "x", true)) {
+            next.check();
+            assertThat(next.delete(List.of(chunk))).isFalse();
+            assertThatThrownBy(mistyped::check).hasMessageContaining("is empty");
+        }
+    }
+}
