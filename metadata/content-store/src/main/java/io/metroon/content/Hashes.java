@@ -1,4 +1,5 @@
 package io.metroon.content;
+import java.util.zip.CRC32C;
 
 import io.metroon.namespace.model.Chunk;
 import java.security.MessageDigest;
@@ -26,4 +27,7 @@ public final class Hashes {
     public static boolean match(Chunk chunk, byte[] bytes) {
         return bytes.length == chunk.length() && MessageDigest.isEqual(of(bytes), chunk.hash());
     }
+
+/** A checksum over the name and the bytes of a chunk, for their way from the node that has hashed them to another. */
+public static String checksum(Chunk chunk, byte[] bytes) { CRC32C crc = new CRC32C(); crc.update(chunk.key()); crc.update(bytes); return Long.toHexString(crc.getValue()); }
 }

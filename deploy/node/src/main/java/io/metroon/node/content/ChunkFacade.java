@@ -1,4 +1,5 @@
 package io.metroon.node.content;
+import org.jspecify.annotations.Nullable;
 
 import io.metroon.content.ChunkDirectory;
 import io.metroon.content.ContentStoreException;
@@ -26,7 +27,10 @@ import java.util.List;
 final class ChunkFacade implements Facade {
     static final String PATH = "/peer/v1/chunks";
     static final String LENGTH = "metroon-chunk-length";
-    private static final String MEDIA_TYPE = "application/octet-stream";
+    /** Spares the receiver the SHA-256, which takes most of its time on a processor without instructions for it. */
+static final String CHECKSUM = "metroon-chunk-checksum";
+
+private static final String MEDIA_TYPE = "application/octet-stream";
 
     private final ChunkDirectory directory;
     private final PeerGuard guard;
@@ -71,9 +75,10 @@ final class ChunkFacade implements Facade {
     private Future<Response> put(Exchange call) {
         Chunk chunk = chunk(call);
         reserve(chunk);
-        return body(call, chunk)
+        String checksum = call.headers().get(CHECKSUM);
+return body(call, chunk)
                 .compose(body -> call.onWorker(() -> {
-                    keep(chunk, body);
+                    keep(chunk, body, checksum);
                     return Response.empty(Response.NO_CONTENT);
                 }))
                 .onComplete(done -> budget.release(chunk.length()));
@@ -87,8 +92,8 @@ final class ChunkFacade implements Facade {
         }
     }
 
-    private void keep(Chunk chunk, byte[] bytes) throws IOException {
-        if (!Hashes.match(chunk, bytes)) {
+    private void keep(Chunk chunk, byte[] bytes, @Nullable String checksum) throws IOException {
+        if (checksum == null ? !Hashes.match(chunk, bytes) : !checksum.equals(Hashes.checksum(chunk, bytes))) {
             throw new ContentStoreException(Kind.DAMAGED, "chunk " + chunk + " arrived damaged");
         }
         try {

@@ -220,7 +220,7 @@ public final class ContentMaintenance implements AutoCloseable {
                 Files.write(position, new byte[] {(byte) firstByte});
                 notedNanos = System.nanoTime();
             }
-            round = round.plus(store.scrub(firstByte, holdings, this::pace));
+            round = round.plus(store.scrub(firstByte, holdings, new ScrubPace()));
             if (closing.getCount() == 0) {
                 return;
             }
@@ -236,12 +236,17 @@ public final class ContentMaintenance implements AutoCloseable {
         lastScrub = round;
     }
 
-    private void pace(int bytes) throws InterruptedException {
+    private final class ScrubPace implements ContentStore.Pace {
+private static final int FRESH_SWEEPS = 5;
+
+@Override public void before(int bytes) throws InterruptedException {
         long nanos = TimeUnit.SECONDS.toNanos(1) * bytes / settings.scrubBytesPerSecond();
         if (closing.await(nanos, TimeUnit.NANOSECONDS)) {
             throw new InterruptedException("the node is closing");
         }
     }
+
+@Override public long freshMillis() { return FRESH_SWEEPS * settings.sweepMillis(); } }
 
     /** Alarms for the operator, a sentence each. */
     List<String> alarms() {

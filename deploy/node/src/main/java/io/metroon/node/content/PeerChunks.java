@@ -43,7 +43,7 @@ final class PeerChunks {
     }
 
     private Future<Void> put(Peer peer, Chunk chunk, byte[] bytes, int retries) {
-        return exchange(HttpMethod.PUT, peer, chunk, Buffers.wrap(bytes)).compose(response -> {
+        return exchange(HttpMethod.PUT, peer, chunk, bytes).compose(response -> {
             if (response.statusCode() == BUSY && retries > 0) {
                 return pause(retries).compose(later -> put(peer, chunk, bytes, retries - 1));
             }
@@ -59,7 +59,7 @@ final class PeerChunks {
     }
 
     private Future<byte[]> get(Peer peer, Chunk chunk, int retries) {
-        return exchange(HttpMethod.GET, peer, chunk, Buffer.buffer()).compose(response -> {
+        return exchange(HttpMethod.GET, peer, chunk, new byte[0]).compose(response -> {
             if (response.statusCode() == BUSY && retries > 0) {
                 return pause(retries).compose(later -> get(peer, chunk, retries - 1));
             }
@@ -81,9 +81,9 @@ final class PeerChunks {
         return bytes;
     }
 
-    private Future<PeerClient.Reply> exchange(HttpMethod method, Peer peer, Chunk chunk, Buffer body) {
-        Map<String, String> length = Map.of(ChunkFacade.LENGTH, Integer.toString(chunk.length()));
-        return client.send(peer, method, ChunkFacade.PATH + '/' + chunk.name(), length, body)
+    private Future<PeerClient.Reply> exchange(HttpMethod method, Peer peer, Chunk chunk, byte[] body) {
+        Map<String, String> headers = Map.of(ChunkFacade.LENGTH, Integer.toString(chunk.length()), ChunkFacade.CHECKSUM, Hashes.checksum(chunk, body));
+        return client.send(peer, method, ChunkFacade.PATH + '/' + chunk.name(), headers, Buffers.wrap(body))
                 .recover(failure -> Future.failedFuture(new ContentStoreException(
                         Kind.UNAVAILABLE, "no answer from " + peer + " about chunk " + chunk, failure)));
     }

@@ -1,4 +1,8 @@
 package io.metroon.node.content;
+import java.nio.file.attribute.FileTime;
+import org.junit.jupiter.api.Test;
+import java.util.concurrent.atomic.AtomicInteger;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.content.ContentStore;
 import io.metroon.content.ContentStoreContract;
@@ -65,4 +69,19 @@ class EmbeddedContentStoreTest extends ContentStoreContract {
     protected void lose(Chunk chunk) throws IOException {
         Files.delete(path(chunk));
     }
+
+@Test void theScrub_skipsFreshChunks_andSlowsDownWhileOthersAreWritten() throws IOException {
+Chunk chunk = chunk(bytes(100));
+await(store.put(chunk, bytes(100)));
+holdings().hold(chunk);
+AtomicInteger pauses = new AtomicInteger();
+ContentStore.Pace busy = new ContentStore.Pace() {
+@Override public void before(int length) { byte[] other = bytes(pauses.incrementAndGet()); store.put(chunk(other), other).toCompletableFuture().join(); }
+
+@Override public long freshMillis() { return 3_600_000; } };
+assertThat(store.scrub(chunk.hash()[0] & 0xFF, holdings(), busy).sound()).isZero();
+
+Files.setLastModifiedTime(path(chunk), FileTime.fromMillis(0));
+assertThat(store.scrub(chunk.hash()[0] & 0xFF, holdings(), busy).sound()).isOne();
+assertThat(pauses).hasValue(8); }
 }

@@ -1,4 +1,5 @@
 package io.metroon.namespace.extent;
+import org.jspecify.annotations.Nullable;
 
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.model.ErrorCode;
@@ -39,7 +40,18 @@ public final class ExtentReader {
         return new Reply.Extent(reader.pieces, reader.to);
     }
 
-    /** The revision of the last change of a content that can change in place; 0 for any other, and for one that is gone. */
+    /** All bytes of a small content; null unless the namespace has them itself. */
+public static byte @Nullable [] inline(View view, Extents.Whole content) {
+byte[] all = new byte[(int) content.size()];
+for (long at = 0; at < all.length; ) {
+Reply.Extent extent = read(view, content.number(), at, all.length);
+for (Piece piece : extent.pieces()) {
+if (!(piece instanceof Piece.Bytes some)) { return null; }
+System.arraycopy(some.bytes(), 0, all, (int) some.start(), some.length()); }
+at = extent.end(); }
+return all; }
+
+/** The revision of the last change of a content that can change in place; 0 for any other, and for one that is gone. */
     public static long changed(View view, long number) {
         byte[] root = view.get(new ExtentKey.Node(number));
         return root == null ? 0 : RowFormat.revision(root);

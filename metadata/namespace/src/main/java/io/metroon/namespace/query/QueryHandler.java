@@ -1,4 +1,5 @@
 package io.metroon.namespace.query;
+import io.metroon.namespace.extent.PackPlan;
 
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.Query;
@@ -104,7 +105,10 @@ public record QueryHandler(VisibleTree tree, long revision, long clockMillis) {
         PathWalk.Found found = findReadable(getContent.path());
         Inode file = found.inode();
         Stat stat = found.tree().stat(getContent.path(), file);
-        return file.isChunked()
+        // With its bytes, as a small file that was written whole: a second query could find it changed.
+byte[] small = file.isChunked() && file.size() <= PackPlan.INLINE_BYTES_MAX && tree.has(Feature.SMALL_WRITES) ? ExtentReader.inline(tree.view(), file.chunks()) : null;
+if (small != null) { return new Reply.Content(stat, small); }
+return file.isChunked()
                 ? new Reply.Chunked(stat, file.contentNumber())
                 : new Reply.Content(stat, found.tree().content(file));
     }
