@@ -137,7 +137,10 @@ public final class HeapSize {
 
     /** A stat with its content, if that is small enough to come with it. */
     public static long withContent(Stat stat) {
-        return of(stat) + (stat.content() == Stat.ContentState.INLINE || stat.size() <= Limits.DEFAULT.contentBytesMax() ? stat.size() : 0);
+        return of(stat)
+                + (stat.content() == Stat.ContentState.INLINE || stat.size() <= Limits.DEFAULT.contentBytesMax()
+                        ? stat.size()
+                        : 0);
     }
 
     /** A stat with the pieces of a part of its content, at most. */

@@ -71,12 +71,16 @@ public final class ChunkDirectory {
     }
 
     /** Whether the file of a chunk was written within a time. */
-public boolean isFresh(Chunk chunk, long millis) { return Math.abs(System.currentTimeMillis() - path(chunk).toFile().lastModified()) < millis; }
+    public boolean isFresh(Chunk chunk, long millis) {
+        return Math.abs(System.currentTimeMillis() - path(chunk).toFile().lastModified()) < millis;
+    }
 
-/** How many durable writes have begun. */
-public long writes() { return writes.get(); }
+    /** How many durable writes have begun. */
+    public long writes() {
+        return writes.get();
+    }
 
-/** Stores a chunk durably, unless there is a sound copy already. */
+    /** Stores a chunk durably, unless there is a sound copy already. */
     public void write(Chunk chunk, byte[] bytes) throws IOException {
         Path folder = root.resolve(folder(chunk.hash()[0] & 0xFF));
         if (isSound(chunk)) {

@@ -103,8 +103,10 @@ public interface ContentStore extends AutoCloseable {
         /** Waits until this many more bytes may be read. */
         void before(int bytes) throws InterruptedException;
 
-/** Chunks that were written within this time may be left to a later scrub. */
-default long freshMillis() { return 0; }
+        /** Chunks that were written within this time may be left to a later scrub. */
+        default long freshMillis() {
+            return 0;
+        }
     }
 
     /**

@@ -1,9 +1,9 @@
 package io.metroon.content;
-import java.util.zip.CRC32C;
 
 import io.metroon.namespace.model.Chunk;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.zip.CRC32C;
 
 /** SHA-256, which names chunks. */
 public final class Hashes {
@@ -28,6 +28,11 @@ public final class Hashes {
         return bytes.length == chunk.length() && MessageDigest.isEqual(of(bytes), chunk.hash());
     }
 
-/** A checksum over the name and the bytes of a chunk, for their way from the node that has hashed them to another. */
-public static String checksum(Chunk chunk, byte[] bytes) { CRC32C crc = new CRC32C(); crc.update(chunk.key()); crc.update(bytes); return Long.toHexString(crc.getValue()); }
+    /** A checksum over the name and the bytes of a chunk, for their way from the node that has hashed them to another. */
+    public static String checksum(Chunk chunk, byte[] bytes) {
+        CRC32C crc = new CRC32C();
+        crc.update(chunk.key());
+        crc.update(bytes);
+        return Long.toHexString(crc.getValue());
+    }
 }

@@ -72,8 +72,8 @@ public enum Feature {
     /** A recursive delete can bypass the trash where that would fill the quota of a user or group. */
     FREEING_DELETES(12),
     /** A small write into inline content of over 4 KiB turns it into pieces, instead of rewriting all of it. */
-SMALL_WRITES(12),
-/** Content that changes in place is listed for packing. */
+    SMALL_WRITES(12),
+    /** Content that changes in place is listed for packing. */
     PACKING(12),
     /** A chunk that loses its last reference never gets another, and waits in a list for its deletion. */
     DEAD_CHUNKS(12),

@@ -1,5 +1,4 @@
 package io.metroon.node.content;
-import org.jspecify.annotations.Nullable;
 
 import io.metroon.content.ChunkDirectory;
 import io.metroon.content.ContentStoreException;
@@ -19,6 +18,7 @@ import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code /peer/v1/chunks/NAME}: how the nodes of a cluster exchange chunks. GET returns one, PUT stores one durably.
@@ -28,9 +28,9 @@ final class ChunkFacade implements Facade {
     static final String PATH = "/peer/v1/chunks";
     static final String LENGTH = "metroon-chunk-length";
     /** Spares the receiver the SHA-256, which takes most of its time on a processor without instructions for it. */
-static final String CHECKSUM = "metroon-chunk-checksum";
+    static final String CHECKSUM = "metroon-chunk-checksum";
 
-private static final String MEDIA_TYPE = "application/octet-stream";
+    private static final String MEDIA_TYPE = "application/octet-stream";
 
     private final ChunkDirectory directory;
     private final PeerGuard guard;
@@ -76,7 +76,7 @@ private static final String MEDIA_TYPE = "application/octet-stream";
         Chunk chunk = chunk(call);
         reserve(chunk);
         String checksum = call.headers().get(CHECKSUM);
-return body(call, chunk)
+        return body(call, chunk)
                 .compose(body -> call.onWorker(() -> {
                     keep(chunk, body, checksum);
                     return Response.empty(Response.NO_CONTENT);

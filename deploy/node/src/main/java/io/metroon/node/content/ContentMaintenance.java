@@ -237,16 +237,21 @@ public final class ContentMaintenance implements AutoCloseable {
     }
 
     private final class ScrubPace implements ContentStore.Pace {
-private static final int FRESH_SWEEPS = 5;
+        private static final int FRESH_SWEEPS = 5;
 
-@Override public void before(int bytes) throws InterruptedException {
-        long nanos = TimeUnit.SECONDS.toNanos(1) * bytes / settings.scrubBytesPerSecond();
-        if (closing.await(nanos, TimeUnit.NANOSECONDS)) {
-            throw new InterruptedException("the node is closing");
+        @Override
+        public void before(int bytes) throws InterruptedException {
+            long nanos = TimeUnit.SECONDS.toNanos(1) * bytes / settings.scrubBytesPerSecond();
+            if (closing.await(nanos, TimeUnit.NANOSECONDS)) {
+                throw new InterruptedException("the node is closing");
+            }
+        }
+
+        @Override
+        public long freshMillis() {
+            return FRESH_SWEEPS * settings.sweepMillis();
         }
     }
-
-@Override public long freshMillis() { return FRESH_SWEEPS * settings.sweepMillis(); } }
 
     /** Alarms for the operator, a sentence each. */
     List<String> alarms() {

@@ -38,9 +38,9 @@ import java.util.function.Supplier;
 public final class EmbeddedContentStore implements ContentStore {
     private static final int DISK_THREADS = 4;
     /** While chunks are being written the scrub is so many times slower, but it never stops. */
-private static final int SCRUB_TURNS_MAX = 8;
+    private static final int SCRUB_TURNS_MAX = 8;
 
-private static final long FETCH_SECONDS = 120;
+    private static final long FETCH_SECONDS = 120;
     private static final int CONNECTIONS_MAX = 8;
     // Long enough for all chunks in flight on a slow disk, and less than a client waits. A majority of faster nodes
     // does not wait for it.
@@ -205,11 +205,16 @@ private static final long FETCH_SECONDS = 120;
         Scrub scrub = Scrub.NONE;
         HeldChunks held = new HeldChunks(firstByte, holdings);
         for (Chunk chunk = held.next(); chunk != null; chunk = held.next()) {
-            if (directory.isFresh(chunk, pace.freshMillis())) { continue; }
-try {
-int turns = 0;
-long writes;
-do { writes = directory.writes(); pace.before(chunk.length()); } while (directory.writes() != writes && ++turns < SCRUB_TURNS_MAX);
+            if (directory.isFresh(chunk, pace.freshMillis())) {
+                continue;
+            }
+            try {
+                int turns = 0;
+                long writes;
+                do {
+                    writes = directory.writes();
+                    pace.before(chunk.length());
+                } while (directory.writes() != writes && ++turns < SCRUB_TURNS_MAX);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return scrub;

@@ -80,8 +80,9 @@ final class NodeChunks implements ContentStore {
         } else if (!configured
                 && Files.exists(restored)
                 && locationIn(namespace, cluster).isEmpty()) {
-            opened = Files.readString(restored).strip();
-            use(SharedStore.open(opened, cluster, true));
+            SharedStore first = SharedStore.open(Files.readString(restored).strip(), cluster, true);
+            opened = first.location();
+            use(first);
         }
         follow();
     }

@@ -131,8 +131,8 @@ public final class NodeContent implements ContentMaintenance.NodeState {
     /** On the leader, deletes the dead chunks that are due from the bucket, or lets the nodes delete them from their disks. */
     private void collect(ContentMaintenance running) throws IOException {
         while (leads() && mayDelete()) {
-// Chunks in a bucket stay longer, so this must not miss a move.
-store.follow();
+            // Chunks in a bucket stay longer, so this must not miss a move.
+            store.follow();
             long untilMillis = clockMillis.getAsLong() - keepMillis();
             long untilRevision = unneededRevision();
             List<Chunk> due = DeadChunks.waiting(namespace.state().view())

@@ -82,7 +82,11 @@ final class PeerChunks {
     }
 
     private Future<PeerClient.Reply> exchange(HttpMethod method, Peer peer, Chunk chunk, byte[] body) {
-        Map<String, String> headers = Map.of(ChunkFacade.LENGTH, Integer.toString(chunk.length()), ChunkFacade.CHECKSUM, Hashes.checksum(chunk, body));
+        Map<String, String> headers = Map.of(
+                ChunkFacade.LENGTH,
+                Integer.toString(chunk.length()),
+                ChunkFacade.CHECKSUM,
+                Hashes.checksum(chunk, body));
         return client.send(peer, method, ChunkFacade.PATH + '/' + chunk.name(), headers, Buffers.wrap(body))
                 .recover(failure -> Future.failedFuture(new ContentStoreException(
                         Kind.UNAVAILABLE, "no answer from " + peer + " about chunk " + chunk, failure)));

@@ -53,6 +53,7 @@ class ArchiveTest implements ArchiveWriter.Source {
     private long epoch = 1;
     private long nowMillis = 1_800_000_000_000L;
     private int writesLeft = Integer.MAX_VALUE;
+    private int reads;
     private Archive archive;
     private ArchiveWriter writer;
 
@@ -358,6 +359,7 @@ class ArchiveTest implements ArchiveWriter.Source {
 
         @Override
         public Optional<byte[]> get(String name, int bytesMax) throws IOException {
+            reads++;
             return real.get(name, bytesMax);
         }
 
@@ -368,6 +370,7 @@ class ArchiveTest implements ArchiveWriter.Source {
 
         @Override
         public void list(String below, ObjectStore.Visitor visitor) throws IOException {
+            reads++;
             real.list(below, visitor);
         }
 
@@ -394,5 +397,20 @@ class ArchiveTest implements ArchiveWriter.Source {
         assertThat(writer.alarms()).isEmpty();
         requireExact(2);
         requireExact(6);
+    }
+
+    @Test
+    void anIdleArchiveInABucket_isSeldomRead() throws IOException {
+        writer = new ArchiveWriter(archive, ArchiveSettings.at("s3://backups"), namespace, tail, this, Runnable::run);
+        settle();
+        reads = 0;
+        for (long end = nowMillis + HOUR; nowMillis <= end; nowMillis += 5_000) {
+            writer.step();
+        }
+        assertThat(reads).isEqualTo(18);
+
+        put("/a", 1);
+        writer.step();
+        requireExact(2);
     }
 }

@@ -93,7 +93,8 @@ class NodeConfigFileTest {
     void read_aMisspelledKeyOfContent_isRefused_withTheNearestOne() {
         assertThatExceptionOfType(ConfigException.class)
                 .isThrownBy(() -> read(GOOD + "content: {stor: other}"))
-                .withMessageContaining("line 5: unknown key \"stor\"; known here: cacheMib, chunkLifeMillis, fileBytesMax,")
+                .withMessageContaining(
+                        "line 5: unknown key \"stor\"; known here: cacheMib, chunkLifeMillis, fileBytesMax,")
                 .withMessageEndingWith("Is \"store\" meant?");
     }
 

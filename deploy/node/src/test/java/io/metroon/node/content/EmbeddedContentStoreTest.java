@@ -1,7 +1,5 @@
 package io.metroon.node.content;
-import java.nio.file.attribute.FileTime;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.atomic.AtomicInteger;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.content.ContentStore;
@@ -15,9 +13,12 @@ import io.vertx.junit5.VertxExtension;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -70,18 +71,30 @@ class EmbeddedContentStoreTest extends ContentStoreContract {
         Files.delete(path(chunk));
     }
 
-@Test void theScrub_skipsFreshChunks_andSlowsDownWhileOthersAreWritten() throws IOException {
-Chunk chunk = chunk(bytes(100));
-await(store.put(chunk, bytes(100)));
-holdings().hold(chunk);
-AtomicInteger pauses = new AtomicInteger();
-ContentStore.Pace busy = new ContentStore.Pace() {
-@Override public void before(int length) { byte[] other = bytes(pauses.incrementAndGet()); store.put(chunk(other), other).toCompletableFuture().join(); }
+    @Test
+    void theScrub_skipsFreshChunks_andSlowsDownWhileOthersAreWritten() throws IOException {
+        Chunk chunk = chunk(bytes(100));
+        await(store.put(chunk, bytes(100)));
+        holdings().hold(chunk);
+        AtomicInteger pauses = new AtomicInteger();
+        ContentStore.Pace busy = new ContentStore.Pace() {
+            @Override
+            public void before(int length) {
+                byte[] other = bytes(pauses.incrementAndGet());
+                store.put(chunk(other), other).toCompletableFuture().join();
+            }
 
-@Override public long freshMillis() { return 3_600_000; } };
-assertThat(store.scrub(chunk.hash()[0] & 0xFF, holdings(), busy).sound()).isZero();
+            @Override
+            public long freshMillis() {
+                return 3_600_000;
+            }
+        };
+        assertThat(store.scrub(chunk.hash()[0] & 0xFF, holdings(), busy).sound())
+                .isZero();
 
-Files.setLastModifiedTime(path(chunk), FileTime.fromMillis(0));
-assertThat(store.scrub(chunk.hash()[0] & 0xFF, holdings(), busy).sound()).isOne();
-assertThat(pauses).hasValue(8); }
+        Files.setLastModifiedTime(path(chunk), FileTime.fromMillis(0));
+        assertThat(store.scrub(chunk.hash()[0] & 0xFF, holdings(), busy).sound())
+                .isOne();
+        assertThat(pauses).hasValue(8);
+    }
 }

@@ -1,5 +1,4 @@
 package io.metroon.namespace.extent;
-import org.jspecify.annotations.Nullable;
 
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.model.ErrorCode;
@@ -10,6 +9,7 @@ import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.View;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Collects the pieces of a part of a content, in extents or in a {@link PieceTree}, for one reply. */
 public final class ExtentReader {
@@ -41,17 +41,22 @@ public final class ExtentReader {
     }
 
     /** All bytes of a small content; null unless the namespace has them itself. */
-public static byte @Nullable [] inline(View view, Extents.Whole content) {
-byte[] all = new byte[(int) content.size()];
-for (long at = 0; at < all.length; ) {
-Reply.Extent extent = read(view, content.number(), at, all.length);
-for (Piece piece : extent.pieces()) {
-if (!(piece instanceof Piece.Bytes some)) { return null; }
-System.arraycopy(some.bytes(), 0, all, (int) some.start(), some.length()); }
-at = extent.end(); }
-return all; }
+    public static byte @Nullable [] inline(View view, Extents.Whole content) {
+        byte[] all = new byte[(int) content.size()];
+        for (long at = 0; at < all.length; ) {
+            Reply.Extent extent = read(view, content.number(), at, all.length);
+            for (Piece piece : extent.pieces()) {
+                if (!(piece instanceof Piece.Bytes some)) {
+                    return null;
+                }
+                System.arraycopy(some.bytes(), 0, all, (int) some.start(), some.length());
+            }
+            at = extent.end();
+        }
+        return all;
+    }
 
-/** The revision of the last change of a content that can change in place; 0 for any other, and for one that is gone. */
+    /** The revision of the last change of a content that can change in place; 0 for any other, and for one that is gone. */
     public static long changed(View view, long number) {
         byte[] root = view.get(new ExtentKey.Node(number));
         return root == null ? 0 : RowFormat.revision(root);

@@ -1,5 +1,4 @@
 package io.metroon.namespace.query;
-import io.metroon.namespace.extent.PackPlan;
 
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.Query;
@@ -8,6 +7,7 @@ import io.metroon.namespace.Reply;
 import io.metroon.namespace.batch.SplitBatch;
 import io.metroon.namespace.delegation.Delegations;
 import io.metroon.namespace.extent.ExtentReader;
+import io.metroon.namespace.extent.PackPlan;
 import io.metroon.namespace.lease.FileLocks;
 import io.metroon.namespace.lease.LeaseRow;
 import io.metroon.namespace.lease.Leases;
@@ -106,9 +106,13 @@ public record QueryHandler(VisibleTree tree, long revision, long clockMillis) {
         Inode file = found.inode();
         Stat stat = found.tree().stat(getContent.path(), file);
         // With its bytes, as a small file that was written whole: a second query could find it changed.
-byte[] small = file.isChunked() && file.size() <= PackPlan.INLINE_BYTES_MAX && tree.has(Feature.SMALL_WRITES) ? ExtentReader.inline(tree.view(), file.chunks()) : null;
-if (small != null) { return new Reply.Content(stat, small); }
-return file.isChunked()
+        byte[] small = file.isChunked() && file.size() <= PackPlan.INLINE_BYTES_MAX && tree.has(Feature.SMALL_WRITES)
+                ? ExtentReader.inline(tree.view(), file.chunks())
+                : null;
+        if (small != null) {
+            return new Reply.Content(stat, small);
+        }
+        return file.isChunked()
                 ? new Reply.Chunked(stat, file.contentNumber())
                 : new Reply.Content(stat, found.tree().content(file));
     }

@@ -17,9 +17,8 @@ import org.jspecify.annotations.Nullable;
  * ({@link Checks#requireLegal}); this class checks what depends on the inode.
  */
 public record AttributeRules(Tree tree) {
-/** About what a write into pieces rewrites in any case. */
-private static final int REWRITTEN_BYTES_MAX = 4 << 10;
-
+    /** About what a write into pieces rewrites in any case. */
+    private static final int REWRITTEN_BYTES_MAX = 4 << 10;
 
     /** Sets what the request names, other than the size of an existing file. */
     public void apply(FilePath path, Inode.Draft draft, Attributes attributes) {
@@ -71,9 +70,12 @@ private static final int REWRITTEN_BYTES_MAX = 4 << 10;
      */
     public void write(FilePath path, Inode.Draft draft, long from, long to, List<Piece> pieces, long size) {
         Inode before = draft.done();
-        boolean rewritesMuch = tree.has(Feature.SMALL_WRITES) && !pieces.isEmpty() && before.size() > Math.max(REWRITTEN_BYTES_MAX, 4 * (to - from));
-if (!before.isChunked()
-                && !rewritesMuch && size <= tree.limits().contentBytesMax()
+        boolean rewritesMuch = tree.has(Feature.SMALL_WRITES)
+                && !pieces.isEmpty()
+                && before.size() > Math.max(REWRITTEN_BYTES_MAX, 4 * (to - from));
+        if (!before.isChunked()
+                && !rewritesMuch
+                && size <= tree.limits().contentBytesMax()
                 && pieces.stream().allMatch(Piece.Bytes.class::isInstance)) {
             byte[] bytes = Arrays.copyOf(tree.content(before), (int) size);
             Arrays.fill(bytes, (int) from, (int) Math.min(to, size), (byte) 0);

@@ -321,11 +321,18 @@ class WriteTest {
         requireNothingLeft();
     }
 
-@Test void smallAppendsToASmallFile_rewriteOnlyItsEnd_andItIsStillReadInOneQuery() {
-tester.must(file("/f"));
-long written = 0;
-for (int i = 0; i < 650; i++) { tester.must(write(FILE, Command.Write.APPEND, bytes(100))); written += tester.spent().bytes(); }
+    @Test
+    void smallAppendsToASmallFile_rewriteOnlyItsEnd_andItIsStillReadInOneQuery() {
+        tester.must(file("/f"));
+        long written = 0;
+        for (int i = 0; i < 650; i++) {
+            tester.must(write(FILE, Command.Write.APPEND, bytes(100)));
+            written += tester.spent().bytes();
+        }
 
-assertThat(written / 650).isLessThan(9_000);
-assertThat(((Reply.Content) tester.ask(new Query.GetContent(FILE))).bytes()).hasSize(65_000).containsOnly('x'); }
+        assertThat(written / 650).isLessThan(9_000);
+        assertThat(((Reply.Content) tester.ask(new Query.GetContent(FILE))).bytes())
+                .hasSize(65_000)
+                .containsOnly('x');
+    }
 }

@@ -1,4 +1,5 @@
 package io.metroon.content.s3;
+import java.util.concurrent.RejectedExecutionException;
 
 import io.metroon.content.ContentStoreException;
 import java.io.ByteArrayInputStream;
@@ -193,7 +194,7 @@ final class Bucket implements AutoCloseable {
             return request.get();
         } catch (SdkException e) {
             throw S3Errors.of(settings, verb, name, e);
-        } catch (IllegalStateException | UncheckedIOException e) {
+        } catch (IllegalStateException | RejectedExecutionException | UncheckedIOException e) {
             throw S3Errors.unusable(settings, verb, name, e);
         }
     }
