@@ -42,6 +42,9 @@ public final class PackPlan {
     private long groupBytes;
     private boolean groupFreesAChunk;
     private boolean postponed;
+    /** Owners of shared leaves would merge and split each other's chunks for ever. Splitting alone comes to an end. */
+    private boolean mayMerge;
+
     private long next = Long.MAX_VALUE;
 
     /** Reads a whole chunk. */
@@ -60,6 +63,7 @@ public final class PackPlan {
         inlineBytesMax = quiet ? INLINE_BYTES_MAX : SMALL_CHUNK_BYTES;
         if (Unpacked.find(view, content) != null) {
             look(from);
+            mayMerge = !sharesNodes(content, from);
             units.stream()
                     .filter(unit -> unit.get(0).start() >= from && unit.get(0).start() < next)
                     .forEach(this::consider);
@@ -117,6 +121,15 @@ public final class PackPlan {
         }
     }
 
+    private boolean sharesNodes(long number, long from) {
+        PieceNode node = PieceNode.find(view, number);
+        return node != null
+                && node.children().stream()
+                        .filter(child -> child.end() > from && child.start() - SPREAD_BYTES < next)
+                        .anyMatch(child -> view.contains(new ExtentKey.Sharers(child.number()))
+                                || sharesNodes(child.number(), from));
+    }
+
     private List<Run> newUnit() {
         List<Run> unit = new ArrayList<>(1);
         units.add(unit);
@@ -137,7 +150,7 @@ public final class PackPlan {
             add(unit, live, true);
         } else if (sparse) {
             postponed = true;
-        } else if (sole && unit.size() > 1 && chunk.length() < SMALL_CHUNK_BYTES) {
+        } else if (mayMerge && sole && unit.size() > 1 && chunk.length() < SMALL_CHUNK_BYTES) {
             // Scattered writes of an earlier round. Taking them along saves readers a request.
             add(unit, live, false);
         }
@@ -146,6 +159,7 @@ public final class PackPlan {
     private void add(List<Run> unit, long bytes, boolean freesAChunk) {
         if (!group.isEmpty()
                 && (groupBytes + bytes > Chunk.BYTES_MAX
+                        || (freesAChunk && groupFreesAChunk && !mayMerge)
                         || group.size() + unit.size() > ContentChange.Pack.RUNS_MAX
                         || unit.get(unit.size() - 1).end() - group.get(0).start() > SPREAD_BYTES)) {
             endGroup();

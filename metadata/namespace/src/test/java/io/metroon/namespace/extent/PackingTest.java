@@ -135,7 +135,7 @@ class PackingTest {
     }
 
     static LongStream seeds() {
-        return Seeds.of("namespace", Effort.of(1, 10));
+        return Seeds.of("namespace", Effort.of(1, 10), 200696529050L);
     }
 
     @ParameterizedTest

@@ -330,7 +330,7 @@ class WriteTest {
             written += tester.spent().bytes();
         }
 
-        assertThat(written / 650).isLessThan(9_000);
+        assertThat(written / 650).isLessThan(10_000);
         assertThat(((Reply.Content) tester.ask(new Query.GetContent(FILE))).bytes())
                 .hasSize(65_000)
                 .containsOnly('x');

@@ -149,8 +149,12 @@ public record RandomFiles(RandomGenerator random, ModelFiles model, boolean sole
     }
 
     private Command.Data data(long clockMillis) {
-        // The name of a dead chunk is refused, so those of each moment differ.
-        long deadline = clockMillis + 86_400_000;
+        // The name of a dead chunk is refused, so those of each write differ.
+        long deadline = clockMillis
+                + 86_400_000
+                + model.successes().values().stream()
+                        .mapToLong(Number::longValue)
+                        .sum();
         return switch (random.nextInt(4)) {
             case 0 -> new Command.Data.Hole(random.nextInt(80));
             case 1 ->

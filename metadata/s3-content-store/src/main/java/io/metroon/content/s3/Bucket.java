@@ -1,5 +1,4 @@
 package io.metroon.content.s3;
-import java.util.concurrent.RejectedExecutionException;
 
 import io.metroon.content.ContentStoreException;
 import java.io.ByteArrayInputStream;
@@ -7,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.UUID;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
