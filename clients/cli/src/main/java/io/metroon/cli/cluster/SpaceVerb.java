@@ -10,6 +10,7 @@ import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonException;
 import io.metroon.client.Space;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
@@ -30,6 +31,8 @@ import picocli.CommandLine.Spec;
         subcommands = {SpaceVerb.Move.class, SpaceVerb.Sweep.class, SpaceVerb.TakeOver.class})
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class SpaceVerb implements Runnable {
+    private static final Duration ASK = Duration.ofSeconds(10);
+
     @Spec
     private CommandSpec spec;
 
@@ -41,7 +44,7 @@ public final class SpaceVerb implements Runnable {
     /** Empty if the node doesn't tell, as one of an earlier release. */
     static Optional<Space.Status> ask(MetroonClient client) {
         try {
-            return Optional.of(client.blocking().space().status());
+            return Optional.of(client.within(ASK).blocking().space().status());
         } catch (MetroonException untold) {
             return Optional.empty();
         }

@@ -168,6 +168,8 @@ public final class LoopbackNode {
             sendBytes(exchange, 200, backup);
         } else if (target.startsWith("/v1/watch")) {
             stream(exchange);
+        } else if (target.equals("/v1/space")) {
+            problem(exchange, 404, "ENOENT");
         } else if (target.equals("/v1")) {
             // Like the releases without sums and searches, so that the clients walk.
             send(exchange, 200, LoopbackTree.JSON.createObjectNode(), false);
