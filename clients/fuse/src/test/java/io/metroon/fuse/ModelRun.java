@@ -362,6 +362,8 @@ final class ModelRun implements AutoCloseable {
                 })))
                 .isEqualTo(taken ? "EIO" : OK);
         assertThat(rest.readString(stored(path))).isEqualTo(taken ? "" : "awake");
+        // By their own clocks no renewal is due, so the mounts would take their next locks under lapsed leases.
+        evict();
     }
 
     /** Lookups wait for a delegation whose holder never answers. */
