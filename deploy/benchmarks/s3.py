@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Measures S3 beside SeaweedFS and MinIO on this machine. Needs wrk and curl; a peer that is not on the PATH is left out.
 
-Each system has three storage processes, and gets presigned requests at one endpoint. The systems take turns in each round,
-ratios are taken within a round, and a first round doesn't count.
+Metroon and SeaweedFS keep three copies, and MinIO is one process with three drives. Each gets presigned requests at one endpoint.
+The systems take turns in each round, ratios are taken within a round, and a first round doesn't count.
 """
 
 import argparse
@@ -85,13 +85,11 @@ def seaweedfs(machine: mounts.Machine, port: int) -> Endpoint:
 
 
 def minio(machine: mounts.Machine, port: int) -> Endpoint:
-    ports = range(port + 30, port + 33)
-    drives = [f"http://{mounts.HOST}:{one}{machine.directory(f'minio-{one}')}" for one in ports]
+    drives = [machine.directory(f"minio-{number}") for number in range(3)]
     # MINIO_CI_CD lets it use the root file system.
     settings = [f"HOME={machine.work}", f"MINIO_ROOT_USER={KEY}", f"MINIO_ROOT_PASSWORD={SECRET}", "MINIO_CI_CD=on", "MINIO_BROWSER=off", "MINIO_UPDATE=off"]
-    for one in ports:
-        machine.start(f"minio-{one}", mounts.listens(one), "env", *settings, "minio", "server", "--quiet", f"--address={mounts.HOST}:{one}", *drives)
-    return Endpoint(ports[0])
+    machine.start("minio", mounts.listens(port + 30), "env", *settings, "minio", "server", "--quiet", f"--address={mounts.HOST}:{port + 30}", *drives)
+    return Endpoint(port + 30)
 
 
 @dataclasses.dataclass
@@ -136,7 +134,7 @@ class Jobs:
             "puts of 4 KiB a second": self.put,
             "gets of 4 KiB a second": lambda at: self.by_wrk(at, "GET", listed(at, "GET")),
             "heads a second": lambda at: self.by_curl(listed(at, "HEAD") * 2 * self.seconds, "--head"),
-            f"listings of {LISTED:,} keys a second": lambda at: self.by_wrk(at, "GET", [at.url("GET", "/bench", {"list-type": "2", "prefix": "listed/"})]),
+            f"listings of {LISTED:,} keys a second": lambda at: self.by_curl([at.url("GET", "/bench", {"list-type": "2", "prefix": "listed/"})] * 24 * self.seconds),
             f"put of {self.mebibytes} MiB, MiB/s": self.put_large,
             f"get of {self.mebibytes} MiB, MiB/s": lambda at: self.mebibytes / content.curl(at.url("GET", "/bench/large")),
         }
