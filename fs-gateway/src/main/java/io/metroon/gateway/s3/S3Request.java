@@ -43,7 +43,8 @@ record S3Request(
     static final String AMZ = "x-amz-";
 
     private static final int KEY_BYTES_MAX = 1024;
-    private static final Pattern PORT = Pattern.compile(":\\d*$");
+    private static final Pattern HEADER_NAME = Pattern.compile("[\\w.-]+");
+private static final Pattern PORT = Pattern.compile(":\\d*$");
 
     static S3Request of(HttpServerRequest request, S3Config config) {
         String rawPath = request.path();
@@ -75,7 +76,7 @@ record S3Request(
 
     /** Returns a parameter's value if it can be that of a header. */
     static String requireHeader(String name, String value) {
-        if (!name.matches("[\\w.-]+") || value.chars().anyMatch(c -> c < ' ' || c == 0x7F)) {
+        if (!HEADER_NAME.matcher(name).matches() || value.chars().anyMatch(c -> c < ' ' || c == 0x7F)) {
             throw S3Error.INVALID_ARGUMENT.because("the parameter " + name + " has characters that no header can have");
         }
         return value.strip();

@@ -35,7 +35,8 @@ final class Signature {
     private static final Pattern HEADER =
             Pattern.compile(ALGORITHM + " ++Credential=([^, ]++)[, ]++SignedHeaders=([^, ]++)[, ]++Signature=(\\w++)");
     private static final Pattern CREDENTIAL = Pattern.compile("([^/]++)/(\\d{8}/[^/]*+/s3/aws4_request)");
-    private static final Pattern SPACES = Pattern.compile("[ \t]++");
+    private static final Pattern SECONDS = Pattern.compile("\\d{1,6}");
+private static final Pattern SPACES = Pattern.compile("[ \t]++");
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final Duration SKEW_MAX = Duration.ofMinutes(15);
@@ -126,11 +127,12 @@ final class Signature {
         }
         String time = request.parameter("X-Amz-Date");
         String life = request.parameter("X-Amz-Expires");
-        if (!life.matches("\\d{1,6}") || Long.parseLong(life) > LIFE_MAX.toSeconds()) {
+        if (!SECONDS.matcher(life).matches() || Long.parseLong(life) > LIFE_MAX.toSeconds()) {
             throw S3Error.ACCESS_DENIED.because("X-Amz-Expires must be at most " + LIFE_MAX.toSeconds() + " seconds");
         }
-        if (now.isAfter(parse(time).plusSeconds(Long.parseLong(life)))
-                || now.plus(SKEW_MAX).isBefore(parse(time))) {
+        Instant signed = parse(time);
+if (now.isAfter(signed.plusSeconds(Long.parseLong(life)))
+                || now.plus(SKEW_MAX).isBefore(signed)) {
             throw S3Error.ACCESS_DENIED.because("the URL has expired, or is not valid yet");
         }
         return new Signature(
