@@ -6,7 +6,7 @@ import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.consensus.epoch.Member;
 import io.metroon.consensus.epoch.StoreId;
 import io.metroon.namespace.machine.Namespace;
-import io.metroon.namespace.model.Retained;
+import io.metroon.namespace.machine.Retained;
 import io.metroon.node.content.ContentMaintenance;
 import io.metroon.node.content.ContentRedundancy;
 import io.metroon.node.content.NodeContent;

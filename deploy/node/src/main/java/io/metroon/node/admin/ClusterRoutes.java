@@ -6,7 +6,7 @@ import io.metroon.gateway.facade.Exchange;
 import io.metroon.gateway.facade.Resource;
 import io.metroon.gateway.http.Json;
 import io.metroon.gateway.http.Response;
-import io.metroon.namespace.model.Retained;
+import io.metroon.namespace.machine.Retained;
 import io.metroon.node.status.ArchiveStatus;
 import io.metroon.node.status.ClusterStatus;
 import io.metroon.node.status.ClusterStatus.Node;

@@ -1,6 +1,6 @@
 package io.metroon.node.status;
 
-import io.metroon.namespace.model.Retained;
+import io.metroon.namespace.machine.Retained;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

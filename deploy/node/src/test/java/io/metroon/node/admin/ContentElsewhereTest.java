@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.metroon.gateway.http.ProblemException;
-import io.metroon.namespace.model.Retained;
+import io.metroon.namespace.machine.Retained;
 import io.metroon.node.status.ClusterStatus;
 import io.metroon.node.status.ClusterStatus.Membership;
 import io.metroon.node.status.ClusterStatus.Node;

@@ -7,7 +7,7 @@ import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.consensus.epoch.Member;
 import io.metroon.consensus.epoch.MembershipChange;
 import io.metroon.consensus.epoch.StoreId;
-import io.metroon.namespace.model.Retained;
+import io.metroon.namespace.machine.Retained;
 import io.metroon.node.status.ClusterStatus;
 import io.metroon.node.status.ClusterStatus.Membership;
 import io.metroon.node.status.ClusterView;

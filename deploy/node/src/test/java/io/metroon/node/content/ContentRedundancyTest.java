@@ -2,7 +2,7 @@ package io.metroon.node.content;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.metroon.namespace.model.Retained;
+import io.metroon.namespace.machine.Retained;
 import io.metroon.node.status.ClusterStatus;
 import java.util.ArrayList;
 import java.util.List;

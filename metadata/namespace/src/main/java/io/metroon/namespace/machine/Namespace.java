@@ -26,7 +26,6 @@ import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.model.ContentChange;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.RefusedException;
-import io.metroon.namespace.model.Retained;
 import io.metroon.namespace.model.Usage;
 import io.metroon.namespace.object.Uploads;
 import io.metroon.namespace.query.Queries;

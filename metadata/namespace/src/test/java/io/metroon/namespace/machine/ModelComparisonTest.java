@@ -20,7 +20,6 @@ import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Limits;
-import io.metroon.namespace.model.Retained;
 import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.model.TrashLimits;
 import io.metroon.namespace.model.Usage;

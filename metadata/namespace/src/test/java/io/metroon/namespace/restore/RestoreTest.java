@@ -16,11 +16,11 @@ import io.metroon.namespace.Command;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.SnapshotChange;
+import io.metroon.namespace.machine.Retained;
 import io.metroon.namespace.machine.Tester;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Name;
-import io.metroon.namespace.model.Retained;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

@@ -1,4 +1,4 @@
-package io.metroon.namespace.model;
+package io.metroon.namespace.machine;
 
 /**
  * What a node keeps of the past.
