@@ -85,7 +85,7 @@ def jobs(machine: mounts.Machine, chosen: argparse.Namespace) -> content.Jobs:
     launcher, data = Path(os.environ["METROON"]).absolute(), machine.work / "metroon"
     machine.callback(mounts.run, launcher, "down", "--data", data)
     mounts.run(launcher, "up", "--data", data, "--http-port", str(chosen.port), "--bucket", f"s3://files/metroon?endpoint={endpoint}")
-    machine.has_cluster = True
+    machine.clusters.add(chosen.port)
     point = mounts.metroon(machine, chosen.port)
     source, copy = machine.work / "source", machine.work / "copy"
     source.write_bytes(os.urandom(chosen.mebibytes * mounts.MIB))
