@@ -44,7 +44,7 @@ record S3Request(
 
     private static final int KEY_BYTES_MAX = 1024;
     private static final Pattern HEADER_NAME = Pattern.compile("[\\w.-]+");
-private static final Pattern PORT = Pattern.compile(":\\d*$");
+    private static final Pattern PORT = Pattern.compile(":\\d*$");
 
     static S3Request of(HttpServerRequest request, S3Config config) {
         String rawPath = request.path();

@@ -36,7 +36,7 @@ final class Signature {
             Pattern.compile(ALGORITHM + " ++Credential=([^, ]++)[, ]++SignedHeaders=([^, ]++)[, ]++Signature=(\\w++)");
     private static final Pattern CREDENTIAL = Pattern.compile("([^/]++)/(\\d{8}/[^/]*+/s3/aws4_request)");
     private static final Pattern SECONDS = Pattern.compile("\\d{1,6}");
-private static final Pattern SPACES = Pattern.compile("[ \t]++");
+    private static final Pattern SPACES = Pattern.compile("[ \t]++");
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final Duration SKEW_MAX = Duration.ofMinutes(15);
@@ -131,7 +131,7 @@ private static final Pattern SPACES = Pattern.compile("[ \t]++");
             throw S3Error.ACCESS_DENIED.because("X-Amz-Expires must be at most " + LIFE_MAX.toSeconds() + " seconds");
         }
         Instant signed = parse(time);
-if (now.isAfter(signed.plusSeconds(Long.parseLong(life)))
+        if (now.isAfter(signed.plusSeconds(Long.parseLong(life)))
                 || now.plus(SKEW_MAX).isBefore(signed)) {
             throw S3Error.ACCESS_DENIED.because("the URL has expired, or is not valid yet");
         }
