@@ -9,6 +9,9 @@
   </parent>
   <artifactId>metroon-fs-gateway</artifactId>
   <name>metroon-fs-gateway</name>
+  <properties>
+    <forkCount>2</forkCount>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.metroon</groupId>
