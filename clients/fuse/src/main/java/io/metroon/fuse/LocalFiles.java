@@ -55,8 +55,12 @@ final class LocalFiles {
         /** Whether it is being handed over, or is lost. Nothing local may happen to it any more. */
         boolean leaving;
 
+        /** What the feed had told of it when its delegation was last known to hold. */
+        long toldVersion;
+
         LocalFile(Node node, Delegation delegation) {
             this.node = node;
+            toldVersion = node.toldVersion;
             this.delegation = delegation;
         }
 

@@ -54,6 +54,7 @@ final class LocalReads {
 
     /** Reads what the cache lacks to be sure of a node in a delegation. */
     void confirm(Node node) {
+        verifyIfTold(node);
         Delegation held = delegations.usable(node);
         if (held == null || delegations.cover(node)) {
             return;
@@ -75,6 +76,23 @@ final class LocalReads {
                 }
             }
         });
+    }
+
+    /** The feed tells of a local file after an eviction. Any stat makes the node fresh again, but not its content. */
+    private void verifyIfTold(Node node) {
+        LocalFile file;
+        long told;
+        synchronized (cache) {
+            file = files.of(node);
+            told = node.toldVersion;
+            if (file == null || file.toldVersion == told) {
+                return;
+            }
+        }
+        delegations.verify(file.delegation);
+        synchronized (cache) {
+            file.toldVersion = told;
+        }
     }
 
     private void confirmName(Node node, boolean needsName) {

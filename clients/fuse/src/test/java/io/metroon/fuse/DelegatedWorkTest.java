@@ -141,6 +141,7 @@ class DelegatedWorkTest {
         evict();
         rest.putContent("/m/d/0", "new");
         here.catchUp();
+        kernel.stat(ROOT, "d/0");
 
         assertThat(kernel.readFile(ROOT, "d/0")).isEqualTo("new");
     }
