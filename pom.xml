@@ -58,8 +58,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Counting what tests reach takes a search of states seven times as long: -Pcoverage counts. -->
     <jacoco.skip>true</jacoco.skip>
-    <!-- Error Prone takes most of the time of a compilation. -Plint-tests, which CI uses, checks the tests too. -->
-    <errorprone.excluded>target/generated-sources|src/test/java</errorprone.excluded>
+    <spotless.check.skip>true</spotless.check.skip>
     <!-- Tests that take long, or need packages or root, have the tag "full". -Pfull runs them, and those with "scaled". -->
     <excludedGroups>full</excludedGroups>
     <!-- Arabic digits, the Turkish i, a decimal sign that is no point, a time zone with 45 minutes: whatever depends on the
@@ -531,25 +530,10 @@
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial,-options,-classfile</arg>
               <arg>-Werror</arg>
-              <arg>-XDcompilePolicy=simple</arg>
               <!-- Concatenation through invokedynamic links each expression at run time, which delays every start. -->
               <arg>-XDstringConcat=inline</arg>
-
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/(${errorprone.excluded})/.* -Xep:NullAway:ERROR -Xep:DefaultLocale:ERROR -Xep:ArrayRecordComponent:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
+            <proc>none</proc>
           </configuration>
         </plugin>
         <plugin>
@@ -775,7 +759,6 @@
         <!-- With -DskipTests=false: whatever test is named. -->
         <excludedGroups/>
         <enforcer.skip>true</enforcer.skip>
-        <spotless.check.skip>true</spotless.check.skip>
       </properties>
       <build>
         <pluginManagement>
@@ -788,8 +771,6 @@
                   <arg>-nowarn</arg>
                   <arg>-XDstringConcat=inline</arg>
                 </compilerArgs>
-                <annotationProcessorPaths combine.self="override"/>
-                <proc>none</proc>
               </configuration>
             </plugin>
           </plugins>
@@ -823,10 +804,41 @@
       </build>
     </profile>
     <profile>
-      <id>lint-tests</id>
+      <!-- Error Prone, NullAway and the format. They take longer than the compiler. -->
+      <id>lint</id>
       <properties>
-        <errorprone.excluded>target/generated-sources</errorprone.excluded>
+        <spotless.check.skip>false</spotless.check.skip>
       </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <proc combine.self="override"/>
+                <compilerArgs combine.children="append">
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -Xep:DefaultLocale:ERROR -Xep:ArrayRecordComponent:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${errorprone.version}</version>
+                  </path>
+                  <path>
+                    <groupId>com.uber.nullaway</groupId>
+                    <artifactId>nullaway</artifactId>
+                    <version>${nullaway.version}</version>
+                  </path>
+                </annotationProcessorPaths>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
     </profile>
     <profile>
       <id>coverage</id>
