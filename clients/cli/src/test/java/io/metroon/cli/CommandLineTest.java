@@ -50,7 +50,7 @@ class CommandLineTest {
     @Test
     void mistypedCommandsAndOptions_areAnsweredWithWhatIsSimilar() {
         assertThat(metroon.run("sl", "/")).isEqualTo(ExitCode.USAGE);
-        assertThat(metroon.err()).startsWith("metroon: there is no command \"sl\"; did you mean ls?\n");
+        assertThat(metroon.err()).startsWith("metroon: there is no command \"sl\"; did you mean ls or s3?\n");
         assertThat(metroon.run("members", "promot", "3")).isEqualTo(ExitCode.USAGE);
         assertThat(metroon.err()).contains("there is no command \"members promot\"; did you mean promote?");
         assertThat(metroon.run("ls", "--jsn", "/")).isEqualTo(ExitCode.USAGE);

@@ -157,7 +157,7 @@ class NodeConfigFileTest {
             value = {
                 "node: 1             | node: 1\\n"
                         + "port: 1      | line 2: unknown key \"port\"; known here: archive, content, data, diskHeadroomMib, http,"
-                        + " insecureAllowAnyone, lease, members, node, tls",
+                        + " insecureAllowAnyone, lease, members, node, s3, tls",
                 "node: 1,            | node: 1, htp: x,       | line 4: unknown key \"htp\"; known here: http, node,"
                         + " peer",
                 "node: 1\\n          | node: 1\\nnode: 2\\n   | line 2: the key \"node\" is there twice",

@@ -15,6 +15,8 @@ import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.codec.CommandCodec;
 import io.metroon.namespace.codec.ReplyCodec;
+import io.metroon.namespace.extent.ExtentReader;
+import io.metroon.namespace.extent.Extents;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.ErrorCode;
@@ -391,6 +393,12 @@ public class ModelComparisonTest {
             return "";
         }
         Reply reply = ask(namespace, state, new Query.GetContent(stat.path()));
+        if (reply instanceof Reply.Chunked file) {
+            byte[] bytes = ExtentReader.inline(
+                    (state == null ? namespace.state() : state).view(),
+                    new Extents.Whole(file.number(), stat.size(), 0));
+            return bytes == null ? "absent" : Arrays.toString(bytes);
+        }
         return reply instanceof Reply.Content content ? Arrays.toString(content.bytes()) : "absent";
     }
 }

@@ -450,7 +450,7 @@ public final class ModelTree implements Command.Handler<String> {
             node.chunked = false;
         } else if (truncates) {
             node.chunked |= size > limits.contentBytesMax();
-            node.content = node.chunked || node.content == null ? null : Arrays.copyOf(node.content, (int) size);
+            node.content = node.content == null ? null : Arrays.copyOf(node.content, (int) size);
         } else if (node.chunked) {
             throw new Refused(ErrorCode.EINVAL);
         } else if (!here) {
