@@ -1,5 +1,6 @@
 package io.metroon.cluster;
 
+import io.metroon.testing.Effort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitResult;
@@ -26,8 +27,11 @@ final class Installation {
                 TestCluster.delete(home);
             }
             copy(distribution, home);
-            try (Program installer = new Program("install")) {
-                installer.run(MINUTES_MAX, home + "/bin/metroon", "--archive-classes");
+            // The fast check starts too few processes to repay the half minute.
+            if (Effort.of(0, 100) > 0) {
+                try (Program installer = new Program("install")) {
+                    installer.run(MINUTES_MAX, home + "/bin/metroon", "--archive-classes");
+                }
             }
             return home;
         } catch (IOException e) {

@@ -68,7 +68,8 @@ class PromisesTest {
                 .info()
                 .arguments()
                 .orElseThrow();
-        assertThat(ofUp).containsSequence("-cp", Launcher.home().toRealPath() + "/lib/*");
+        Path lib = Launcher.home().toRealPath().resolve("lib");
+        assertThat(ofUp).containsSequence("-cp", lib + "/*:" + lib + "/s3/*");
         Launcher.Result ofLauncher = Launcher.run(
                 Path.of("/usr/bin/env"),
                 List.of(
