@@ -48,5 +48,5 @@ cmp big got
 cmp chunks chunks3
 grep -q 'Value of color is: blue' out
 grep -q 'Lock token <urn:uuid:' out
-[ "$(grep -cE '^ +entry-[0-9]+ ' out)" = 10000 ]
+[ "$(grep -cE '^ +entry-[0-9]+ ' out)" = "$MANY" ]
 ! grep -E 'failed|Could not' out

@@ -35,7 +35,7 @@ diff -r 'd ir & ü' copied
 mkdir new
 for i in $(seq 50); do echo "$i" >"new/$i"; done
 [ "$(cat new/* | wc -l)" = 50 ]
-[ "$(find many -type f | wc -l)" = 10000 ]
+[ "$(find many -type f | wc -l)" = "$MANY" ]
 df . | grep "$mount" >/dev/null
 rm -r 'd ir & ü' copied new
 [ ! -e new ]

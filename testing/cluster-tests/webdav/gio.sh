@@ -28,7 +28,7 @@ gio copy "${url}g io/chunks" "${url}g io/copied"
 gio copy "${url}g io/copied" "$work/back"
 cmp "$work/chunks" "$work/back"
 gio remove "${url}g io/chunks" "${url}g io/copied"
-[ "$(gio list "${url}many" | wc -l)" = 10000 ]
+[ "$(gio list "${url}many" | wc -l)" = "$MANY" ]
 gio remove "${url}g io/plain"
 gio remove "${url}g io"
 gio mount -u "$url"

@@ -48,8 +48,8 @@ rclone move dav:rclone/copied dav:rclone/moved
 same "$(rclone size --json dav:rclone/moved | grep -o '"count":[0-9]*')" '"count":43'
 rclone sync "$work/src" dav:rclone/moved
 rclone check "$work/src" dav:rclone/moved
-same "$(rclone lsf dav:many | wc -l)" 10000
-same "$(rclone lsf index:many/ | wc -l)" 10000
+same "$(rclone lsf dav:many | wc -l)" "$MANY"
+same "$(rclone lsf index:many/ | wc -l)" "$MANY"
 same "$(rclone cat 'index:rclone/src/a b/ü/f#1%&+.txt')" hello
 rclone about dav: | grep Used >/dev/null
 rclone delete dav:rclone/oc

@@ -12,7 +12,7 @@ assert.equal(await client.putFileContents("/npm ä&/f", "x", { overwrite: false 
 assert.equal(await text("/npm ä&/f"), "0123456789");
 assert.deepEqual((await client.getDirectoryContents("/npm ä&")).map((entry) => entry.basename), ["f", "sub"]);
 assert.equal((await client.getDirectoryContents("/npm ä&", { deep: true })).length, 2);
-assert.equal((await client.getDirectoryContents("/many")).length, 10000);
+assert.equal((await client.getDirectoryContents("/many")).length, Number(process.env.MANY));
 assert.equal(await client.exists("/npm ä&/nothing"), false);
 
 let part = "";

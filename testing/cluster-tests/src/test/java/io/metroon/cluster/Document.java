@@ -11,15 +11,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The commands of a document: its blocks marked {@code sh}, in order. A block marked {@code text} shows the output of
- * the previous block. A comment in the line before a block, {@code <!-- not run: why -->} or
- * {@code <!-- run with -Pfull: why -->}, excludes it.
+ * the previous block. A comment in the line before a block, {@code <!-- not run: why -->}, excludes it.
  *
  * @param file the document
  * @param blocks its commands
  */
 record Document(Path file, List<Block> blocks) {
     private static final Pattern FENCE = Pattern.compile("```(\\w*)");
-    private static final Pattern MARK = Pattern.compile("<!-- (not run|run with -Pfull): (.+) -->");
+    private static final Pattern MARK = Pattern.compile("<!-- not run: (.+) -->");
 
     /**
      * Commands for one shell.
@@ -39,7 +38,6 @@ record Document(Path file, List<Block> blocks) {
     /** When a block is run. */
     enum When {
         ALWAYS,
-        BY_ITSELF,
         NEVER
     }
 
@@ -84,8 +82,7 @@ record Document(Path file, List<Block> blocks) {
         if (!mark.matches()) {
             return new Block(line, commands, null, When.ALWAYS, "");
         }
-        When when = mark.group(1).equals("not run") ? When.NEVER : When.BY_ITSELF;
-        return new Block(line, commands, null, when, mark.group(2));
+        return new Block(line, commands, null, When.NEVER, mark.group(1));
     }
 
     @Override

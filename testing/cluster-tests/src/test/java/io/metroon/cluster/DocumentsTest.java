@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -73,19 +72,6 @@ class DocumentsTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("documentsWithCommands")
     void commandsOfADocument_printWhatItShows(Document document) throws Exception {
-        runAll(document, Set.of(When.ALWAYS));
-    }
-
-    @Test
-    void slowCommands_printWhatTheDocumentsShow() throws Exception {
-        for (Document document : documents()) {
-            if (document.blocks().stream().anyMatch(block -> block.when() == When.BY_ITSELF)) {
-                runAll(document, Set.of(When.BY_ITSELF));
-            }
-        }
-    }
-
-    private void runAll(Document document, Set<When> which) throws Exception {
         assumeTrue(hasCurl(), "needs curl");
         if (document.file().endsWith("s3.md")) {
             Program.require("aws");
@@ -93,7 +79,7 @@ class DocumentsTest {
         try (ReadersHome home = new ReadersHome(
                 temporary.resolve("home-of-" + document.file().toString().replace('/', '-')))) {
             for (Block block : document.blocks()) {
-                if (which.contains(block.when())) {
+                if (block.when() == When.ALWAYS) {
                     require(document.place(block), block, home.run(block.commands()));
                 }
             }

@@ -60,6 +60,7 @@ enum EarlierRelease {
                     mkdir "$0"
                     tar -xf sources.tar -C "$0" --exclude src/test
                     cd "$0"
+                    export MAVEN_OPTS="${MAVEN_OPTS-} -XX:TieredStopAtLevel=1"
                     LC_ALL=C.UTF-8 mvn -B -q -ntp -T1 -Pquick -Darchive.phase=none -pl deploy/distribution -am package
                     """, directory.toString());
         }

@@ -55,7 +55,8 @@ final class Mounts implements AutoCloseable {
     }
 
     private Map<String, String> environment() {
-        return Map.of("HOME", user.work().toString());
+        // The second compiler costs more than it saves in a test.
+        return Map.of("HOME", user.work().toString(), "METROON_CLI_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
     }
 
     /** Runs a script in the directory that has the mounts. It must succeed. */

@@ -62,6 +62,7 @@ final class ReadersHome implements AutoCloseable {
         shell.environment().keySet().removeIf(name -> name.startsWith("AWS_"));
         shell.environment().put("AWS_EC2_METADATA_DISABLED", "true");
         shell.environment().putIfAbsent("METROON_JAVA_OPTS", Launcher.NODE_OPTIONS);
+        shell.environment().putIfAbsent("METROON_CLI_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
         Process process = shell.directory(checkout.toFile())
                 .redirectOutput(out.toFile())
                 .redirectError(err.toFile())

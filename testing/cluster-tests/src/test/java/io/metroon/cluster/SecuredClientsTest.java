@@ -38,11 +38,11 @@ class SecuredClientsTest {
                 curl -f 127.0.0.1:8420/v1/users --json '{"name":"ada","password":"PASSWORD"}'
                 curl -f -X PUT '127.0.0.1:8420/v1/fs/ada?type=directory' --json '{"owner":"ada"}'
                 curl -f -X PUT '127.0.0.1:8420/v1/fs/ada/many?type=directory'
-                for batch in $(seq 20); do
+                for batch in $(seq BATCHES); do
                     creates=$(seq -s , -f '{"op":"create","exists":"ok","path":"/ada/many/'$batch'-%g"}' 500)
                     curl -f --retry 5 -o /dev/null 127.0.0.1:8420/v1/batch --json '{"operations":['$creates']}'
                 done
-                """.replace("PASSWORD", PASSWORD));
+                """.replace("PASSWORD", PASSWORD).replace("BATCHES", "" + WebDavClientsTest.MANY / 500));
         token = run("METROON_USER=ada:" + PASSWORD + " deploy/metroon token create --timeout 60")
                 .strip();
     }
@@ -97,7 +97,8 @@ class SecuredClientsTest {
         try (Program round = new Program("client")) {
             // davfs2 reads the authority as a user of its own.
             round.run(1, "sh", "-c", "chmod 711 . && install -m 644 \"$0\" .", authority());
-            Map<String, String> login = Map.of("DAV_CA", round.work() + "/ca.crt", "DAV_TOKEN", token);
+            Map<String, String> login =
+                    Map.of("DAV_CA", round.work() + "/ca.crt", "DAV_TOKEN", token, "MANY", "" + WebDavClientsTest.MANY);
             round.ended(
                     round.start(
                             login,

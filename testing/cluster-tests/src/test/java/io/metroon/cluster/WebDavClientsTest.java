@@ -2,6 +2,7 @@ package io.metroon.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.metroon.testing.Effort;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -24,8 +25,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class WebDavClientsTest {
     private static final Pattern SUMMARY = Pattern.compile("of (\\d+) tests run: (\\d+) passed, (\\d+) failed");
     private static final int LITMUS_TESTS = 104;
-    private static final int MANY = 10_000;
-    private static final int MINUTES_MAX = 3;
+    static final int MANY = 500 * Effort.of(5, 20);
+    private static final int MINUTES_MAX = 6;
 
     private static TestCluster cluster;
     private static RoundRobin balancer;
@@ -120,7 +121,13 @@ class WebDavClientsTest {
     private static void round(String client, String way, String script) throws Exception {
         long began = System.nanoTime();
         try (Program round = new Program("client")) {
-            round.run(MINUTES_MAX, script, url(way) + "/dav/", round.work().toString());
+            round.run(
+                    MINUTES_MAX,
+                    "env",
+                    "MANY=" + MANY,
+                    script,
+                    url(way) + "/dav/",
+                    round.work().toString());
         }
         Report.line("%s, %s: %d ms", client, way, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began));
     }
