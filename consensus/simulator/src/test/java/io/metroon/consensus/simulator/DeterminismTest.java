@@ -3,6 +3,7 @@ package io.metroon.consensus.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.consensus.epoch.EpochConfig;
+import io.metroon.testing.Effort;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -10,7 +11,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DeterminismTest {
-    private static final int SEEDS = 50;
+    private static final int SEEDS = Effort.of(6, 50);
 
     @Tag("full")
     @ParameterizedTest

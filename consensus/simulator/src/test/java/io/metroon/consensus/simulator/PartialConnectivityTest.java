@@ -3,6 +3,7 @@ package io.metroon.consensus.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.consensus.epoch.EpochConfig;
+import io.metroon.testing.Effort;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -25,7 +26,7 @@ class PartialConnectivityTest {
      */
     private static final double TIMEOUTS_MAX = 5;
 
-    private static final int SEEDS = Integer.getInteger("partial.connectivity.seeds", 24);
+    private static final int SEEDS = Integer.getInteger("partial.connectivity.seeds", Effort.of(4, 24));
 
     @ParameterizedTest
     @EnumSource
