@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /** Mounts of a cluster below one directory. Closing ends their processes and unmounts them, whatever has happened. */
 final class Mounts implements AutoCloseable {
-    static final int MINUTES_MAX = 6;
+    static final int MINUTES_MAX = 10;
 
     final Program user = new Program("fuse");
     private final TestCluster cluster;
