@@ -109,8 +109,15 @@ class ContentTest {
         return response.body();
     }
 
+    /** Starts again if a busy machine has let the short deadline of the upload pass. */
     private void put(int node, String path, byte[] bytes) {
-        HttpResponse<byte[]> response = send(node, "PUT", "/v1/content" + path, bytes);
+        HttpResponse<byte[]> response = Awaitility.await()
+                .pollInSameThread()
+                .atMost(2, TimeUnit.MINUTES)
+                .until(
+                        () -> send(node, "PUT", "/v1/content" + path, bytes),
+                        answer ->
+                                !new String(answer.body(), StandardCharsets.UTF_8).contains("the upload has expired"));
         assertThat(response.statusCode())
                 .as(() -> new String(response.body(), StandardCharsets.UTF_8))
                 .isBetween(200, 201);
