@@ -213,8 +213,17 @@ public final class MetroonFileSystemProvider extends FileSystemProvider {
         if (one.equals(other)) {
             return true;
         }
-        return Objects.requireNonNull(other) instanceof NioPath own
-                && SameFile.is(NioPath.of(one), stat(one, true), own, stat(own, true));
+        if (!(Objects.requireNonNull(other) instanceof NioPath second) || !(one instanceof NioPath first)) {
+            return false;
+        }
+        try {
+            return SameFile.is(first, stat(first, true), second, stat(second, true));
+        } catch (NoSuchFileException missing) {
+            if (one.getFileSystem().equals(other.getFileSystem())) {
+                throw missing;
+            }
+            return false;
+        }
     }
 
     @Override
