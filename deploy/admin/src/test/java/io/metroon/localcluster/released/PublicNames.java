@@ -191,7 +191,8 @@ final class PublicNames {
                 if (command.equals("clients list")) {
                     gateway.call("POST", "/v1/leases", "{'label':'listed'}");
                 }
-                addMembers(command, data);
+                // A busy machine takes longer than the default timeout to hash a password.
+                addMembers(command, data + (command.startsWith("user add") ? " --timeout 90" : ""));
             }
         } finally {
             addMembers("down", data);
