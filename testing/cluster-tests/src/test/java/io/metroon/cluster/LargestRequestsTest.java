@@ -176,6 +176,10 @@ class LargestRequestsTest {
                 new Form("GET", "/metrics"),
                 new Form("GET", "/openapi.yaml"),
                 new Form("GET", "/metroon.proto"),
+                new Form("GET", "/v1/space"),
+                padded("POST", "/v1/space/move", "{'to':'" + "x".repeat(1_000) + "'}", 400),
+                padded("POST", "/v1/space/sweep", "{'part':255}", 0),
+                new Form("POST", "/v1/space/take-over"),
                 new Form("GET", "/v1/cluster"),
                 padded(
                         "POST",
