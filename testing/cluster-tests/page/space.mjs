@@ -112,6 +112,9 @@ await inBrowser(pictures, {}, async ({ page, view, link, button }) => {
   await shows("Deleted the snapshot sp%E4ter.");
   await change(button(`Restore ${HOSTILE}`));
   await shows("Restored /team. What was there is in the snapshot");
+  // The new snapshot comes first. The focus must stay with its own row.
+  await region("Snapshots").getByRole("row").nth(1).filter({ hasNot: link(HOSTILE) }).filter({ hasNot: link("sp%E4ter") }).waitFor();
+  assert.equal(await page.locator(":focus").getAttribute("aria-label"), `Restore ${HOSTILE}`);
   await ask("GET", "/fs/team/readme");
   await link(HOSTILE).press("Enter");
   await link("readme").press("Enter");

@@ -61,10 +61,11 @@ export function usePages(url, member, { version = 0, atFirst = ROWS, next = byCu
 }
 
 /**
- * Some rows of a list at a time. `columns` has the class of each title, and `cells` makes those of an item.
- * @param {{title: string, list: List, columns: Record<string, string>, cells: (item: Json) => unknown[], none: string}} props
+ * Some rows of a list at a time. `columns` has the class of each title, and `cells` makes those of an item. `keyOf` identifies an item, so that
+ * the focus stays on its row when others come or go.
+ * @param {{title: string, list: List, columns: Record<string, string>, cells: (item: Json) => unknown[], keyOf: (item: Json) => string, none: string}} props
  */
-export function Table({ title, list, columns, cells, none }) {
+export function Table({ title, list, columns, cells, keyOf, none }) {
   const [asked, setAsked] = useState(0);
   const { items, hasMore, busy, failure } = list;
   const from = Math.min(asked, Math.max(0, Math.ceil(items.length / ROWS) - 1) * ROWS);
@@ -84,7 +85,7 @@ export function Table({ title, list, columns, cells, none }) {
         table(
           null,
           thead(null, tr(null, Object.entries(columns).map(([name, kind]) => th({ scope: "col", class: kind }, name)))),
-          tbody(null, items.slice(from, to).map((item) => tr(null, cells(item)))),
+          tbody(null, items.slice(from, to).map((item) => tr({ key: keyOf(item) }, cells(item)))),
         ),
       ),
     p({ role: "alert", class: "failure" }, failure),

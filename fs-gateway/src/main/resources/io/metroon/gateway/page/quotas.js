@@ -105,27 +105,28 @@ export function useQuotaRows(onChange) {
       ),
     ];
   };
-  return { cells, dialog, edit, isSuperuser };
+  const keyOf = (/** @type {Json} */ standing) => subject(standing).url;
+  return { cells, keyOf, dialog, edit, isSuperuser };
 }
 
 /** All quotas, and what each user and group uses. */
 export function Quotas() {
   const [version, setVersion] = useState(0);
-  const { cells, dialog, edit, isSuperuser } = useQuotaRows(() => setVersion(version + 1));
+  const { cells, keyOf, dialog, edit, isSuperuser } = useQuotaRows(() => setVersion(version + 1));
   const quotas = usePages("/v1/quotas", "quotas", { version });
   const owners = { user: usePages("/v1/owners/users", "owners", { version }), group: usePages("/v1/owners/groups", "owners", { version }) };
   return section(
     null,
     inexact(quotas.pages[0]),
     h2(null, "Quotas"),
-    h(Table, { title: "Quotas", list: quotas, columns: QUOTA_COLUMNS, cells, none: "No quotas. That of a directory is set under Space." }),
+    h(Table, { title: "Quotas", list: quotas, columns: QUOTA_COLUMNS, cells, keyOf, none: "No quotas. That of a directory is set under Space." }),
     Object.entries(owners).map(([kind, list]) => [
       div(
         { class: "toolbar" },
         h2(null, `Usage by ${kind}`),
         isSuperuser && button({ class: "secondary small", onClick: () => edit({ kind }) }, `Limit a ${kind}`),
       ),
-      h(Table, { title: `Usage by ${kind}`, list, columns: QUOTA_COLUMNS, cells, none: `No ${kind} to show.` }),
+      h(Table, { title: `Usage by ${kind}`, list, columns: QUOTA_COLUMNS, cells, keyOf, none: `No ${kind} to show.` }),
     ]),
     dialog,
   );

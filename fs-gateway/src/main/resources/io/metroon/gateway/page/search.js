@@ -63,7 +63,7 @@ function Results({ url, nodes }) {
   return div(
     null,
     denied.length > 0 && p({ class: "hint name" }, `Not searched, since you may not list them: ${some.join(", ")}${others}`),
-    h(Table, { title: "Results", list, columns: { Path: "", Owner: "", Size: "number", Modified: "number" }, cells, none: "Nothing matches." }),
+    h(Table, { title: "Results", list, columns: { Path: "", Owner: "", Size: "number", Modified: "number" }, cells, keyOf: pathIn, none: "Nothing matches." }),
     open !== null && h(Entry, { path: open, name: lastName(open), nodes, onClose: () => setOpen(null), onChange: changed }),
   );
 }

@@ -65,7 +65,7 @@ function Differences({ path, from, snapshots, version, onRestore }) {
         snapshots.filter((other) => nameInUrl(other) !== nameInUrl(from)).map((other) => option({ value: nameInUrl(other) }, nameOf(other))),
       ),
     ),
-    h(Table, { key: to, title: "Changes", list, columns: { Path: "", Change: "", "Old state": "actions" }, cells, none: "Nothing differs." }),
+    h(Table, { key: to, title: "Changes", list, columns: { Path: "", Change: "", "Old state": "actions" }, cells, keyOf: JSON.stringify, none: "Nothing differs." }),
   );
 }
 
@@ -127,6 +127,7 @@ export function Snapshots({ path }) {
       list: { ...list, items: snapshots },
       columns: { Name: "", Taken: "", Actions: "actions" },
       cells,
+      keyOf: nameInUrl,
       none: "This directory has no snapshots. One above it may have some.",
     }),
     dialog,

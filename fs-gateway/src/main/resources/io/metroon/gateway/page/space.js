@@ -68,7 +68,7 @@ function Picture({ path, whole, parts, format }) {
 export function Space({ path }) {
   const [version, setVersion] = useState(0);
   const [bySize, setBySize] = useState(true);
-  const { cells, dialog } = useQuotaRows(() => setVersion(version + 1));
+  const { cells, keyOf, dialog } = useQuotaRows(() => setVersion(version + 1));
   const quotas = usePages(`/v1/usage${path}/`, "quotas", { version });
   const below = usePages(`/v1/usage${path}/?list`, "subdirectories", { atFirst: DIRECTORIES_AT_FIRST });
   const [usage] = quotas.pages;
@@ -102,13 +102,14 @@ export function Space({ path }) {
     below.hasMore && !below.busy && below.failure === "" && p({ class: "hint" }, `Only the first ${count(sorted.length)} subdirectories by name are compared.`),
     quotas.failure === "" && [
       h2(null, "Quotas here and above"),
-      h(Table, { title: "Quotas", list: { ...quotas, items: holding }, columns: QUOTA_COLUMNS, cells, none: "" }),
+      h(Table, { title: "Quotas", list: { ...quotas, items: holding }, columns: QUOTA_COLUMNS, cells, keyOf, none: "" }),
       h2(null, "Subdirectories"),
       h(Table, {
         title: "Subdirectories",
         list: { ...below, items: sorted },
         columns: { Name: "", Size: "number", Files: "number", Directories: "number" },
         cells: row,
+        keyOf: pathIn,
         none: "No subdirectories that you may list.",
       }),
     ],

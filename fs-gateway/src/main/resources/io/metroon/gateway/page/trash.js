@@ -50,7 +50,7 @@ export function Trash() {
     null,
     p({ class: "hint" }, "Directories that were deleted with their entries stay here for a while. Single files don't: look for them in a snapshot."),
     p({ role: "status", class: "name" }, outcome),
-    h(Table, { title: "Trash", list, columns, cells, none: "The trash is empty." }),
+    h(Table, { title: "Trash", list, columns, cells, keyOf: (/** @type {Json} */ { id }) => id, none: "The trash is empty." }),
     dialog,
   );
 }
