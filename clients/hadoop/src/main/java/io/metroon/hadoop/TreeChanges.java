@@ -116,7 +116,7 @@ final class TreeChanges {
     private void makeParent(MetroonPath file) throws IOException {
         for (MetroonPath above = file.parent(); ; above = above.parent()) {
             try {
-                int mode = (client.stat(above).mode() & (STICKY | 0777)) | OWNER_WRITES_AND_ENTERS;
+                int mode = ofParent(client.stat(above).mode());
                 makeDirectories(file.parent(), new Mode(mode, mode), true);
                 return;
             } catch (RefusedException refused) {
@@ -125,6 +125,10 @@ final class TreeChanges {
                 }
             }
         }
+    }
+
+    private static int ofParent(int mode) {
+        return (mode & 0777) | OWNER_WRITES_AND_ENTERS;
     }
 
     Stat createSymlink(MetroonPath link, Octets target, boolean parents) throws IOException {
@@ -228,10 +232,7 @@ final class TreeChanges {
             }
         } catch (RefusedException refused) {
             if (refused.isNotFound() && parents && !path.isRoot()) {
-                makeDirectories(
-                        path.parent(),
-                        new Mode(mode.masked() | OWNER_WRITES_AND_ENTERS, mode.unmasked() | OWNER_WRITES_AND_ENTERS),
-                        true);
+                makeDirectories(path.parent(), new Mode(ofParent(mode.masked()), ofParent(mode.unmasked())), true);
                 makeDirectories(path, mode, true);
             } else if (!refused.isAlreadyExists() || !client.stat(path).isDirectory()) { // a symlink may lead to one
                 throw refused;

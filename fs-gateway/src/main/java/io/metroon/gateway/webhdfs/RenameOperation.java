@@ -106,11 +106,19 @@ final class RenameOperation {
     }
 
     private ProblemException strictly(RevisionedReply answer, Refusal refusal) {
+        if (refusal.code() == ErrorCode.ENOENT && !HdfsResponses.isAbout(refusal, from) && isIntoItself()) {
+            return HdfsResponses.failed("a directory can't be moved into itself");
+        }
         return switch (refusal.code()) {
             case EINVAL, EISDIR, ENOTEMPTY, EBUSY -> HdfsResponses.failed(refusal.detail());
             case ENOTDIR -> notADirectory(answer, refusal);
             default -> HdfsResponses.refused(answer, refusal);
         };
+    }
+
+    private boolean isIntoItself() {
+        int depth = from.names().size();
+        return depth < to.names().size() && to.prefix(depth).equals(from);
     }
 
     /**

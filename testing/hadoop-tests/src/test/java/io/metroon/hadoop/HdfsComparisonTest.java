@@ -128,7 +128,7 @@ class HdfsComparisonTest {
     }
 
     static LongStream seeds() {
-        return Seeds.of("hadoop", Effort.of(1, 4));
+        return Seeds.of("hadoop", Effort.of(1, 4), 2690573979L);
     }
 
     @ParameterizedTest
@@ -169,6 +169,16 @@ class HdfsComparisonTest {
                 && superuser.hdfs().getFileStatus(path).isFile();
     }
 
+    /** There HDFS may make parents that their owner can't enter. The plugin differs on purpose. */
+    private static boolean makesParentsBelowAnAcl(Path path) throws IOException {
+        Path above = path.getParent();
+        while (!superuser.hdfs().exists(above)) {
+            above = above.getParent();
+        }
+        return !above.equals(path.getParent())
+                && superuser.hdfs().getFileStatus(above).hasAcl();
+    }
+
     private static Step draw(Random random, Path top) throws IOException {
         Path path = path(random, top);
         Path other = path(random, top);
@@ -186,7 +196,11 @@ class HdfsComparisonTest {
                         "createNonRecursive" + at,
                         fs -> fill(fs.createNonRecursive(path, flag, 512, (short) 1, 1 << 20, null), bytes));
             case 3 -> Step.of("append" + at, fs -> fill(fs.append(path), bytes));
-            case 4, 5 -> new Step("mkdirs" + at, fs -> fs.mkdirs(path, mode));
+            case 4, 5 -> {
+                FsPermission wanted =
+                        makesParentsBelowAnAcl(path) ? new FsPermission((short) (mode.toShort() | 0100)) : mode;
+                yield new Step("mkdirs" + at, fs -> fs.mkdirs(path, wanted));
+            }
             case 6, 7 -> new Step("rename" + at + " " + other, fs -> fs.rename(path, other));
             case 8 ->
                 Step.of(
@@ -449,6 +463,13 @@ class HdfsComparisonTest {
         assertThat(compare(
                         superuser,
                         Step.of("msync", FileSystem::msync),
+                        new Step("parents below a sticky directory", fs -> {
+                            Path top = new Path("/sticky");
+                            fs.mkdirs(top);
+                            fs.setPermission(top, new FsPermission((short) 01777));
+                            Trees.write(fs, new Path(top, "a/file"), "x");
+                            return Trees.below(fs, top);
+                        }),
                         Step.of(
                                 "handle",
                                 fs -> fs.getPathHandle(

@@ -26,7 +26,7 @@ public final class Seeds {
                 ? LongStream.of(one)
                 : LongStream.concat(
                         LongStream.of(failed), LongStream.range(BASE, BASE + Long.getLong(name + ".seeds", fresh)));
-        return seeds.peek(seed -> System.out.println("-D" + name + ".seed=" + seed));
+        return seeds.distinct().peek(seed -> System.out.println("-D" + name + ".seed=" + seed));
     }
 
     private static long ofCommit() {
