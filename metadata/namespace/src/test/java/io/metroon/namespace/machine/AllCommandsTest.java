@@ -133,7 +133,7 @@ class AllCommandsTest {
     }
 
     static LongStream delegationSeeds() {
-        return Seeds.of("namespace", Effort.of(1, 2));
+        return Seeds.of("namespace", Effort.of(1, 2), 2690573978L);
     }
 
     /**
@@ -184,8 +184,14 @@ class AllCommandsTest {
                                 Objects.requireNonNull(lease.delegation()).recalled())
                         .forEach(lease ->
                                 tester.run(by(lease.user(), new Command.Lease(new LeaseChange.End(lease.id())))));
+                // A recall revokes a lease that has lapsed, and housekeeping ends it.
+                if (delegations().stream()
+                        .anyMatch(lease ->
+                                Objects.requireNonNull(lease.delegation()).recalled())) {
+                    tester.reclaim();
+                }
                 reply = apply(command, key);
-                assertThat(reply).isNotEqualTo(stopped);
+                assertThat(reply).as("%s with %s", command, delegations()).isNotEqualTo(stopped);
             }
         }
     }
