@@ -517,6 +517,14 @@ public final class OpenFiles implements AutoCloseable {
         stored.forEach(Waits::repeatable);
     }
 
+    /** Whether a version of an open file's content comes from one of this client's last changes. */
+    public boolean hasWritten(Stat stat) {
+        synchronized (calls.monitor) {
+            SharedFile file = byInode.get(stat.inode());
+            return file != null && file.queue.hasWritten(stat.contentVersion());
+        }
+    }
+
     /** Forgets what was read of a file, and its size. Doesn't wait. */
     public void invalidate(long inode) {
         synchronized (calls.monitor) {
@@ -540,7 +548,7 @@ public final class OpenFiles implements AutoCloseable {
     /** Waits until the buffers have room for one run of bytes. */
     void awaitRoom(boolean begun) {
         while (!budget.hasRoom()) {
-            all().forEach(file -> file.queue.seal());
+            all().forEach(file -> file.queue.sealForRoom());
             try {
                 if (!budget.hasRoom()) {
                     calls.monitor.wait();
@@ -556,7 +564,12 @@ public final class OpenFiles implements AutoCloseable {
     }
 
     void buffered(SharedFile file) {
-        buffering.computeIfAbsent(file, first -> nanoClock.getAsLong());
+        if (file.queue.isBuffering()) {
+            buffering.computeIfAbsent(file, first -> nanoClock.getAsLong());
+        } else {
+            // The next run has its own second.
+            buffering.put(file, nanoClock.getAsLong());
+        }
     }
 
     private void tickSoon() {

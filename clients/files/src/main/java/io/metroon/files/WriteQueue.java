@@ -14,7 +14,10 @@ import io.metroon.files.WriteBuffer.Range;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -43,6 +46,7 @@ final class WriteQueue {
     private static final int BATCH_BYTES_MAX = 1 << 20;
 
     private static final int BATCH_RANGES_MAX = 256;
+    private static final int OWN_VERSIONS_MAX = 64;
 
     /** Buffers go after a second. One that is older than a lease belongs to a client that was stopped. */
     static final long OVERSLEPT_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -63,8 +67,8 @@ final class WriteQueue {
     /** The version of the content on which the buffered bytes were meant to land. */
     private long baseVersion;
 
-    /** That after the last change by this queue. */
-    private long ownVersion;
+    /** Those after the last changes by this queue. */
+    private final NavigableSet<Long> ownVersions = new TreeSet<>(Set.of(0L));
 
     /** Hears the answers. */
     interface Listener {
@@ -193,6 +197,13 @@ final class WriteQueue {
         }
     }
 
+    /** The same, unless requests will free memory anyway. Cutting a run short would make a small chunk. */
+    void sealForRoom() {
+        if (requests.isEmpty()) {
+            seal();
+        }
+    }
+
     /** Queues what is buffered, and behind it these operations. Completes with their outcomes, under the monitor. */
     CompletableFuture<List<Outcome>> barrier(List<Operation> operations) {
         if (hasOverslept()) {
@@ -232,7 +243,7 @@ final class WriteQueue {
                 new Request(null, List.of(), Attributes.NONE, List.of(new Operation.GetStat(handle.path(), false)));
         CompletableFuture<?> unused = check.answered.thenAccept(outcomes -> {
             MetroonException failure = Calls.failure(outcomes.get(0));
-            if (failure == null && outcomes.get(0).entry().contentVersion() > Math.max(base, ownVersion)) {
+            if (failure == null && outcomes.get(0).entry().contentVersion() > Math.max(base, ownVersions.last())) {
                 failure = new RefusedException(
                         ErrorCode.ESTALE,
                         410,
@@ -321,10 +332,7 @@ final class WriteQueue {
             if (failure == null) {
                 outcomes.get(i).done().stat().ifPresent(listener::changed);
                 if (i < own || request.behind.get(i - own).changes()) {
-                    outcomes.get(i)
-                            .done()
-                            .stat()
-                            .ifPresent(stat -> ownVersion = Math.max(ownVersion, stat.contentVersion()));
+                    outcomes.get(i).done().stat().ifPresent(this::noteOwn);
                 }
                 if (i < request.ranges.size()) {
                     budget.reuse(request.ranges.get(i));
@@ -335,6 +343,18 @@ final class WriteQueue {
         }
         calls.monitor.notifyAll();
         request.answered.complete(outcomes.subList(own, outcomes.size()));
+    }
+
+    private void noteOwn(Stat stat) {
+        ownVersions.add(stat.contentVersion());
+        if (ownVersions.size() > OWN_VERSIONS_MAX) {
+            ownVersions.pollFirst();
+        }
+    }
+
+    /** Whether one of its last changes has left the content at this version. */
+    boolean hasWritten(long contentVersion) {
+        return ownVersions.contains(contentVersion);
     }
 
     private void drop(LeaseKeeper.Held lease, MetroonException failure) {

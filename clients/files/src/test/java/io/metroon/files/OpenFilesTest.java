@@ -122,6 +122,19 @@ class OpenFilesTest {
     }
 
     @Test
+    void aWriterThatIsFasterThanItsLink_sendsOnlyFullRuns() {
+        OpenFile file = files.open(A, CREATE);
+        int runs = 24;
+        int piece = files.budget.runBytes / 4;
+        long before = client.requestsSent();
+        for (int i = 0; i < 4 * runs; i++) {
+            file.write((long) i * piece, ByteBuffer.allocate(piece));
+        }
+        file.flush();
+        assertThat(client.requestsSent() - before).isEqualTo(runs);
+    }
+
+    @Test
     void smallFile_costsTwoEntries_withItsAttributes_andAlsoIfItIsFlushedBeforeItsClose() {
         files.open(B, CREATE).close();
         long before = revision();

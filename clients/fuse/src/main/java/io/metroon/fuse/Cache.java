@@ -61,6 +61,9 @@ final class Cache {
         /** The attributes too. */
         void content(Node node);
 
+        /** The same, unless this mount has written that version. */
+        void contentUnlessOwn(Node node, Stat written);
+
         void name(Node directory, Octets name, boolean gone);
 
         /** Another client has moved a directory that the kernel knows. */
@@ -609,7 +612,11 @@ final class Cache {
 
     private void updated(@Nullable Node node, Stat stat) {
         if (node != null && stat.version() <= node.stat.version()) {
-            // This mount has made the change, or has read its result.
+            // This mount has made the change, or has read its result. But the answer to an own write doesn't tell of
+            // others before it.
+            if (node.opens > 0 && stat.contentVersion() == stat.version() && stat.version() > node.pagesVersion) {
+                outdated.contentUnlessOwn(node, stat);
+            }
             return;
         }
         recent.note(stat.inode());

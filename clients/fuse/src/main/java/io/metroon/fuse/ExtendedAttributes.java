@@ -26,6 +26,9 @@ record ExtendedAttributes(Cache cache, Remote remote, Inodes inodes, Setter sett
     private static final int XATTR_REPLACE = 2;
     private static final int SPECIAL_BITS = 07000;
 
+    /** The namespace has names as text. One that is not UTF-8 is stored as Latin-1, with this mark at its end. */
+    private static final String LATIN_1 = "\uFFFD";
+
     interface Setter {
         void accept(Node node, Function<Stat, Attributes> change, boolean atomic);
     }
@@ -49,10 +52,10 @@ record ExtendedAttributes(Cache cache, Remote remote, Inodes inodes, Setter sett
         return remote.stat(cache.node(node)).xattrs().keySet().stream()
                 .filter(name -> (isPlain(name) && (caller.uid() == 0 || !name.startsWith("trusted.")))
                         || acl(name).isPresent())
-                .map(name -> acl(name).map(use -> use.inLinux).orElse(name) + '\0')
+                .map(name -> acl(name).map(use -> use.inLinux).orElseGet(() -> bytesOf(name)) + '\0')
                 .sorted()
                 .collect(Collectors.joining())
-                .getBytes(StandardCharsets.UTF_8);
+                .getBytes(StandardCharsets.ISO_8859_1);
     }
 
     @Override
@@ -108,7 +111,7 @@ record ExtendedAttributes(Cache cache, Remote remote, Inodes inodes, Setter sett
     /** The name that the namespace has for an attribute. */
     private static String stored(byte[] bytes) {
         Octets octets = Octets.of(bytes);
-        String name = octets.toString();
+        String name = new String(bytes, StandardCharsets.UTF_8);
         for (Use use : Use.values()) {
             if (use.inLinux.equals(name)) {
                 return use.inNamespace;
@@ -117,10 +120,22 @@ record ExtendedAttributes(Cache cache, Remote remote, Inodes inodes, Setter sett
         if (!isPlain(name)) {
             throw Errno.EOPNOTSUPP.exception();
         }
-        if (!octets.isUtf8() || name.indexOf('.') == name.length() - 1) {
+        if (name.indexOf('.') == name.length() - 1) {
             throw Errno.EINVAL.exception();
         }
-        return name;
+        return octets.isUtf8() ? name : new String(bytes, StandardCharsets.ISO_8859_1) + LATIN_1;
+    }
+
+    /** The name in Linux, with a character for each byte. */
+    private static String bytesOf(String stored) {
+        if (stored.endsWith(LATIN_1)) {
+            String name = stored.substring(0, stored.length() - 1);
+            if (name.chars().allMatch(one -> one <= 0xff)
+                    && !Octets.of(name.getBytes(StandardCharsets.ISO_8859_1)).isUtf8()) {
+                return name;
+            }
+        }
+        return new String(stored.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     }
 
     private static boolean isPlain(String name) {

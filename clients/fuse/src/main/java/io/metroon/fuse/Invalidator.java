@@ -1,6 +1,7 @@
 package io.metroon.fuse;
 
 import io.metroon.client.Octets;
+import io.metroon.client.Stat;
 import io.metroon.files.OpenFiles;
 import io.metroon.fuse.Node.Link;
 import io.metroon.fuse.kernel.KernelCache;
@@ -79,6 +80,13 @@ final class Invalidator implements Cache.Outdated {
         attributes(node);
         if (node.lookups > 0) {
             pages.add(node);
+        }
+    }
+
+    @Override
+    public void contentUnlessOwn(Node node, Stat written) {
+        if (!files.hasWritten(written)) {
+            content(node);
         }
     }
 

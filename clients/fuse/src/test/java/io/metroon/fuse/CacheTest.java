@@ -45,6 +45,9 @@ class CacheTest {
                 }
 
                 @Override
+                public void contentUnlessOwn(Node node, Stat written) {}
+
+                @Override
                 public void moved(Node directory) {}
 
                 @Override

@@ -3,6 +3,7 @@ package io.metroon.fuse;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.MetroonPath;
@@ -13,6 +14,7 @@ import io.metroon.fuse.kernel.Operations;
 import io.metroon.fuse.kernel.Operations.Created;
 import io.metroon.fuse.kernel.Operations.NewName;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -68,6 +70,24 @@ class KernelDataTest {
         machine.catchUp();
         machine.operations().statusForSize(Machine.ROOT, reader.node());
         assertThat(kernel.pageNotices).endsWith("drop from 1", "size 3, ending in c");
+    }
+
+    @Test
+    void aWriteFromElsewhereBeforeAnOwnOne_dropsThePages() {
+        kernel.writeFile(Machine.ROOT, "f", "...");
+        machine.catchUp();
+        Descriptor file = open(ModelKernel.O_RDWR);
+        machine.feed.hold();
+        kernel.write(file, 0, "a");
+        files.sync(file.handle());
+        rest.append("/f", "b".getBytes(UTF_8));
+        kernel.write(file, 1, "c");
+        files.sync(file.handle());
+        kernel.droppedPages.clear();
+
+        machine.catchUp();
+
+        await().atMost(Duration.ofSeconds(30)).until(() -> kernel.droppedPages.contains(file.node()));
     }
 
     @Test

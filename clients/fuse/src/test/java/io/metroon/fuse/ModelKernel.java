@@ -27,6 +27,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -50,6 +51,7 @@ final class ModelKernel implements KernelCache, Host {
     /** Whether the last open was told to keep the pages of its file. */
     boolean keptPages;
 
+    final Set<Long> droppedPages = ConcurrentHashMap.newKeySet();
     final Queue<String> pageNotices = new ConcurrentLinkedQueue<>();
 
     private final Supplier<Operations> mount;
@@ -85,6 +87,7 @@ final class ModelKernel implements KernelCache, Host {
 
     @Override
     public void dropPages(long node) {
+        droppedPages.add(node);
         dropAttributes(node);
     }
 

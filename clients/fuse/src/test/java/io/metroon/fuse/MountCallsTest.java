@@ -2,6 +2,7 @@ package io.metroon.fuse;
 
 import static io.metroon.fuse.Machine.NOBODY;
 import static io.metroon.fuse.Machine.ROOT;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,13 +16,21 @@ import io.metroon.client.PosixAcl;
 import io.metroon.embedded.InMemoryNode;
 import io.metroon.files.OpenFiles;
 import io.metroon.fuse.ModelKernel.Descriptor;
+import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.Operations;
 import io.metroon.fuse.kernel.Operations.Created;
 import io.metroon.fuse.kernel.Operations.Lock;
 import io.metroon.fuse.kernel.Operations.LockType;
 import io.metroon.fuse.kernel.Operations.NewName;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -97,6 +106,54 @@ class MountCallsTest {
         kernel.remove(ROOT, "f", false);
         assertThatThrownBy(() -> here.operations().link(ROOT, file.node(), Operations.ROOT, bytes("f")))
                 .hasMessage("ENOENT");
+    }
+
+    @Test
+    void theNameOfAnAttribute_mayHaveAnyBytes() {
+        long file =
+                kernel.open(ROOT, "f", ModelKernel.O_RDWR | ModelKernel.O_CREAT).node();
+        byte[] name = "user.café".getBytes(ISO_8859_1);
+        Operations.Xattrs xattrs = here.operations().xattrs();
+        xattrs.set(ROOT, file, name, bytes("Latin"), 0, false);
+        xattrs.set(ROOT, file, bytes("user.café"), bytes("UTF-8"), 0, false);
+
+        assertThat(xattrs.get(ROOT, file, name)).isEqualTo(bytes("Latin"));
+        xattrs.remove(ROOT, file, bytes("user.café"));
+        assertThat(xattrs.names(ROOT, file)).isEqualTo("user.café\0".getBytes(ISO_8859_1));
+    }
+
+    @Test
+    void ofThreeProgramsThatWaitInACircle_oneIsTold_andTheOthersGoOn() throws Exception {
+        Operations.Files files = here.operations().files();
+        List<Long> handles = Stream.of("a", "b", "c")
+                .map(name -> kernel.open(ROOT, name, ModelKernel.O_RDWR | ModelKernel.O_CREAT)
+                        .handle())
+                .toList();
+        List<Callable<String>> programs = new ArrayList<>();
+        for (int owner = 0; owner < handles.size(); owner++) {
+            Lock lock = new Lock(owner, false, LockType.EXCLUSIVE, 0, 9, 1);
+            long own = handles.get(owner);
+            long next = handles.get((owner + 1) % handles.size());
+            files.lock(own, lock);
+            programs.add(() -> {
+                try {
+                    files.awaitUnlock(next, lock);
+                    return "free";
+                } catch (ErrnoException refused) {
+                    return refused.errno().name();
+                } finally {
+                    files.flush(own, lock.owner());
+                }
+            });
+        }
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            assertThat(threads.invokeAll(programs, 30, TimeUnit.SECONDS))
+                    .extracting(Future::get)
+                    .containsExactlyInAnyOrder("free", "free", "EDEADLK");
+        } finally {
+            threads.shutdownNow();
+        }
     }
 
     @Test

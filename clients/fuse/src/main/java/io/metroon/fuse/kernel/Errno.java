@@ -24,6 +24,7 @@ public enum Errno {
     EROFS(30),
     EMLINK(31),
     ERANGE(34),
+    EDEADLK(35),
     ENAMETOOLONG(36),
     ENOLCK(37),
     ENOSYS(38),
