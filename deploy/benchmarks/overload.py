@@ -11,6 +11,8 @@ import asyncio
 import itertools
 import json
 import os
+import resource
+import socket
 import subprocess
 import tempfile
 import time
@@ -19,7 +21,8 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 OVERLOAD = 10
-CONNECTIONS_MAX = 3000
+CONNECTIONS_MAX = 16_000
+PIECE_BYTES = 64 << 10
 CREATED = 201
 NO_ANSWER = 0
 
@@ -33,31 +36,34 @@ class Client:
         self.ports = itertools.cycle(ports)
         self.idle: dict[int, list[Connection]] = {port: [] for port in ports}
         self.numbers = itertools.count()
-        self.content = os.urandom(file_bytes)
+        self.content = memoryview(os.urandom(file_bytes))
         self.timeout = timeout
 
     async def write(self) -> int:
-        number = next(self.numbers)
-        # Equal chunks would be stored once.
-        return await self.put(f"/v1/content/{number}", number.to_bytes(8, "big") + self.content[8:])
+        return await self.put(f"/v1/content/{next(self.numbers)}", self.content)
 
     async def mkdir(self) -> int:
-        return await self.put(f"/v1/fs/{next(self.numbers)}?type=directory", b"")
+        return await self.put(f"/v1/fs/{next(self.numbers)}?type=directory", self.content[:0])
 
-    async def put(self, target: str, body: bytes) -> int:
+    async def put(self, target: str, body: memoryview) -> int:
         try:
             return await asyncio.wait_for(self.exchange(next(self.ports), target, body), self.timeout)
         except (OSError, EOFError):
             return NO_ANSWER
 
-    async def exchange(self, port: int, target: str, body: bytes) -> int:
+    async def exchange(self, port: int, target: str, body: memoryview) -> int:
         idle = self.idle[port]
         reader, writer = idle.pop() if idle else await asyncio.open_connection("127.0.0.1", port)
         reusable = False
         try:
             kind = "Content-Type: application/octet-stream\r\n" if body else ""
             request = f"PUT {target} HTTP/1.1\r\nHost: 127.0.0.1\r\n{kind}Content-Length: {len(body)}\r\n\r\n"
-            writer.write(request.encode() + body)
+            # In pieces, or copying the bodies that the nodes leave waiting would limit the load.
+            writer.get_extra_info("socket").setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, PIECE_BYTES)
+            writer.write(request.encode() + body[:PIECE_BYTES])
+            for start in range(PIECE_BYTES, len(body), PIECE_BYTES):
+                await writer.drain()
+                writer.write(body[start:start + PIECE_BYTES])
             head = (await reader.readuntil(b"\r\n\r\n")).lower()
             await reader.readexactly(int(head.split(b"content-length:")[1].split()[0]))
             reusable = b"connection: close" not in head
@@ -154,6 +160,8 @@ def main() -> None:
     parser.add_argument("--seconds", type=float, default=30, help="of each of the two phases")
     parser.add_argument("--timeout", type=float, default=10, help="of a client, in seconds")
     options = parser.parse_args()
+    descriptors = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    resource.setrlimit(resource.RLIMIT_NOFILE, (descriptors, descriptors))
     with tempfile.TemporaryDirectory() as directory:
         library, speed, data = (Path(directory, name) for name in ("slow-disk.so", "speed", "data"))
         subprocess.run(["cc", "-shared", "-fPIC", "-o", library, HERE / "slow-disk.c"], check=True)

@@ -6,10 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.metroon.namespace.model.Limits;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Content of small files at {@code /v1/content/PATH}. */
 @ExtendWith(VertxExtension.class)
@@ -43,6 +47,26 @@ final class ContentTest {
         assertThat(replaced.json().path("inode")).isEqualTo(created.json().path("inode"));
         assertThat(replaced.json().path("size").asInt()).isEqualTo(5);
         assertThat(metroon.send("GET", "/v1/content/twice").text()).isEqualTo("three");
+    }
+
+    @Test
+    void smallUploads_beyondTheirMemory_areRefused_andGiveItBack(Vertx vertx, @TempDir Path chunks) {
+        String body = "x".repeat(60_000);
+        String head = "PUT /v1/content/f HTTP/1.1\nHost: localhost\nContent-Length: 60001\n\n";
+        try (RunningGateway small = new RunningGateway(vertx, new DirectoryContentStore(chunks), 60_000)) {
+            List<RawConnection> all = Stream.generate(small::connect).limit(200).toList();
+            all.forEach(raw -> raw.say(head + body));
+            // Each answer takes a turn of the event loop, in which it also reads from the other connections.
+            all.forEach(raw -> small.send("GET", "/v1/fs/"));
+            assertThat(small.sendBytes("PUT", "/v1/content/f", new byte[100]).status())
+                    .isEqualTo(201);
+
+            assertThat(all).map(raw -> raw.say("x").hear().status()).containsOnly(200, 503);
+            assertThat(all)
+                    .map(raw -> raw.say(head + body + "x").hear().status())
+                    .containsOnly(200);
+            all.forEach(RawConnection::close);
+        }
     }
 
     @Test

@@ -69,6 +69,7 @@ final class ChunkUpload {
     private final NamespaceService service;
     private final ContentConfig config;
     private final HeapBudget budget;
+    private final InlineBuffer inline;
     private final Uploads.Upload space;
     private final ContentWrite write;
     private final ReadStream<Buffer> body;
@@ -81,7 +82,7 @@ final class ChunkUpload {
     private boolean chunked;
     private int storing;
     private Future<Void> lastStored = Future.succeededFuture();
-    private Buffer inline = Buffer.buffer();
+
     private ChunkBuffer buffer;
     private long bytes;
     private long flushed;
@@ -92,6 +93,7 @@ final class ChunkUpload {
             NamespaceService service,
             ContentConfig config,
             HeapBudget budget,
+            HeapBudget inlineBudget,
             Uploads uploads,
             ContentWrite write,
             ReadStream<Buffer> body,
@@ -102,6 +104,7 @@ final class ChunkUpload {
         this.write = write;
         this.body = body;
         this.context = context;
+        inline = new InlineBuffer(inlineBudget, write.client());
         space = uploads.of(service, write, context);
         bytes = write.place() == null ? 0 : write.place().bytesBefore();
         buffer = newBuffer();
@@ -119,7 +122,7 @@ final class ChunkUpload {
         } else {
             takeParts(write.begins(), true).onSuccess(taken -> takeBody());
         }
-        return answer.future();
+        return answer.future().onComplete(done -> inline.release());
     }
 
     /** Appends parts of existing files; what follows finds the upload as if the client had sent them. */
@@ -231,7 +234,7 @@ final class ChunkUpload {
                 || upload != null
                 || buffer.length() > service.limits().contentBytesMax();
         if (!chunked) {
-            inline = Buffer.buffer(buffer.take());
+            inline.append(Buffer.buffer(buffer.take()));
         }
         if (buffer.isEmpty()) {
             buffer.close();
@@ -243,8 +246,7 @@ final class ChunkUpload {
         phase = Phase.LAST_CHUNK;
         if (!chunked) {
             chunked = true;
-            buffer.append(inline);
-            inline = Buffer.buffer();
+            buffer.append(inline.take());
         }
         takeParts(write.ends(), false).onSuccess(taken -> advance());
     }
@@ -262,23 +264,27 @@ final class ChunkUpload {
         }
         if (chunked) {
             advanceChunks();
+        } else if (!inline.isWhole()) {
+            if (phase != Phase.BODY || inline.length() > service.limits().contentBytesMax()) {
+                fail(inline.refusal());
+            }
         } else if (phase == Phase.ENDING) {
             takeEnding();
         } else if (phase == Phase.LAST_CHUNK) {
-            byte[] all = inline.getBytes();
+            byte[] all = inline.take().getBytes();
             commit(write.of(all), all);
         }
     }
 
     private void collectInline() {
         for (Buffer piece = waiting.poll(); piece != null; piece = waiting.poll()) {
-            inline.appendBuffer(piece);
+            inline.append(piece);
         }
-        if (inline.length() > service.limits().contentBytesMax()) {
+        if (inline.isWhole() && inline.length() > service.limits().contentBytesMax()) {
             chunked = true;
-            waiting.add(inline);
+            waiting.add(inline.take());
+            inline.release();
             space.begin();
-            inline = Buffer.buffer();
         }
     }
 

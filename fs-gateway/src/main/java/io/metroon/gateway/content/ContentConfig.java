@@ -13,7 +13,7 @@ import java.util.function.Predicate;
  * @param fileBytesMax largest file, in bytes
  * @param chunkLifeMillis how long a chunk is kept at least, by the log's clock, before a file or staged upload must
  *     name it; it may be kept twice as long
- * @param heapBytes memory for content, in bytes, once for uploads and once for downloads
+ * @param heapBytes memory for content, in bytes, once each for small uploads, large uploads and downloads
  * @param known whether the namespace has a chunk of this name, in use or dead. Blocks
  * @param bytesFree the room in the store. Blocks
  */

@@ -18,19 +18,24 @@ import java.util.concurrent.CompletionStage;
 public final class InlineContent implements ContentService {
     private final NamespaceService service;
     private final ContentReader reader;
+    private final HeapBudget incoming;
 
     public InlineContent(NamespaceService service) {
-        this(service, new ContentReader(service, null, new HeapBudget(ContentConfig.heapBytesByDefault())));
+        this(
+                service,
+                new HeapBudget(ContentConfig.heapBytesByDefault()),
+                new ContentReader(service, null, new HeapBudget(ContentConfig.heapBytesByDefault())));
     }
 
-    private InlineContent(NamespaceService service, ContentReader reader) {
+    private InlineContent(NamespaceService service, HeapBudget incoming, ContentReader reader) {
+        this.incoming = incoming;
         this.reader = reader;
         this.service = service;
     }
 
     @Override
     public ContentService through(NamespaceService view) {
-        return new InlineContent(view, reader.through(view));
+        return new InlineContent(view, incoming, reader.through(view));
     }
 
     @Override
@@ -40,11 +45,13 @@ public final class InlineContent implements ContentService {
 
     @Override
     public Future<RevisionedReply> write(ContentWrite write, ReadStream<Buffer> bytes) {
-        Future<Buffer> stream = ByteCollector.collect(bytes);
+        InlineBuffer inline = new InlineBuffer(incoming, write.client());
+        Future<Buffer> stream = inline.collect(bytes);
         return parts(Buffer.buffer(), write.begins())
                 .compose(before -> stream.map(before::appendBuffer))
                 .compose(taken -> parts(taken, write.ends()))
-                .compose(whole -> put(write, whole.getBytes()));
+                .compose(whole -> put(write, whole.getBytes()))
+                .onComplete(done -> inline.release());
     }
 
     private Future<Buffer> parts(Buffer before, List<ContentWrite.Part> parts) {

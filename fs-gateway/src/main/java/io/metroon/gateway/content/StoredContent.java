@@ -16,6 +16,7 @@ public final class StoredContent implements ContentService {
     private final NamespaceService service;
     private final ContentConfig config;
     private final HeapBudget incoming;
+    private final HeapBudget inline;
     private final Uploads uploads;
     private final ContentReader reader;
 
@@ -24,6 +25,7 @@ public final class StoredContent implements ContentService {
                 service,
                 config,
                 HeapBudget.withWaiters(config.heapBytes(), WAITING_UPLOAD_BYTES),
+                new HeapBudget(config.heapBytes()),
                 new Uploads(service, config),
                 new ContentReader(service, config.store(), new HeapBudget(config.heapBytes())));
     }
@@ -32,18 +34,20 @@ public final class StoredContent implements ContentService {
             NamespaceService service,
             ContentConfig config,
             HeapBudget incoming,
+            HeapBudget inline,
             Uploads uploads,
             ContentReader reader) {
         this.uploads = uploads;
         this.service = service;
         this.config = config;
         this.incoming = incoming;
+        this.inline = inline;
         this.reader = reader;
     }
 
     @Override
     public ContentService through(NamespaceService view) {
-        return new StoredContent(view, config, incoming, uploads, reader.through(view));
+        return new StoredContent(view, config, incoming, inline, uploads, reader.through(view));
     }
 
     @Override
@@ -53,7 +57,8 @@ public final class StoredContent implements ContentService {
 
     @Override
     public Future<RevisionedReply> write(ContentWrite write, ReadStream<Buffer> bytes) {
-        return new ChunkUpload(service, config, incoming, uploads, write, bytes, Vertx.currentContext()).start();
+        return new ChunkUpload(service, config, incoming, inline, uploads, write, bytes, Vertx.currentContext())
+                .start();
     }
 
     @Override
