@@ -22,15 +22,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Begins the use of a bucket, runs its maintenance, and takes the operator's commands. Thread-safe. */
 final class BucketControl implements SpaceAdmin {
+    private static final int COMMANDS_MAX = 64;
+
     private final NodeConfig config;
     private final String cluster;
     private final NodeChunks chunks;
@@ -40,7 +44,16 @@ final class BucketControl implements SpaceAdmin {
     private final Supplier<CompletionStage<SpaceStatus>> counted;
     private final Mover mover;
     private final BucketSweep sweep;
-    private final ExecutorService commands = Executors.newSingleThreadExecutor(Transfers.threads("space"));
+    private final ExecutorService commands = new ThreadPoolExecutor(
+            1,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(COMMANDS_MAX),
+            Transfers.threads("space"),
+            (task, full) -> {
+                throw HttpErrors.notReady("too many commands about space are waiting");
+            });
     private volatile String alarm = "";
 
     BucketControl(
