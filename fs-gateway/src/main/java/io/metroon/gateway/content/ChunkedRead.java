@@ -87,6 +87,7 @@ final class ChunkedRead implements ContentRead {
         private final int window;
         private final Pieces pieces;
         private long at;
+        private Future<byte[]> next;
         private Future<Void> written = Future.succeededFuture();
 
         Run(BodyOutput out, long first, long end, int window) {
@@ -95,6 +96,7 @@ final class ChunkedRead implements ContentRead {
             this.end = end;
             pieces = pieces(end);
             at = first;
+            next = read();
         }
 
         /** At most two windows are in memory: the next one waits until the previous one is sent. */
@@ -102,12 +104,17 @@ final class ChunkedRead implements ContentRead {
             if (at == end) {
                 return written.map(false);
             }
-            Future<byte[]> next = end - at > WINDOW_BYTES
-                    ? pieces.readAhead(at).compose(announced -> pieces.read(at, window))
-                    : pieces.read(at, window);
+
             // Holes wait for nothing, so they would keep the event loop for as long as the client reads.
             return (next.isComplete() ? nextTurn().compose(turn -> next) : next)
                     .compose(bytes -> written.map(gone -> send(bytes)));
+        }
+
+        private Future<byte[]> read() {
+            long from = at;
+            return end - from > WINDOW_BYTES
+                    ? pieces.readAhead(from).compose(announced -> pieces.read(from, window))
+                    : pieces.read(from, window);
         }
 
         private Future<Void> nextTurn() {
@@ -118,6 +125,10 @@ final class ChunkedRead implements ContentRead {
 
         private boolean send(byte[] bytes) {
             at += bytes.length;
+            // Before the write, which copies the bytes into the socket on this thread.
+            if (at < end) {
+                next = read();
+            }
             written = out.write(Buffers.wrap(bytes));
             return true;
         }
