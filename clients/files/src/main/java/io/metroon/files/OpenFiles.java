@@ -179,7 +179,7 @@ public final class OpenFiles implements AutoCloseable {
         }
         boolean overtakes;
         synchronized (calls.monitor) {
-            overtakes = options.truncates() && options.writes() && budget.used() > 0;
+            overtakes = options.truncates() && options.writes() && !options.sole() && budget.used() > 0;
         }
         return overtakes ? openThenTruncate(path, options, fence) : openWithHandle(path, options, fence);
     }
@@ -270,14 +270,15 @@ public final class OpenFiles implements AutoCloseable {
                         options.sole(),
                         options.replaced()),
                 fence);
-        try {
-            if (!open.created()) {
-                Stat unused = open.truncate(0);
-            }
+        if (open.created()) {
             return open;
-        } catch (MetroonException failed) {
+        }
+        try {
+            flush(open.stat().inode());
+            // Unlike a change of the size, an open also stamps a file that is empty already.
+            return openWithHandle(open.path(), new OpenOptions(options.reads(), true, null, false, true), fence);
+        } finally {
             CompletableFuture<?> unused = open.startClose();
-            throw failed;
         }
     }
 

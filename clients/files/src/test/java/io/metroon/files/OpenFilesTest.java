@@ -694,4 +694,15 @@ class OpenFilesTest {
             assertThat(files.cache.used()).isZero();
         }
     }
+
+    @Test
+    void aTruncatingOpen_stampsAnEmptyFile_alsoWhileAnotherHasBufferedWrites() {
+        files.open(A, OpenOptions.WRITE.create(Attributes.NONE.mtime(Instant.EPOCH)))
+                .close();
+        files.open(B, CREATE).write(0, text("buffered"));
+
+        files.open(A, OpenOptions.WRITE.truncate()).close();
+
+        assertThat(direct.stat(A).mtime()).isAfter(Instant.EPOCH);
+    }
 }
