@@ -25,6 +25,8 @@ GIDS = [-1, 0, 62001, 62002, 62003]
 NAMES = [b"a", b"b", b"c", b"d", b"\xff %"]
 XATTRS = ["user.a", "user.b", "trusted.a", "other.a"]
 ACLS = ["system.posix_acl_access", "system.posix_acl_default"]
+# Others get no rights beside an empty mask. Linux would give them to the users that the list names too, and the mount doesn't.
+MASK, OTHERS = 0x10, 0x20
 SLOTS = 6
 NEW_DIRECTORIES = "NEW_DIRECTORIES" in os.environ
 ROUND = 200 if NEW_DIRECTORIES else 400
@@ -75,11 +77,13 @@ def rename(source: bytes, target: bytes, flags: int) -> None:
 
 
 def acl(dice: random.Random) -> bytes:
-    entries = [(0x01, -1), (0x04, -1), (0x20, -1)]
+    entries = [(0x01, -1), (0x04, -1), (OTHERS, -1)]
     if dice.random() < 0.8:
-        entries += [(0x02, dice.choice(UIDS[2:])), (0x08, dice.choice(GIDS[2:])), (0x10, -1)]
-    rights = [struct.pack("<HHi", tag, dice.choice([7, 7, 7, 6, 5, 0]), who) for tag, who in sorted(entries)]
-    return struct.pack("<I", 2) + b"".join(rights)
+        entries += [(0x02, dice.choice(UIDS[2:])), (0x08, dice.choice(GIDS[2:])), (MASK, -1)]
+    rights = {tag: dice.choice([7, 7, 7, 6, 5, 0]) for tag, _ in entries}
+    if rights.get(MASK) == 0:
+        rights[OTHERS] = 0
+    return struct.pack("<I", 2) + b"".join(struct.pack("<HHi", tag, rights[tag], who) for tag, who in sorted(entries))
 
 
 def choose(dice: random.Random, local: Side) -> tuple[str, str, Call]:
@@ -96,6 +100,7 @@ def choose(dice: random.Random, local: Side) -> tuple[str, str, Call]:
     path, other, slot = some_path(), some_path(), dice.randrange(SLOTS)
     used = dice.choice(sorted(local.files) or [0])
     mode = dice.choice([0o777, 0o777, 0o777, 0o755, 0o666, 0o1777, 0o2777, 0o6777, dice.randrange(0o10000)])
+    mode |= stat.S_IRGRP if mode & stat.S_IRWXO else 0
     flags = dice.choice([os.O_RDONLY, os.O_WRONLY, os.O_RDWR, os.O_RDWR])
     for flag, chance in (os.O_CREAT, 0.6), (os.O_EXCL, 0.1), (os.O_TRUNC, 0.2), (os.O_APPEND, 0.2), (os.O_NOFOLLOW, 0.1):
         flags |= flag if dice.random() < chance else 0

@@ -65,12 +65,17 @@ record KernelChecks(Cache cache, Remote remote, Owners owners, KernelCache kerne
         // Of several ways to a file, the caller needs only one.
         for (Node node : cache.kernelLinks(end.node()).size() > 1 ? List.of(end.node()) : cache.way(end.node())) {
             boolean changed = caller.pid() == 0 ? node.rightsChanged.isAfter(since) : node.rightsChanged.happened();
-            if (changed
+            if ((changed || kernelIgnoresList(node.stat))
                     && !owners.allows(caller, node.stat, node == end.node() ? end.rights() : SEARCH)
                     && !caller.overridesRights()) {
                 throw Errno.EACCES.exception();
             }
         }
+    }
+
+    /** With an empty mask, Linux gives those whom a list names the rights of others. The cluster follows acl(5), and gives them none. */
+    private static boolean kernelIgnoresList(Stat stat) {
+        return (stat.mode() & 070) == 0 && stat.xattrs().containsKey(PosixAcl.Use.ACCESS.inNamespace);
     }
 
     /** Whether the request itself can confirm the rights that the kernel has checked, which saves the round trip of {@link #confirm}. */

@@ -117,6 +117,20 @@ class PosixMountTest {
     }
 
     @Test
+    void aListWithAnEmptyMask_keepsOutWhomItNames_asTheClusterDoes() throws Exception {
+        Program.require("setfacl", "setpriv");
+        shared("masked");
+
+        assertThat(mounts.sh("""
+            echo secret >first/masked/file
+            setfacl -m u:61001:-,g::-,o::r first/masked/file
+            cd second/masked
+            ! LC_ALL=C setpriv --reuid 61001 --regid 61001 --clear-groups cat file 2>&1
+            setpriv --reuid 61002 --regid 61002 --clear-groups cat file
+            """)).containsOnlyOnce("Permission denied").containsOnlyOnce("secret");
+    }
+
+    @Test
     void aQuota_showsInDf_andRefusesWhatExceedsIt() throws Exception {
         cluster.run("quota", "set", "/shared/" + shared("limited"), "--files", "2", "--bytes", "1M");
 
