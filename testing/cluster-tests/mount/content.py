@@ -64,6 +64,21 @@ def copy(file: int, source: int, target: int, length: int) -> int:
     return done
 
 
+def duplicate(file: int, length: int, offset: int, data: bytes) -> tuple[bytes, bytes]:
+    """Copies into an empty file as cp does. A write to the copy must not show in the source."""
+    target = os.open(os.readlink(f"/proc/self/fd/{file}") + ".copy", os.O_RDWR | os.O_CREAT | os.O_TRUNC, 0o644)
+    try:
+        os.lseek(file, 0, os.SEEK_SET)
+        while (copied := LIBC.copy_file_range(file, None, target, None, ctypes.c_size_t(length), 0)) != 0:
+            if copied < 0:
+                raise OSError(ctypes.get_errno(), "copy_file_range")
+            length -= copied
+        os.pwrite(target, data, offset)
+        return os.pread(target, os.fstat(target).st_size, 0), os.pread(file, len(data), offset)
+    finally:
+        os.close(target)
+
+
 def hole_is_zeros(file: int, offset: int) -> bool:
     """File systems differ in what they call a hole, but not in what it reads as."""
     size = os.fstat(file).st_size
@@ -94,6 +109,7 @@ def choose(dice: random.Random) -> tuple[str, Call]:
         (2, "punch", lambda file: allocate(file, PUNCH_HOLE | KEEP_SIZE, offset, length)),
         (1, "allocate", lambda file: allocate(file, 0, offset, length)),
         (1, "copy", lambda file: copy(file, offset, other, length)),
+        (1, "duplicate", lambda file: duplicate(file, 10 * other, offset, data)),
         (1, "seek", lambda file: hole_is_zeros(file, offset)),
         (1, "fsync", os.fsync),
         (2, "drop pages", lambda file: os.posix_fadvise(file, 0, 0, os.POSIX_FADV_DONTNEED)),

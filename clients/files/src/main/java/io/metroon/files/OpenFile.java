@@ -345,6 +345,20 @@ public final class OpenFile implements AutoCloseable {
         return stat;
     }
 
+    /**
+     * Gives this empty file the content of another, and returns its size. No bytes are moved: the two share them until one changes.
+     * Refused with {@code EEXIST} if this file has content. Needs feature level 12.
+     */
+    public long copyFrom(OpenFile source) {
+        source.awaitWrites();
+        synchronized (source.calls.monitor) {
+            source.requireUsable();
+        }
+        spend(source.stat().size());
+        drain();
+        return change(new Operation.Copy(source.path(), path())).size();
+    }
+
     /** Replaces a range by a hole, which reads as zeros. The size stays. */
     public Stat punchHole(long offset, long length) {
         requireRange(offset, length);

@@ -151,6 +151,13 @@ record DelegatedFiles(
     }
 
     @Override
+    public long copy(long source, long target, long length) {
+        LocalOpen open = delegations.files.open(source);
+        FileHandles.requireWorthSharing(open == null ? ordinary.size(source) : open.file.node.stat.size(), length);
+        return ordinary.copy(inOrder(source), inOrder(target), length);
+    }
+
+    @Override
     public long seek(long handle, long offset, boolean hole) {
         LocalOpen open = delegations.files.open(handle);
         if (open == null) {

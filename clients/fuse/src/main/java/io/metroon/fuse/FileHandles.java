@@ -4,8 +4,10 @@ import io.metroon.client.Attributes;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.client.RangeLock;
+import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
 import io.metroon.files.OpenFile;
+import io.metroon.files.OpenFiles;
 import io.metroon.files.OpenOptions;
 import io.metroon.fuse.Cache.Found;
 import io.metroon.fuse.Cache.Ticket;
@@ -351,6 +353,43 @@ final class FileHandles implements Operations.Files {
                 file.extend(offset + length);
             }
         });
+    }
+
+    long size(long number) {
+        return handle(number).file.stat().size();
+    }
+
+    /** The cluster shares only whole contents. A small file came with its open, and a buffered write of it costs no more. */
+    static void requireWorthSharing(long size, long length) {
+        if (size > length || size <= OpenFiles.WHOLE_BYTES_MAX) {
+            throw Errno.EOPNOTSUPP.exception();
+        }
+    }
+
+    @Override
+    public long copy(long source, long target, long length) {
+        requireWorthSharing(size(source), length);
+        Handle to = handle(target);
+        // Only a write tells whether its program may leave the privileges of a file.
+        if (size(target) > 0 || Inodes.hasPrivileges(to.node.stat)) {
+            throw Errno.EOPNOTSUPP.exception();
+        }
+        change(to, file -> {
+            if (share(handle(source).file, file) > length) {
+                // The source has grown meanwhile.
+                file.truncate(length);
+            }
+        });
+        return Math.min(length, size(target));
+    }
+
+    private static long share(OpenFile source, OpenFile target) {
+        try {
+            return target.copyFrom(source);
+        } catch (RefusedException refused) {
+            // The kernel's reads and writes succeed in an older cluster, and otherwise fail with the right error.
+            throw Errno.EOPNOTSUPP.exception();
+        }
     }
 
     @Override

@@ -155,6 +155,11 @@ abstract class Forwarding implements Operations {
         }
 
         @Override
+        public long copy(long source, long target, long length) {
+            return next.copy(source, target, length);
+        }
+
+        @Override
         public long seek(long handle, long offset, boolean hole) {
             return next.seek(handle, offset, hole);
         }

@@ -25,6 +25,10 @@ record Inodes(Cache cache, Remote remote, Owners owners) {
     private static final int TRUSTED_SECONDS = 60;
 
     static final int SNAPSHOT_SECONDS = 1;
+
+    /** As on ext4. Scripts that use {@code test -s} take a directory of size 0 for missing. */
+    static final long DIRECTORY_BYTES = 4_096;
+
     private static final String CAPABILITY = "security.capability";
     private static final int BLOCK_BYTES = 512;
 
@@ -76,7 +80,7 @@ record Inodes(Cache cache, Remote remote, Owners owners) {
         long stored = Math.max(0, stat.size() - stat.holeBytes());
         return new Status(
                 node.shown(node.inode),
-                stat.size(),
+                stat.isDirectory() ? DIRECTORY_BYTES : stat.size(),
                 (stored + BLOCK_BYTES - 1) / BLOCK_BYTES,
                 stat.atime(),
                 stat.mtime(),
@@ -138,6 +142,11 @@ record Inodes(Cache cache, Remote remote, Owners owners) {
             throw Errno.EPERM.exception();
         }
         return withoutPrivileges(caller, stat, changes.clearsSetId() || (empty && mayClear), wanted);
+    }
+
+    static boolean hasPrivileges(Stat stat) {
+        return (stat.mode() & (Stats.SET_USER | Stats.SET_GROUP)) != 0
+                || stat.xattrs().containsKey(CAPABILITY);
     }
 
     /** Adds what a write or a new owner must take from a file: its capabilities, and perhaps its set-ID bits. */

@@ -260,10 +260,23 @@ final class KernelPages extends Forwarding {
         @Override
         public void allocate(long handle, int mode, long offset, long length) {
             super.allocate(handle, mode, offset, length);
+            if ((mode & FileHandles.KEEP_SIZE) == 0) {
+                extended(handle, offset + length);
+            }
+        }
+
+        @Override
+        public long copy(long source, long target, long length) {
+            long copied = super.copy(source, target, length);
+            extended(target, copied);
+            return copied;
+        }
+
+        private void extended(long handle, long size) {
             Open open = byHandle.get(handle);
-            if (open != null && (mode & FileHandles.KEEP_SIZE) == 0) {
-                resized(open.node, end -> Math.max(end, offset + length));
-                shown(open.node, offset + length);
+            if (open != null) {
+                resized(open.node, end -> Math.max(end, size));
+                shown(open.node, size);
             }
         }
 

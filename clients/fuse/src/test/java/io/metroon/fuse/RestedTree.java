@@ -99,7 +99,13 @@ final class RestedTree {
                             status.links(),
                             status.mode() & 0777))
                     .as(path)
-                    .containsExactly(stat.inode(), stat.size(), stat.mtime(), stat.ctime(), stat.nlink(), stat.mode());
+                    .containsExactly(
+                            stat.inode(),
+                            stat.isDirectory() ? Inodes.DIRECTORY_BYTES : stat.size(),
+                            stat.mtime(),
+                            stat.ctime(),
+                            stat.nlink(),
+                            stat.mode());
         });
         directories.forEach(directory -> assertThat(
                         rest.list(stored(directory), Listing.FIRST).entries())

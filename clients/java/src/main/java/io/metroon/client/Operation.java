@@ -336,6 +336,7 @@ public sealed interface Operation
 
     /**
      * Copies one entry with its attributes to a free name, on the servers: a directory without its entries, a symlink as a symlink.
+     * From feature level 12 on, the target can be the handle of an empty file, which gets only the content.
      *
      * @param path the entry
      * @param to the copy

@@ -419,7 +419,8 @@ public sealed interface Command {
     /**
      * Copies one entry with its attributes; a directory without its entries. A file can overwrite a file, which keeps
      * its inode, owner and locks; any other existing target is EEXIST. Layouts are not copied, since two inodes must
-     * not own the same blocks: a file whose bytes another system keeps is ENODATA.
+     * not own the same blocks: a file whose bytes another system keeps is ENODATA. The handle of an empty file gets only
+     * the content, as by a write; the source can then be a handle too.
      *
      * @param from the entry
      * @param follow whether to follow a symlink in the last component of {@code from}, or to copy the symlink itself

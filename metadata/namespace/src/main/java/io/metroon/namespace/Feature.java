@@ -57,6 +57,8 @@ public enum Feature {
     READERS_LEASES(12),
     /** An open can create a file without a name, and give it one later. */
     TEMPORARY_FILES(12),
+    /** A copy to a handle gives an empty file the content of another. */
+    COPIED_CONTENT(12),
     /** An anchor can require that the rights on its path are those that the client knows. */
     RIGHTS_IN_ANCHORS(12),
     /** A write into content of many chunks turns only the extents that it touches into pieces. */

@@ -131,6 +131,23 @@ class PosixMountTest {
     }
 
     @Test
+    void aCopyOfAWholeFile_movesNoBytes_alsoFromASnapshot() throws Exception {
+        shared("copies");
+        // Read and written, the hole would take room. cat calls copy_file_range(2) since coreutils 9.1.
+        mounts.sh("cd first/copies; echo first >a; truncate -s 64M a; echo last >>a");
+        cluster.run("snapshot", "create", "/shared/copies", "s");
+
+        assertThat(mounts.sh("""
+            cd first/copies
+            cat a >b
+            cat .snapshot/s/a >c
+            echo changed >a
+            cd ../../second/copies
+            head -qn 1 b c; tail -qc 5 b c; stat -c %b b c
+            """).lines()).containsExactly("first", "first", "last", "last", "1", "1");
+    }
+
+    @Test
     void aQuota_showsInDf_andRefusesWhatExceedsIt() throws Exception {
         cluster.run("quota", "set", "/shared/" + shared("limited"), "--files", "2", "--bytes", "1M");
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Decodes a request, calls the file system, and writes the reply over the request. The layouts are the structures of
  * {@code linux/fuse.h}, in which each request's fixed part is followed by its names or bytes.
  *
- * <p>ENOSYS makes the kernel stop sending a request and do without: it copies for copy_file_range(2) itself.
+ * <p>ENOSYS makes the kernel stop sending a request and do without.
  */
 record Dispatcher(Operations operations, Handshake agreed) {
     private static final int BODY = Header.BYTES;
@@ -130,6 +130,7 @@ record Dispatcher(Operations operations, Handshake agreed) {
             }
             case READ -> operations.files().read(in.getLong(), in.getLong(), room(in, in.getInt()));
             case WRITE -> write(caller, in);
+            case COPY_FILE_RANGE, COPY_FILE_RANGE_64 -> copy(header.opcode(), in);
             case LSEEK -> {
                 long offset = operations.files().seek(in.getLong(), in.getLong(), in.getInt() == SEEK_HOLE);
                 Replies.begin(in).putLong(offset);
@@ -193,6 +194,20 @@ record Dispatcher(Operations operations, Handshake agreed) {
         ByteBuffer data = in.slice(BODY + 40, length);
         operations.files().write(caller, in.getLong(), in.getLong(), data, flags, (how & WRITE_KILL_SUIDGID) != 0);
         Replies.begin(in).putInt(length).putInt(0);
+    }
+
+    private void copy(Opcode opcode, ByteBuffer in) {
+        boolean wide = opcode == Opcode.COPY_FILE_RANGE_64;
+        long length = in.getLong(BODY + 40);
+        if (in.getLong(BODY + 8) != 0 || in.getLong(BODY + 32) != 0 || (!wide && length >>> Integer.SIZE != 0)) {
+            throw Errno.EOPNOTSUPP.exception();
+        }
+        long copied = operations.files().copy(in.getLong(BODY), in.getLong(BODY + 24), length);
+        if (wide) {
+            Replies.begin(in).putLong(copied);
+        } else {
+            Replies.begin(in).putInt((int) copied).putInt(0);
+        }
     }
 
     private void setXattr(Caller caller, long node, ByteBuffer in) {

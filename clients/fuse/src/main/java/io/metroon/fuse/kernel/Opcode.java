@@ -44,7 +44,9 @@ enum Opcode {
     READDIRPLUS(44),
     RENAME2(45),
     LSEEK(46),
-    TMPFILE(51);
+    COPY_FILE_RANGE(47),
+    TMPFILE(51),
+    COPY_FILE_RANGE_64(53);
 
     private static final Opcode[] BY_NUMBER = new Opcode[64];
 

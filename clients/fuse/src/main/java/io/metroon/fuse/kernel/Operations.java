@@ -186,6 +186,9 @@ public interface Operations {
         /** The mode is that of fallocate(2). */
         void allocate(long handle, int mode, long offset, long length);
 
+        /** Copies at most so many bytes from the start of a file to that of another, and returns their number. After EOPNOTSUPP the kernel copies them. */
+        long copy(long source, long target, long length);
+
         /** The offset of the next hole, or of the next data. */
         long seek(long handle, long offset, boolean hole);
 

@@ -4,6 +4,7 @@ import io.metroon.namespace.Command;
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.lock.LockRules;
+import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
@@ -26,15 +27,43 @@ public record CopyHandler(Tree tree, LockRules locks) {
     private static final long BYTES_MAX = 1L << 36;
 
     public Reply handle(Command.Copy copy) {
+        if (tree.has(Feature.COPIED_CONTENT) && copy.to().anchor() instanceof Anchor.Handle) {
+            return copyContent(copy);
+        }
         PathWalk.Found from = VisibleTree.openSource(tree, copy.from(), copy.follow());
         Inode source = from.inode();
         from.tree().permissions().require(copy.from(), source, source.target() == null ? Permissions.READ : 0);
-        if (source.content() == ContentState.ABSENT) {
-            throw Checks.refused(ErrorCode.ENODATA, copy.from(), "the bytes are not kept here");
-        }
+        requireBytes(copy.from(), source);
         LookupResult to = tree.open(copy.to(), false);
         Inode result = to.dentry() == null ? create(from.tree(), source, to) : replace(copy, from, source, to);
         return new Reply.Stated(tree.stat(copy.to(), result), to.dentry() == null);
+    }
+
+    private Reply copyContent(Command.Copy copy) {
+        PathWalk.Found from = copy.from().anchor() instanceof Anchor.Handle
+                ? new PathWalk.Found(tree, tree.openFile(copy.from(), false))
+                : VisibleTree.openSource(tree, copy.from(), copy.follow());
+        Inode source = from.inode();
+        from.tree().permissions().requireContent(copy.from(), source, Permissions.READ);
+        if (!source.isFile()) {
+            throw Checks.refused(ErrorCode.EINVAL, copy.from(), "is no regular file");
+        }
+        requireBytes(copy.from(), source);
+        LookupResult to = tree.openFile(copy.to(), false);
+        Inode existing = tree.inode(Checks.requireDentry(to));
+        Attributes given = new OwnerRules(tree).ofWrite(copy.to(), existing, Attributes.NONE);
+        locks.requireUnlocked(to);
+        if (existing.size() > 0 || !AttributeRules.isWritable(existing)) {
+            throw Checks.refused(ErrorCode.EEXIST, copy.to(), "has content already");
+        }
+        Inode filled = tree.update(to, existing, draft -> setContent(copy.to(), from.tree(), source, given, draft));
+        return new Reply.Stated(tree.stat(copy.to(), filled), false);
+    }
+
+    private static void requireBytes(FilePath path, Inode source) {
+        if (source.content() == ContentState.ABSENT) {
+            throw Checks.refused(ErrorCode.ENODATA, path, "the bytes are not kept here");
+        }
     }
 
     private Inode create(TreeView there, Inode source, LookupResult to) {
@@ -59,13 +88,7 @@ public record CopyHandler(Tree tree, LockRules locks) {
                 : tree.update(to, existing, draft -> fill(copy.to(), from.tree(), source, given, draft, existing));
     }
 
-    private void fill(
-            FilePath path,
-            TreeView there,
-            Inode source,
-            Attributes given,
-            Inode.Draft draft,
-            @Nullable Inode replaced) {
+    private void setContent(FilePath path, TreeView there, Inode source, Attributes given, Inode.Draft draft) {
         AttributeRules rules = new AttributeRules(tree);
         rules.apply(path, draft, given);
         if (source.isChunked() && source.size() > BYTES_MAX && !tree.has(Feature.POSIX)) {
@@ -76,6 +99,16 @@ public record CopyHandler(Tree tree, LockRules locks) {
         } else if (source.isFile()) {
             rules.setContent(path, draft, there.content(source));
         }
+    }
+
+    private void fill(
+            FilePath path,
+            TreeView there,
+            Inode source,
+            Attributes given,
+            Inode.Draft draft,
+            @Nullable Inode replaced) {
+        setContent(path, there, source, given, draft);
         draft.setXattrs(new OwnerRules(tree).ofCopy(there.xattrs(source), replaced));
         if (replaced == null || tree.permissions().isOwner(replaced)) {
             draft.atimeNanos = source.atimeNanos();

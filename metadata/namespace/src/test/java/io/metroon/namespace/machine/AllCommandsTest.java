@@ -428,8 +428,9 @@ class AllCommandsTest {
                         random.nextInt(3) == 0
                                 ? handle
                                 : new Anchor.Inode(some.path().names().size(), some.inode()));
-        return switch (random.nextInt(12)) {
+        return switch (random.nextInt(13)) {
             case 0, 1, 2 -> new Command.Link(file, path(free()));
+            case 12 -> new Command.Copy(anywhere(), true, some.path().with(handle), false);
             case 10 ->
                 new Command.Lease(new LeaseChange.Open(
                         handle, some.path().parent(), LeaseChange.Access.TEMPORARY, null, false, false));

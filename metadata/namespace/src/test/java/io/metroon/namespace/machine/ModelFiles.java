@@ -225,6 +225,11 @@ public final class ModelFiles {
     }
 
     private @Nullable Runnable copy(Command.Copy copy, Reply reply) {
+        if (copy.to().anchor() instanceof Anchor.Handle) {
+            Node from = sole.contains(copy.from().anchor()) ? null : file(copy.from());
+            Node to = writable(copy.to());
+            return from == null || to == null || to.content.length > 0 ? null : () -> to.content = from.content.clone();
+        }
         Node source = find(copy.from());
         if (source == null || !isFree(copy.to())) {
             return null;

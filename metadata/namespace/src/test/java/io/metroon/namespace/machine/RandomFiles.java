@@ -129,8 +129,7 @@ public record RandomFiles(RandomGenerator random, ModelFiles model, boolean sole
                         oneIn(4) ? Command.RenameMode.EXCHANGE : Command.RenameMode.REPLACE,
                         null,
                         null);
-            case 18 ->
-                new Command.Copy(model.snapshots.isEmpty() || oneIn(2) ? existing() : past(), false, free(), false);
+            case 18 -> copy();
             case 19 ->
                 model.trash.isEmpty() || oneIn(3)
                         ? Tester.emptyTrash()
@@ -140,6 +139,13 @@ public record RandomFiles(RandomGenerator random, ModelFiles model, boolean sole
             case 23, 24 -> new Command.Reclaim(1 + random.nextInt(12), 0, random.nextBoolean());
             default -> new Command.Lease(leaseChange());
         };
+    }
+
+    private Command copy() {
+        FilePath source = model.snapshots.isEmpty() || oneIn(2) ? existing() : past();
+        return oneIn(2)
+                ? new Command.Copy(source, false, free(), false)
+                : new Command.Copy(oneIn(2) ? file() : source, false, FilePath.ROOT.with(handle()), false);
     }
 
     private byte[] bytes(int lengthMax) {

@@ -275,6 +275,29 @@ class LeaseTest {
     }
 
     @Test
+    void aCopyToAHandle_needsTheRightsOfBothOpens_andAnEmptyFile() {
+        tester.must(content("/from", "bytes"), content("/to", ""));
+        Anchor.Handle writer = new Anchor.Handle(acquire("root"), 1);
+        Anchor.Handle reader = new Anchor.Handle(writer.lease(), 2);
+        tester.must(
+                root(open(writer, "/from", LeaseChange.Access.WRITE)),
+                root(open(reader, "/to", LeaseChange.Access.READ)));
+        FilePath from = FilePath.ROOT.with(opened("/from"));
+        FilePath to = FilePath.ROOT.with(opened("/to"));
+        Command copy = new Command.Copy(from, false, to, false);
+
+        assertThat(refused(root(new Command.Copy(from.with(writer), false, to, false))))
+                .isEqualTo(ErrorCode.EBADF);
+        assertThat(refused(root(new Command.Copy(from, false, to.with(reader), false))))
+                .isEqualTo(ErrorCode.EBADF);
+        assertThat(tester.run(by("ada", copy))).isNotInstanceOf(Reply.Stated.class);
+
+        tester.must(delete("/from"));
+        assertThat(tester.must(root(copy)).size()).isEqualTo(5);
+        assertThat(refused(root(copy))).isEqualTo(ErrorCode.EEXIST);
+    }
+
+    @Test
     void aSoleWriter_keepsOthersFromTheContent_untilItIsRecovered() {
         tester.must(content("/f", "a"), content("/other", "b"));
         Anchor.Handle earlier = opened("/f");
