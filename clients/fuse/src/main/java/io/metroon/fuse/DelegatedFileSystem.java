@@ -140,7 +140,11 @@ final class DelegatedFileSystem extends Forwarding {
         Octets name = FileSystem.name(bytes);
         Optional.ofNullable(cache.child(parent, name)).ifPresent(isDirectory ? reads::list : reads::confirm);
         if (!local.remove(parent, name, isDirectory)) {
-            delegations.giveBackAt(cache.child(parent, name));
+            Node entry = cache.child(parent, name);
+            if (isDirectory && entry != null) {
+                grants.noteRemoval(entry, parent);
+            }
+            delegations.giveBackAt(entry);
 
             delegations.changing(parent, true, returning(() -> plain.remove(caller, directory, bytes, isDirectory)));
         }
@@ -190,6 +194,7 @@ final class DelegatedFileSystem extends Forwarding {
             @Override
             public long open(Caller caller, long id, int flags) {
                 Node node = cache.node(id);
+                grants.noteOpen(node);
                 reads.confirm(node);
                 long handle = super.open(caller, id, flags);
                 delegations.losses.opened(new Descriptor(true, handle), node.shown(node.inode));

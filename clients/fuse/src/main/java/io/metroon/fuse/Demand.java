@@ -2,8 +2,7 @@ package io.metroon.fuse;
 
 import io.metroon.fuse.Node.Link;
 import io.metroon.fuse.kernel.Operations;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +37,7 @@ final class Demand {
     private final Cache cache;
     private final Owners owners;
     private final LongSupplier nanoClock;
-    private final Deque<Work> recent = new ArrayDeque<>();
+    private final List<Work> recent = new ArrayList<>();
     private final Map<Long, Setbacks> setbacks = new LinkedHashMap<>();
 
     /** Grows with each refusal in a row, as near a quota, where no directory is granted. */
@@ -58,10 +57,7 @@ final class Demand {
     /** Notes a change or a read in a directory that is not delegated. Returns the directory to ask for; null for none. */
     @Nullable Node note(Node directory, boolean changes, List<Work> delegated) {
         long now = nanoClock.getAsLong();
-        recent.add(new Work(directory, changes ? 1 : 0, now));
-        while (recent.size() > READS_A_CHANGE * changesNeeded) {
-            recent.remove();
-        }
+        add(new Work(directory, changes ? 1 : 0, now));
         List<Work> all = Stream.concat(recent.stream(), delegated.stream())
                 .filter(work -> now - work.nanos < RECENT_NANOS)
                 .toList();
@@ -92,6 +88,22 @@ final class Demand {
         }
         recent.clear();
         return candidates.get(top);
+    }
+
+    /** Counts the open of a directory as a read, for the next change. So a program that walks a tree to change it needs only one. */
+    void opened(Node directory) {
+        add(new Work(directory, 0, nanoClock.getAsLong()));
+    }
+
+    /** Lets the work in a directory count for its parent, before it is removed. */
+    void removing(Node directory, Node parent) {
+        recent.replaceAll(work -> work.directory == directory ? new Work(parent, work.changes, work.nanos) : work);
+    }
+
+    private void add(Work work) {
+        recent.add(work);
+        recent.subList(0, Math.max(0, recent.size() - READS_A_CHANGE * changesNeeded))
+                .clear();
     }
 
     private static boolean wasListed(Node directory, long now) {

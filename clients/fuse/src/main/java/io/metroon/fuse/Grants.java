@@ -108,6 +108,20 @@ record Grants(
         }
     }
 
+    void noteOpen(Node directory) {
+        synchronized (cache) {
+            if (directory.isLive() && delegations.of(directory) == null) {
+                delegations.demand.opened(directory);
+            }
+        }
+    }
+
+    void noteRemoval(Node directory, Node parent) {
+        synchronized (cache) {
+            delegations.demand.removing(directory, parent);
+        }
+    }
+
     private void take(Node top) {
         List<Lock> locked = new ArrayList<>();
         try {

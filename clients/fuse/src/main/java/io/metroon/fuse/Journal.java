@@ -32,9 +32,10 @@ import org.jspecify.annotations.Nullable;
  * wait behind it are dropped, and the next {@link #sync} says so.
  */
 final class Journal implements Runnable {
+    /** A pause of the changes, after which they are sent. */
     private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** Between two batches that are not full, and for which nobody waits. */
+    /** Between two batches that are not full, and for which nobody waits. Also the longest wait for a pause. */
     private static final long APART_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** A change has at most three operations with its stamp, a large write a few more, and a transaction 1,000. */
     private static final int BATCH_CHANGES_MAX = 330;
@@ -65,7 +66,10 @@ final class Journal implements Runnable {
 
     private long finished;
     private long awaited;
-    private long dueNanos;
+    /** When the oldest and the newest of the waiting changes were added. */
+    private long oldestNanos;
+
+    private long newestNanos;
 
     private long sentNanos = System.nanoTime() - APART_NANOS;
     private long losses;
@@ -102,8 +106,9 @@ final class Journal implements Runnable {
     }
 
     void add(Step step, List<Subject> subjects) {
+        newestNanos = System.nanoTime();
         if (waiting.isEmpty()) {
-            dueNanos = System.nanoTime() + GATHER_NANOS;
+            oldestNanos = newestNanos;
         }
 
         waiting.add(step);
@@ -246,7 +251,8 @@ final class Journal implements Runnable {
 
     private long nanosLeft() {
         long now = System.nanoTime();
-        return Math.max(dueNanos - now, sentNanos + APART_NANOS - now);
+        long gathering = Math.min(newestNanos + GATHER_NANOS - now, oldestNanos + APART_NANOS - now);
+        return Math.max(gathering, sentNanos + APART_NANOS - now);
     }
 
     private void send(List<Step> batch) {

@@ -86,6 +86,30 @@ class DelegatedWorkTest {
     }
 
     @Test
+    void removingATree_isDelegatedEarly_thoughItsDirectoriesGoAtOnce() {
+        String path = "d";
+        rest.createDirectory("/m/d");
+        for (int i = 0; i < 40; i++) {
+            path += "/d";
+            rest.createDirectory("/m/" + path);
+        }
+        here.catchUp();
+        for (int end = 1; end <= path.length(); end += 2) {
+            kernel.list(ROOT, path.substring(0, end));
+        }
+        long before = revision();
+        for (int end = path.length(); end > 1; end -= 2) {
+            kernel.remove(ROOT, path.substring(0, end), true);
+            here.catchUp();
+        }
+        here.sync();
+
+        // Each catchUp is a log entry.
+        assertThat(revision() - before - 40).isLessThan(20);
+        assertThat(kernel.list(ROOT, "d")).doesNotContain("d");
+    }
+
+    @Test
     void changesOfEveryKind_shareLogEntries_alsoInADirectoryOfSeveralPages() {
         delegated(1_100);
         long before = revision();
