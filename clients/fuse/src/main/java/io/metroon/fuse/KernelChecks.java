@@ -75,7 +75,9 @@ record KernelChecks(Cache cache, Remote remote, Owners owners, KernelCache kerne
 
     /** With an empty mask, Linux gives those whom a list names the rights of others. The cluster follows acl(5), and gives them none. */
     private static boolean kernelIgnoresList(Stat stat) {
-        return (stat.mode() & 070) == 0 && stat.xattrs().containsKey(PosixAcl.Use.ACCESS.inNamespace);
+        return (stat.mode() & 070) == 0
+                && (stat.mode() & 07) != 0
+                && stat.xattrs().containsKey(PosixAcl.Use.ACCESS.inNamespace);
     }
 
     /** Whether the request itself can confirm the rights that the kernel has checked, which saves the round trip of {@link #confirm}. */
