@@ -653,6 +653,7 @@ paths:
         - {name: modifiedBefore, in: query, description: "An RFC 3339 time", schema: {type: string}}
         - {name: xattr, in: query, description: "The name of an extended attribute", schema: {type: string}}
         - {name: xattrValue, in: query, description: "Its bytes", schema: {type: string}}
+        - {name: inode, in: query, description: "The inode number. Needs the feature find-inode", schema: {type: integer, minimum: 1}}
         - {name: maxDepth, in: query, description: "Names below the path; 0 for the path alone", schema: {type: integer, minimum: 0, maximum: 1024}}
         - {name: limit, in: query, description: "Entries of a page", schema: {type: integer, minimum: 1, maximum: 10000, default: 1000}}
         - $ref: "#/components/parameters/PageCursor"
@@ -1938,7 +1939,7 @@ components:
       description: |
         What went wrong (RFC 9457). 400 EINVAL, ENAMETOOLONG, EPROTO · 403 EPERM, EACCES · 404 ENOENT, or ENOSYS for
         an unknown route · 405 (with `Allow`), 406, 408, 411, 414, 415, 416, 417, 421, 431 EPROTO · 409 EEXIST, ENOTEMPTY,
-        ENOTDIR, EISDIR, EBUSY, ELOOP, EMLINK, ENODATA, EBADF, ENOLCK · 410 ESTALE, EKEYEXPIRED, EFENCED ·
+        ENOTDIR, EISDIR, EBUSY, ELOOP, EMLINK, ENODATA, EBADF, ENOLCK, EDEADLK · 410 ESTALE, EKEYEXPIRED, EFENCED ·
         412 ECONDITION, or EEXIST with
         `If-None-Match: *` · 413 EFBIG, E2BIG · 422 EKEYREUSED · 423 ELOCKED · 500 EIO · 503 EAGAIN (nothing happened, with
         `Retry-After`) · 504 ETIMEDOUT (may have happened: retry with the same key) · 507 ENOSPC, EDQUOT.
@@ -2607,13 +2608,13 @@ components:
         from, to, mode, fromVersion, toVersion · `stat`: path, follow · `list`: path, limit, cursor, glob · `read`:
         path, offset, length · `ranges`: path, offset · `writeAt`: path, offset or append, content, attributes, conditions ·
         `punch`: path, offset, length · `link`, `copy` (one entry, to a free name): from, to · `acquire`: label · `renew`, `end`: lease · `open`: lease, handle,
-        path, access, create, exclusive, truncate · `close`: lease, handle · `lock`, `conflict`: lease, handle, type, owner,
+        path, access, create, exclusive, truncate · `close`: lease, handle · `lock`, `wait`, `conflict`: lease, handle, type, owner,
         flock, start, end, pid · `recover`, `writer`: path · `delegate`: path, label, wide, files · `stamp`: lease, inode, time · `lease`: lease.
         Each may have a `key`, and each path an anchor; members of other operations are refused.
       properties:
         op:
           type: string
-          enum: [create, write, writeAt, punch, patch, delete, rename, link, copy, stat, list, read, ranges, acquire, renew, end, open, close, lock, conflict, recover, writer, delegate, stamp, lease]
+          enum: [create, write, writeAt, punch, patch, delete, rename, link, copy, stat, list, read, ranges, acquire, renew, end, open, close, lock, wait, conflict, recover, writer, delegate, stamp, lease]
         key: {type: string, description: Idempotency key of this operation}
         path: {type: string}
         pathBytes: {$ref: "#/components/schemas/EncodedOctets"}

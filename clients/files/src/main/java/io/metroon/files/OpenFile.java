@@ -538,8 +538,8 @@ public final class OpenFile implements AutoCloseable {
     }
 
     /**
-     * The same as {@link #tryLock}, but waits until the lock is free. A waiter causes no log entries. Waiters are not served in order,
-     * and deadlocks are not detected.
+     * The same as {@link #tryLock}, but waits until the lock is free. Waiters are not served in order. Of owners that wait for each other's
+     * record locks, on any clients, one is refused with {@code EDEADLK}. That needs feature level 12.
      */
     public void lock(RangeLock lock) {
         while (!tryLock(lock)) {
@@ -547,17 +547,25 @@ public final class OpenFile implements AutoCloseable {
         }
     }
 
-    /** Waits until no lock of another owner is in the way of this one, and changes nothing. */
+    /** Waits until no lock of another owner is in the way of this one, and takes none. Finds deadlocks as {@link #lock} does. */
     public void awaitUnlock(RangeLock lock) {
-        for (long pause = 1; ; pause = Math.min(2 * pause, POLL_MILLIS_MAX)) {
-            CompletableFuture<Void> changed;
-            synchronized (calls.monitor) {
-                changed = file.locks.nextChange();
+        try (LockWait wait = new LockWait(calls, lock)) {
+            for (long pause = 1; ; pause = Math.min(2 * pause, POLL_MILLIS_MAX)) {
+                CompletableFuture<Void> changed;
+                boolean mayDeadlock;
+                synchronized (calls.monitor) {
+                    changed = file.locks.nextChange();
+                    // Short waits, and those of an owner for whom nobody can wait, cost no log entry.
+                    mayDeadlock = pause == POLL_MILLIS_MAX && !lock.flock() && files.mayHoldRecordLock(lock.owner());
+                }
+                if (conflict(lock).isEmpty()) {
+                    return;
+                }
+                if (mayDeadlock) {
+                    wait.tell(Waits.repeatable(hold()));
+                }
+                Waits.atMost(changed, pause);
             }
-            if (conflict(lock).isEmpty()) {
-                break;
-            }
-            Waits.atMost(changed, pause);
         }
     }
 

@@ -345,6 +345,11 @@ public final class OpenFiles implements AutoCloseable {
         return Stream.concat(byInode.values().stream(), sole.stream()).toList();
     }
 
+    boolean mayHoldRecordLock(long owner) {
+        FileLocks.Owner wanted = new FileLocks.Owner(owner, false);
+        return all().stream().anyMatch(file -> file.locks.wasGranted(wanted));
+    }
+
     private SharedFile shared(MetroonPath path, Stat stat) {
         // A file in a snapshot shows the number of the live one.
         if (path.isInSnapshot()) {

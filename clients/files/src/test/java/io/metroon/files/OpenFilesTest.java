@@ -572,6 +572,36 @@ class OpenFilesTest {
     }
 
     @Test
+    void aLongWait_isToldAgain_andAnInterruptedOneMakesNoDeadlock() throws Exception {
+        RangeLock lock = lock(1, RangeLock.Type.EXCLUSIVE);
+        try (OpenFile myA = files.open(A, CREATE);
+                OpenFile myB = files.open(B, CREATE);
+                OpenFile theirA = others.open(A, CREATE);
+                OpenFile theirB = others.open(B, CREATE)) {
+            myA.lock(lock);
+            theirB.lock(lock);
+            long before = revision();
+            CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
+            Thread waiter = waiting(() -> myB.awaitUnlock(lock), interrupted);
+            eventually(() -> revision() > before);
+            refused("EDEADLK", () -> theirA.lock(lock));
+
+            long told = revision();
+            nanos.addAndGet(LockWait.REPEAT_NANOS);
+            eventually(() -> revision() > told);
+
+            waiter.interrupt();
+            waiter.join();
+            long ended = revision();
+            CompletableFuture<Boolean> granted = new CompletableFuture<>();
+            waiting(() -> theirA.awaitUnlock(lock), granted);
+            eventually(() -> revision() > ended);
+            myA.unlockAll(1, false);
+            assertThat(granted.get()).isFalse();
+        }
+    }
+
+    @Test
     void close_releasesItsLocks_alsoWhileTheFileStaysOpen() {
         try (OpenFile stays = files.open(A, CREATE)) {
             try (OpenFile file = files.open(A, OpenOptions.READ_WRITE)) {

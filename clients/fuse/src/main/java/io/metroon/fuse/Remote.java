@@ -255,6 +255,7 @@ final class Remote {
                         ENOSPC,
                         EBADF,
                         ENOLCK,
+                        EDEADLK,
                         EDQUOT,
                         EPROTO,
                         ENOSYS -> Errno.valueOf(refused.code());

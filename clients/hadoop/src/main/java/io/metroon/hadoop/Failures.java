@@ -116,6 +116,7 @@ final class Failures {
                     ENOSPC,
                     EIO,
                     ENOLCK,
+                    EDEADLK,
                     EAGAIN,
                     EPROTO,
                     ENOSYS,

@@ -58,6 +58,8 @@ public enum ErrorCode {
     EFENCED,
     /** A file has too many advisory locks. */
     ENOLCK,
+    /** The holder of the lock waits, perhaps through others, for the owner that wants it. */
+    EDEADLK,
     /** The change would exceed a quota. The path is that of its directory, if it has one. */
     EDQUOT,
     /** Not executed. A later attempt may succeed. */

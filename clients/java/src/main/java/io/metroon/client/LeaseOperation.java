@@ -116,6 +116,12 @@ public sealed interface LeaseOperation extends Operation {
     /** Locks or unlocks bytes. Refused at once with {@code ELOCKED} if another lock conflicts. */
     record Lock(Handle handle, RangeLock lock) implements LeaseOperation {}
 
+    /**
+     * Tells that the owner of a lock waits for it, for the next 20 seconds and in place of its last wait. The type {@code NONE} only ends that
+     * one. Refused with {@code EDEADLK} if the holders wait for this owner. Not for locks of {@code flock}. Needs the feature {@code lock-waits}.
+     */
+    record Wait(Handle handle, RangeLock lock) implements LeaseOperation {}
+
     /** Asks whether a lock would be refused. Returns {@link Outcome.Done#conflict()}. */
     record GetConflict(Handle handle, RangeLock lock) implements LeaseOperation {
         @Override

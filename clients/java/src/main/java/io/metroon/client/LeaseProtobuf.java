@@ -52,6 +52,8 @@ final class LeaseProtobuf {
             return message.setWriter(WriterMessage.newBuilder().setPath(OperationProtobuf.bytes(writer.path())));
         } else if (operation instanceof LeaseOperation.Lock lock) {
             return message.setLock(lock(lock.handle(), lock.lock()));
+        } else if (operation instanceof LeaseOperation.Wait wait) {
+            return message.setWait(lock(wait.handle(), wait.lock()));
         }
         LeaseOperation.GetConflict get = (LeaseOperation.GetConflict) operation;
         return message.setConflict(lock(get.handle(), get.lock()));

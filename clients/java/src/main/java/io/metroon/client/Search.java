@@ -84,6 +84,11 @@ public final class Search {
         return with("maxDepth", names);
     }
 
+    /** The names of the entry with this {@link Stat#inode}. It reads the tree as any search does. Needs the feature {@code find-inode}. */
+    public Search inode(long number) {
+        return with("inode", number);
+    }
+
     /** The conditions, each behind an ampersand. */
     String query() {
         return conditions.entrySet().stream()

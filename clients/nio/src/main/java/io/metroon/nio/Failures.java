@@ -46,6 +46,7 @@ final class Failures {
                     EIO,
                     EBADF,
                     ENOLCK,
+                    EDEADLK,
                     EDQUOT,
                     EAGAIN,
                     EPROTO,

@@ -329,6 +329,7 @@ public final class HeapSize {
                     LeaseChange.End.class,
                     LeaseChange.Close.class,
                     LeaseChange.Lock.class,
+                    LeaseChange.Wait.class,
                     LeaseChange.Stamp.class,
                     LeaseChange.Recall.class);
         } else {

@@ -148,7 +148,7 @@ public final class HttpErrors {
             case EAUTH -> 401;
             case EPERM, EACCES -> 403;
             case ENOENT -> 404;
-            case EEXIST, ENOTEMPTY, ENOTDIR, EISDIR, EBUSY, ELOOP, EMLINK, ENODATA, EBADF, ENOLCK -> 409;
+            case EEXIST, ENOTEMPTY, ENOTDIR, EISDIR, EBUSY, ELOOP, EMLINK, ENODATA, EBADF, ENOLCK, EDEADLK -> 409;
             case ESTALE, EKEYEXPIRED, EFENCED -> 410;
             case ECONDITION -> 412;
             case EFBIG, E2BIG -> 413;

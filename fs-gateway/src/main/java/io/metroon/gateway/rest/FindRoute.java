@@ -37,6 +37,7 @@ final class FindRoute {
             "xattr",
             "xattrValue",
             "maxDepth",
+            "inode",
             "limit",
             "cursor",
             "after");
@@ -75,6 +76,10 @@ final class FindRoute {
         if (xattr == null ? parameters.has("xattrValue") : HiddenAttributes.has(xattr)) {
             throw HttpErrors.invalid("\"xattr\" must name an extended attribute");
         }
+        Long inode = parameters.count("inode");
+        if (inode != null && inode == 0) {
+            throw HttpErrors.invalid("\"inode\" must be 1 or more");
+        }
         return new Search(
                 parameters.text("glob"),
                 types == null
@@ -94,7 +99,8 @@ final class FindRoute {
                         : Math.max(Timestamps.parse("modifiedBefore", before), Long.MIN_VALUE + 1) - 1,
                 xattr,
                 parameters.bytes("xattrValue"),
-                parameters.integer("maxDepth", 0, FilePath.DEPTH_MAX, Integer.MAX_VALUE));
+                parameters.integer("maxDepth", 0, FilePath.DEPTH_MAX, Integer.MAX_VALUE),
+                Objects.requireNonNullElse(inode, 0L));
     }
 
     private static void write(JsonGenerator json, long revision, Reply.Found page) throws IOException {

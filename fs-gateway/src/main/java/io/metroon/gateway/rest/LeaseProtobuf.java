@@ -50,6 +50,9 @@ final class LeaseProtobuf {
                     count("lease", stamp.getLease()), count("inode", stamp.getInode()), stamp.getTime());
         } else if (message.hasClose()) {
             return new LeaseChange.Close(handle(message.getClose(), index));
+        } else if (message.hasWait()) {
+            LockMessage awaited = known(message.getWait(), index);
+            return new LeaseChange.Wait(handle(awaited.getHandle(), index), lock(awaited.getLock(), index));
         }
         LockMessage wanted = known(message.getLock(), index);
         return new LeaseChange.Lock(handle(wanted.getHandle(), index), lock(wanted.getLock(), index));

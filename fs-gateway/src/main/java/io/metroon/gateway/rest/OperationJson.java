@@ -85,6 +85,11 @@ final class OperationJson {
                             new LeaseChange.Lock(LeaseRoutes.handle(members), LeaseRoutes.lock(members))),
                     LeaseRoutes.LOCK_MEMBERS),
             kind(
+                    "wait",
+                    members -> new Command.Lease(
+                            new LeaseChange.Wait(LeaseRoutes.handle(members), LeaseRoutes.lock(members))),
+                    LeaseRoutes.LOCK_MEMBERS),
+            kind(
                     "conflict",
                     members -> new Query.GetConflict(LeaseRoutes.handle(members), LeaseRoutes.lock(members)),
                     LeaseRoutes.LOCK_MEMBERS)));

@@ -159,7 +159,8 @@ final class OperationProtobuf {
                         message.getDelegate().getLabel(),
                         message.getDelegate().getWide(),
                         count("files", message.getDelegate().getFiles())));
-            case ACQUIRE, RENEW, END, CLOSE, LOCK, CONFLICT, STAMP, LEASE -> LeaseProtobuf.withoutPath(message, index);
+            case ACQUIRE, RENEW, END, CLOSE, LOCK, WAIT, CONFLICT, STAMP, LEASE ->
+                LeaseProtobuf.withoutPath(message, index);
             case OPERATION_NOT_SET ->
                 throw HttpErrors.invalid("operation " + index
                         + " must have one of create, write, patch, delete and the other operations");

@@ -50,7 +50,7 @@ final class VersionRoute {
 
     /** Listed when all nodes have them. */
     private static final List<String> OF_LEVEL_12 =
-            List.of("anchor-rights", "successors", "temporary-files", "wide-delegations");
+            List.of("anchor-rights", "find-inode", "lock-waits", "successors", "temporary-files", "wide-delegations");
 
     private final String version;
 

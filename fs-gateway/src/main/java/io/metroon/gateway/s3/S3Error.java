@@ -123,7 +123,7 @@ enum S3Error {
             case ENOSPC -> INSUFFICIENT_STORAGE;
             case EDQUOT -> QUOTA_EXCEEDED;
             case EAGAIN, EKEYSFULL, ESTALE -> SLOW_DOWN;
-            case EIO, EMLINK, EKEYEXPIRED, EBADF, EFENCED, ENOLCK -> INTERNAL;
+            case EIO, EMLINK, EKEYEXPIRED, EBADF, EFENCED, ENOLCK, EDEADLK -> INTERNAL;
         };
     }
 }

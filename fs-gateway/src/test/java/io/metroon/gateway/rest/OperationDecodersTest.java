@@ -29,7 +29,8 @@ class OperationDecodersTest extends DecoderContract {
             {"op":"punch","path":"/f","offset":1,"length":70000},{"op":"read","path":"/f","offset":9,"length":9},
             {"op":"ranges","path":"/f"},{"op":"link","from":"/f","to":"/g"},
             {"op":"create","path":"/d","type":"block-device","major":8,"minor":1},
-            {"op":"lock","lease":2,"handle":1,"type":"shared","start":1,"end":9},{"op":"close","lease":2,"handle":1}]}""";
+            {"op":"lock","lease":2,"handle":1,"type":"shared","start":1,"end":9},
+            {"op":"wait","lease":2,"handle":1,"type":"shared","owner":3},{"op":"close","lease":2,"handle":1}]}""";
 
     private static byte[] openFile() throws IOException {
         return TextFormat.parse("""

@@ -130,6 +130,10 @@ public record ChangeSummary(
                 return only("lock-range")
                         .with("lease", lock.handle().lease())
                         .with("handle", lock.handle().id());
+            } else if (change instanceof LeaseChange.Wait wait) {
+                return only("wait-for-lock")
+                        .with("lease", wait.handle().lease())
+                        .with("handle", wait.handle().id());
             } else if (change instanceof LeaseChange.Recover recover) {
                 return on("recover", recover.path());
             } else if (change instanceof LeaseChange.Delegate delegate) {

@@ -170,6 +170,7 @@ final class CommandLevel implements Command.Handler<Integer> {
                 LeaseChange.Close.class,
                 LeaseChange.Recover.class,
                 LeaseChange.Lock.class,
+                LeaseChange.Wait.class,
                 LeaseChange.Delegate.class,
                 LeaseChange.Stamp.class,
                 LeaseChange.Recall.class);
@@ -180,7 +181,7 @@ final class CommandLevel implements Command.Handler<Integer> {
         } else if (command.change() instanceof LeaseChange.Recover recover) {
             return posix(recover.path());
         }
-        return Feature.POSIX.level();
+        return command.change() instanceof LeaseChange.Wait ? Feature.LOCK_WAITS.level() : Feature.POSIX.level();
     }
 
     @Override

@@ -80,7 +80,9 @@ public enum Feature {
     /** A chunk that loses its last reference never gets another, and waits in a list for its deletion. */
     DEAD_CHUNKS(12),
     /** A tree of any size can be delegated, also with hard links and its holder's open files. Stamps cover links and writes in place. */
-    WIDE_DELEGATIONS(12);
+    WIDE_DELEGATIONS(12),
+    /** Clients tell which advisory locks they wait for, and a wait that would be a deadlock is refused. */
+    LOCK_WAITS(12);
 
     private final int level;
 

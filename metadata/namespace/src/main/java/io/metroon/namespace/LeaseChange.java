@@ -59,6 +59,12 @@ public sealed interface LeaseChange {
     record Lock(Anchor.Handle handle, RangeLock lock) implements LeaseChange {}
 
     /**
+     * Tells that the owner of a lock waits for it, in place of that owner's last wait. The type NONE only ends that one. A wait counts for
+     * {@link Lease#LIFE_MILLIS}, and takes no lock. EDEADLK if it would close a circle of owners that wait for each other.
+     */
+    record Wait(Anchor.Handle handle, RangeLock lock) implements LeaseChange {}
+
+    /**
      * Takes a new lease, to which a directory and everything below it are delegated until it ends. The reply is {@link Reply.Leases}
      * with it. EBUSY if the directory can't be delegated now.
      *

@@ -187,6 +187,7 @@ public record LowDiskRules(ToLongFunction<FilePath> sizes) implements Command.Ha
                 LeaseChange.Close.class,
                 LeaseChange.Recover.class,
                 LeaseChange.Lock.class,
+                LeaseChange.Wait.class,
                 LeaseChange.Stamp.class,
                 LeaseChange.Recall.class);
         return true;

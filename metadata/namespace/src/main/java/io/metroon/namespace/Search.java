@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param xattr the name of an extended attribute that the caller can read
  * @param xattrValue its value; absent for any
  * @param depthMax how many names below the top an entry may be; 0 for the top alone
+ * @param inode the number that a stat shows; 0 for any
  */
 public record Search(
         @Nullable String glob,
@@ -26,7 +27,8 @@ public record Search(
         long mtimeMax,
         @Nullable String xattr,
         byte @Nullable [] xattrValue,
-        int depthMax) {
+        int depthMax,
+        long inode) {
     /** Every entry. */
     public static final Search ALL = new Search(
             null,
@@ -39,7 +41,8 @@ public record Search(
             Long.MAX_VALUE,
             null,
             null,
-            Integer.MAX_VALUE);
+            Integer.MAX_VALUE,
+            0);
 
     /** Copies the set. */
     public Search {

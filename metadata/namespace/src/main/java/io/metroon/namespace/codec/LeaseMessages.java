@@ -43,6 +43,8 @@ final class LeaseMessages {
                     RecallMessage.newBuilder().setDirectory(recall.directory()).setDepth(recall.depth()));
         } else if (change instanceof LeaseChange.Lock lock) {
             message.setLock(lock(lock.handle(), lock.lock()));
+        } else if (change instanceof LeaseChange.Wait wait) {
+            message.setWait(lock(wait.handle(), wait.lock()));
         } else {
             message.setClose(OperationMessages.handle(((LeaseChange.Close) change).handle()));
         }
@@ -59,6 +61,8 @@ final class LeaseMessages {
             case CLOSE -> new LeaseChange.Close(OperationMessages.handle(message.getClose()));
             case LOCK ->
                 new LeaseChange.Lock(OperationMessages.handle(message.getLock().getHandle()), lock(message.getLock()));
+            case WAIT ->
+                new LeaseChange.Wait(OperationMessages.handle(message.getWait().getHandle()), lock(message.getWait()));
             case DELEGATE ->
                 new LeaseChange.Delegate(
                         OperationMessages.path(message.getDelegate().getPath()),

@@ -151,6 +151,7 @@ final class CommandReach implements Command.Handler<Reach> {
                 LeaseChange.Close.class,
                 LeaseChange.Recover.class,
                 LeaseChange.Lock.class,
+                LeaseChange.Wait.class,
                 LeaseChange.Delegate.class,
                 LeaseChange.Stamp.class,
                 LeaseChange.Recall.class);

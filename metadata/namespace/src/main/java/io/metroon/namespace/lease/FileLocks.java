@@ -12,6 +12,7 @@ import io.metroon.namespace.store.View;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The advisory locks on one file, which are one row. Those of one owner and kind neither overlap, nor touch if they have the same type. */
@@ -71,17 +72,25 @@ public record FileLocks(List<Held> all) {
 
     /** The lowest lock that keeps another from being granted; null if there is none. EINVAL for a range that is none. */
     public @Nullable RangeLock conflict(Held wanted) {
-        if (wanted.lock.start() < 0 || wanted.lock.end() < wanted.lock.start()) {
+        requireRange(wanted.lock);
+        return inTheWayOf(wanted)
+                .map(Held::lock)
+                .min(Comparator.comparingLong(RangeLock::start))
+                .orElse(null);
+    }
+
+    static void requireRange(RangeLock lock) {
+        if (lock.start() < 0 || lock.end() < lock.start()) {
             throw new RefusedException(
                     ErrorCode.EINVAL, "a lock begins at an offset of 0 or more, and doesn't end before that");
         }
+    }
+
+    /** All locks that keep one from being granted. */
+    Stream<Held> inTheWayOf(Held wanted) {
         return wanted.lock.type() == RangeLock.Type.NONE
-                ? null
-                : all.stream()
-                        .filter(wanted::excludes)
-                        .map(Held::lock)
-                        .min(Comparator.comparingLong(RangeLock::start))
-                        .orElse(null);
+                ? Stream.empty()
+                : all.stream().filter(wanted::excludes);
     }
 
     /** These locks after a request: ELOCKED or ENOLCK if it is not granted. */
@@ -122,10 +131,8 @@ public record FileLocks(List<Held> all) {
 
     /** The other leases that are in the way of a lock, but yield. */
     public List<Long> yieldingTo(Held wanted, Leases leases) {
-        return all.stream()
-                .filter(held -> wanted.lock.type() != RangeLock.Type.NONE
-                        && held.lease != wanted.lease
-                        && wanted.excludes(held))
+        return inTheWayOf(wanted)
+                .filter(held -> held.lease != wanted.lease)
                 .map(Held::lease)
                 .distinct()
                 .filter(leases::yields)

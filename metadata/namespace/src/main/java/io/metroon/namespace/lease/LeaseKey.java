@@ -17,6 +17,7 @@ public interface LeaseKey {
     char PAUSES = 'Q';
     char LOCKS = 'R';
     char DELEGATED = 'T';
+    char WAITS = 'V';
     char WRITER = 'W';
     char EXPIRY = 'X';
 
@@ -92,6 +93,14 @@ public interface LeaseKey {
         @Override
         public Encoded encode() {
             return Table.LEASE.tagged(LOCKS, inode);
+        }
+    }
+
+    /** The {@link LockWaits} of a lease. */
+    record Waits(long lease) implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.LEASE.tagged(WAITS, lease);
         }
     }
 

@@ -29,6 +29,8 @@ public record ReadersLeases(View view) {
         } else if (change instanceof LeaseChange.Lock lock) {
             return lock.lock().type() != RangeLock.Type.EXCLUSIVE
                     && isReaders(lock.handle().lease());
+        } else if (change instanceof LeaseChange.Wait wait) {
+            return allow(new LeaseChange.Lock(wait.handle(), wait.lock()));
         } else if (change instanceof LeaseChange.Open open) {
             return open.access() == LeaseChange.Access.READ
                     && open.create() == null

@@ -9,7 +9,8 @@
  * <p>After the grace a lease that holds something <em>lapses</em>: it lasts another hour, but the first client that needs one of its locks,
  * its file or its delegation revokes it as a whole. So a client that was away either has all that it held, or is fenced.
  *
- * <p>Invariants: the counts match the handles; each lock belongs to a lease with a handle of its file; a file without a name has a handle;
+ * <p>Invariants: the counts match the handles; each lock belongs to a lease with a handle of its file, and each wait to a lease;
+ * a file without a name has a handle;
  * a file has a writer row exactly while it has a handle for sole writing, of which there is at most one.
  */
 @NullMarked

@@ -6,6 +6,7 @@ import io.metroon.namespace.lease.FileLocks;
 import io.metroon.namespace.lease.LeaseKey;
 import io.metroon.namespace.lease.LeaseRow;
 import io.metroon.namespace.lease.Leases;
+import io.metroon.namespace.lease.LockWaits;
 import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.Counters;
@@ -21,6 +22,7 @@ final class LeaseCheck implements SnapshotReader.RowCheck {
     private final TreeCheck tree;
     private final Set<Long> ended = new HashSet<>();
     private final Set<Long> holders = new HashSet<>();
+    private final Set<Long> leases = new HashSet<>();
     private long count;
     private long unmatched;
 
@@ -56,6 +58,7 @@ final class LeaseCheck implements SnapshotReader.RowCheck {
             case LeaseKey.LEASE -> {
                 LeaseRow lease = LeaseRow.decode(row.keyNumber(1), row.value());
                 count--;
+                leases.add(lease.id());
                 unmatched += tree.hash(lease.expiryKey()) - lease.handles() * tree.hash(LeaseKey.LEASE, lease.id());
             }
             case LeaseKey.OPENED -> {
@@ -73,6 +76,11 @@ final class LeaseCheck implements SnapshotReader.RowCheck {
                         .forEach(held -> TreeCheck.require(
                                 holders.contains(tree.hash(new LeaseKey.OpenedBy(row.keyNumber(1), held.lease()))),
                                 "inode " + row.keyNumber(1) + " is locked without a handle"));
+            case LeaseKey.WAITS ->
+                TreeCheck.require(
+                        leases.contains(row.keyNumber(1))
+                                && !LockWaits.decode(row.value()).all().isEmpty(),
+                        "lease " + row.keyNumber(1) + " has ended or waits for nothing, but has a row of waits");
             case LeaseKey.WRITER -> {
                 Anchor.Handle writer = Leases.decodeWriter(row.value());
                 unmatched -= writing(row.keyNumber(1), writer.lease(), writer.id());

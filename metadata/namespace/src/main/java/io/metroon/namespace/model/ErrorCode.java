@@ -60,6 +60,8 @@ public enum ErrorCode {
     EFENCED("the lease has ended"),
     /** A file has too many advisory locks. */
     ENOLCK("too many locks"),
+    /** The holder of the lock waits, perhaps through others, for the owner that wants it. */
+    EDEADLK("the wait would be a deadlock"),
     /** The change would exceed a quota. The path is that of its directory, if it has one. */
     EDQUOT("quota exceeded");
 

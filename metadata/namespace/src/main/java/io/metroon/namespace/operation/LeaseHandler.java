@@ -12,6 +12,7 @@ import io.metroon.namespace.lease.LeaseKey;
 import io.metroon.namespace.lease.LeaseRow;
 import io.metroon.namespace.lease.LeaseRow.Phase;
 import io.metroon.namespace.lease.Leases;
+import io.metroon.namespace.lease.LockWaits;
 import io.metroon.namespace.lock.LockRules;
 import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.Attributes;
@@ -92,6 +93,9 @@ public final class LeaseHandler {
             closeEnded(end.id(), CLOSED_AT_ONCE);
         } else if (change instanceof LeaseChange.Lock lock) {
             lock(lock);
+        } else if (change instanceof LeaseChange.Wait wait) {
+            long inode = tree.permissions().requireHandle(wait.handle()).inode();
+            LockWaits.replace(rows, inode, new FileLocks.Held(wait.handle().lease(), wait.lock()), tree.clockMillis());
         } else {
             Anchor.Handle handle = ((LeaseChange.Close) change).handle();
             close(handle, tree.permissions().requireHandle(handle));
@@ -294,6 +298,9 @@ public final class LeaseHandler {
 
     private void end(LeaseRow lease) {
         delegations.end(lease.id());
+        if (tree.has(Feature.LOCK_WAITS)) {
+            LockWaits.end(rows, lease.id());
+        }
         rows.remove(new LeaseKey.Held(lease.id()));
         rows.remove(lease.expiryKey());
         rows.add(new LeaseKey.Count(), -1);

@@ -143,7 +143,8 @@ final class Finder {
 
     private void offer(TreeView tree, FilePath path, Inode inode) {
         long size = inode.target() == null ? inode.size() : inode.target().length;
-        if ((!search.types().isEmpty() && !search.types().contains(inode.type()))
+        if ((search.inode() != 0 && search.inode() != inode.shownNumber())
+                || (!search.types().isEmpty() && !search.types().contains(inode.type()))
                 || (search.owner() != null && !search.owner().equals(inode.owner()))
                 || (search.group() != null && !search.group().equals(inode.group()))
                 || size < search.sizeMin()

@@ -124,6 +124,8 @@ class AccountsTest {
                         open(own, LeaseChange.Access.TEMPORARY, false),
                         lock(own, RangeLock.Type.EXCLUSIVE),
                         lock(writers, RangeLock.Type.NONE),
+                        waitFor(own, RangeLock.Type.EXCLUSIVE),
+                        waitFor(writers, RangeLock.Type.NONE),
                         new LeaseChange.Close(writers),
                         new LeaseChange.Renew(writers.lease()),
                         new LeaseChange.End(writers.lease()),
@@ -134,6 +136,7 @@ class AccountsTest {
         assertThat(List.of(
                         open(own, LeaseChange.Access.READ, false),
                         lock(own, RangeLock.Type.SHARED),
+                        waitFor(own, RangeLock.Type.SHARED),
                         new LeaseChange.Renew(own.lease())))
                 .extracting(change -> by(reader, new Command.Lease(change)))
                 .containsOnly("done");
@@ -154,6 +157,10 @@ class AccountsTest {
 
     private static LeaseChange open(Anchor.Handle handle, LeaseChange.Access access, boolean truncates) {
         return new LeaseChange.Open(handle, path("/f"), access, null, false, truncates);
+    }
+
+    private static LeaseChange waitFor(Anchor.Handle handle, RangeLock.Type type) {
+        return new LeaseChange.Wait(handle, new RangeLock(1, false, type, 0, 9, 1));
     }
 
     private static LeaseChange lock(Anchor.Handle handle, RangeLock.Type type) {

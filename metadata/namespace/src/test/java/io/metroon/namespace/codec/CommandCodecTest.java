@@ -213,6 +213,15 @@ class CommandCodecTest {
         assertThat(command.featureLevel()).isEqualTo(11);
     }
 
+    @Test
+    void aWaitForALock_needsLevel12() {
+        Command wait = new Command.Lease(new LeaseChange.Wait(
+                new Anchor.Handle(7, 1), new RangeLock(-1, false, RangeLock.Type.SHARED, 2, 3, 4)));
+
+        assertThat(wait.featureLevel()).isEqualTo(12);
+        decodedCommand_equalsTheEncodedOne(wait);
+    }
+
     @ParameterizedTest
     @MethodSource({"commands", "objectCommands", "posixCommands"})
     void decodedCommand_equalsTheEncodedOne(Command command) {

@@ -428,7 +428,7 @@ class AllCommandsTest {
                         random.nextInt(3) == 0
                                 ? handle
                                 : new Anchor.Inode(some.path().names().size(), some.inode()));
-        return switch (random.nextInt(13)) {
+        return switch (random.nextInt(hasObjects ? 13 : 12)) {
             case 0, 1, 2 -> new Command.Link(file, path(free()));
             case 12 -> new Command.Copy(anywhere(), true, some.path().with(handle), false);
             case 10 ->

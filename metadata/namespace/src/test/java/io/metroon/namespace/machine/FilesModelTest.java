@@ -92,6 +92,25 @@ class FilesModelTest {
         replica.load(tester.snapshot());
     }
 
+    /** Among all commands, locks and waits are too few to form circles. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aWait_isRefusedExactlyIfItClosesACircle(long seed) throws IOException {
+        Random random = new Random(seed);
+        Tester tester = new Tester(ModelFiles.LIMITS);
+        ModelFiles model = new ModelFiles(tester);
+        RandomFiles commands = new RandomFiles(random, model);
+        for (int step = 0; model.successes().getOrDefault("deadlock", 0) < 10; step++) {
+            assertThat(step).as("steps for %s", model.successes()).isLessThan(100 * STEPS);
+            tester.stampMillis += random.nextInt(300);
+            Command command = model.handles.size() < 2 || random.nextInt(8) == 0
+                    ? commands.next(tester.stampMillis)
+                    : new Command.Lease(commands.lockChange(random.nextBoolean()));
+            model.follow(command, tester.run(command));
+        }
+        new Tester(ModelFiles.LIMITS).load(tester.snapshot());
+    }
+
     @ParameterizedTest
     @Tag("full")
     @MethodSource("quotaSeeds")

@@ -18,6 +18,7 @@ import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.Difference;
 import io.metroon.namespace.model.EntryType;
+import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Lease;
 import io.metroon.namespace.model.Limits;
@@ -29,6 +30,7 @@ import io.metroon.namespace.tree.TreeView;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -60,6 +62,7 @@ public final class ModelFiles {
     final List<Trashed> trash = new ArrayList<>();
     final Map<Anchor.Handle, Node> handles = new LinkedHashMap<>();
     private final Set<Anchor.Handle> sole = new HashSet<>();
+    private final Map<Holder, Wait> waits = new HashMap<>();
 
     /** When each was renewed. */
     final Map<Long, Long> leases = new TreeMap<>();
@@ -114,6 +117,8 @@ public final class ModelFiles {
     record Trashed(FilePath path, Node directory) {}
 
     private record Holder(long lease, long owner, boolean flock) {}
+
+    private record Wait(Node file, RangeLock lock, long untilMillis) {}
 
     /** Follows a namespace that has nothing in it yet. */
     public ModelFiles(Tester tester) {
@@ -338,6 +343,8 @@ public final class ModelFiles {
             return handles.containsKey(close.handle()) ? () -> close(close.handle()) : null;
         } else if (change instanceof LeaseChange.Lock lock) {
             return lock(lock, reply);
+        } else if (change instanceof LeaseChange.Wait wait) {
+            return waitFor(wait, reply);
         } else if (change instanceof LeaseChange.Recover recover) {
             Node written = file(recover.path());
             return written == null
@@ -376,6 +383,7 @@ public final class ModelFiles {
 
     private void end(long lease) {
         leases.remove(lease);
+        waits.keySet().removeIf(holder -> holder.lease == lease);
         handles.keySet().stream()
                 .filter(handle -> handle.lease() == lease)
                 .toList()
@@ -413,23 +421,61 @@ public final class ModelFiles {
         }
         RangeLock lock = request.lock();
         Holder holder = new Holder(request.handle().lease(), lock.owner(), lock.flock());
-        int from = (int) lock.start();
-        int to = (int) Math.min(lock.end(), LOCKED_BYTES - 1) + 1;
+        if (!inTheWay(file, holder, lock).isEmpty()) {
+            successes.merge("conflict", 1, Integer::sum);
+            return null;
+        }
+        return () -> Collections.fill(
+                covered(file.locks.computeIfAbsent(holder, none -> new RangeLock.Type[LOCKED_BYTES]), lock),
+                lock.type());
+    }
 
-        for (Map.Entry<Holder, RangeLock.Type[]> other : file.locks.entrySet()) {
-            List<RangeLock.Type> held = Arrays.asList(other.getValue()).subList(from, to);
+    private static List<RangeLock.Type> covered(RangeLock.Type[] bytes, RangeLock lock) {
+        return Arrays.asList(bytes).subList((int) lock.start(), (int) Math.min(lock.end(), LOCKED_BYTES - 1) + 1);
+    }
+
+    private static List<Holder> inTheWay(Node file, Holder holder, RangeLock lock) {
+        List<Holder> others = new ArrayList<>();
+        file.locks.forEach((other, bytes) -> {
+            List<RangeLock.Type> held = covered(bytes, lock);
             boolean conflicts = held.contains(RangeLock.Type.EXCLUSIVE)
                     || (lock.type() == RangeLock.Type.EXCLUSIVE && held.contains(RangeLock.Type.SHARED));
             if (conflicts
                     && lock.type() != RangeLock.Type.NONE
-                    && other.getKey().flock == lock.flock()
-                    && !other.getKey().equals(holder)) {
-                successes.merge("conflict", 1, Integer::sum);
+                    && other.flock == lock.flock()
+                    && !other.equals(holder)) {
+                others.add(other);
+            }
+        });
+        return others;
+    }
+
+    private @Nullable Runnable waitFor(LeaseChange.Wait request, Reply reply) {
+        Node file = handles.get(request.handle());
+        RangeLock lock = request.lock();
+        if (file == null || lock.flock()) {
+            return null;
+        }
+        long now = tester.namespace.logClockMillis();
+        waits.values().removeIf(wait -> wait.untilMillis <= now);
+        Holder waiter = new Holder(request.handle().lease(), lock.owner(), false);
+        List<Holder> awaited = inTheWay(file, waiter, lock);
+        for (int i = 0; i < awaited.size(); i++) {
+            Wait next = waits.get(awaited.get(i));
+            if (awaited.get(i).equals(waiter)) {
+                assertThat(reply)
+                        .isInstanceOfSatisfying(
+                                Refusal.class,
+                                refusal -> assertThat(refusal.code()).isEqualTo(ErrorCode.EDEADLK));
+                successes.merge("deadlock", 1, Integer::sum);
                 return null;
+            } else if (next != null) {
+                inTheWay(next.file, awaited.get(i), next.lock).stream()
+                        .filter(holder -> !awaited.contains(holder))
+                        .forEach(awaited::add);
             }
         }
-        return () -> Arrays.fill(
-                file.locks.computeIfAbsent(holder, none -> new RangeLock.Type[LOCKED_BYTES]), from, to, lock.type());
+        return () -> waits.put(waiter, new Wait(file, lock, now + Lease.LIFE_MILLIS));
     }
 
     // ---- snapshots ----
@@ -576,6 +622,19 @@ public final class ModelFiles {
             cursor = page.cursor();
         } while (cursor != null);
         assertThat(found).isEqualTo(List.copyOf(live.keySet()));
+
+        Node some = List.copyOf(live.values()).get((int) (tester.namespace.revision() % live.size()));
+        Reply.Found names = (Reply.Found) tester.ask(new Query.Find(FilePath.ROOT, numbered(some.number), 1_000, null));
+        assertThat(names.entries())
+                .extracting(stat -> live.get(stat.path().toString()))
+                .containsOnly(some)
+                .hasSize(Collections.frequency(live.values(), some));
+    }
+
+    @SuppressWarnings("NullAway") // it doesn't see "byte @Nullable []" in class files
+    private static Search numbered(long inode) {
+        return new Search(
+                null, Set.of(), null, null, 0, Long.MAX_VALUE, Long.MIN_VALUE, Long.MAX_VALUE, null, null, 99, inode);
     }
 
     /** A cache that follows the feed learns of a changed file under each of its names. */

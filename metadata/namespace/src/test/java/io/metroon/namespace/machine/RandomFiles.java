@@ -20,8 +20,12 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
-/** Draws commands on links, content, leases, snapshots and the trash below {@code /a} and {@code /b}, so that most of them succeed. */
-public record RandomFiles(RandomGenerator random, ModelFiles model, boolean soleWriters) {
+/**
+ * Draws commands on links, content, leases, snapshots and the trash below {@code /a} and {@code /b}, so that most of them succeed.
+ *
+ * @param allKinds false for kept seeds: a new kind of command must not change what they draw
+ */
+public record RandomFiles(RandomGenerator random, ModelFiles model, boolean allKinds) {
     static final String LABEL = "user.label";
     private static final int ENTRIES_MAX = 40;
     private static final int SNAPSHOTS_MAX = 4;
@@ -143,7 +147,7 @@ public record RandomFiles(RandomGenerator random, ModelFiles model, boolean sole
 
     private Command copy() {
         FilePath source = model.snapshots.isEmpty() || oneIn(2) ? existing() : past();
-        return oneIn(2)
+        return !allKinds || oneIn(2)
                 ? new Command.Copy(source, false, free(), false)
                 : new Command.Copy(oneIn(2) ? file() : source, false, FilePath.ROOT.with(handle()), false);
     }
@@ -195,29 +199,34 @@ public record RandomFiles(RandomGenerator random, ModelFiles model, boolean sole
         if (kind < 3) {
             return oneIn(8) ? new LeaseChange.End(lease()) : new LeaseChange.Renew(lease());
         } else if (kind < 5 || (kind < 9 && model.handles.size() >= HANDLES_MAX)) {
-            return soleWriters && oneIn(5)
+            return allKinds && oneIn(5)
                     ? new LeaseChange.Recover(existing(EntryType.FILE::equals))
                     : new LeaseChange.Close(handle());
         } else if (kind < 9) {
             return new LeaseChange.Open(
                     new Anchor.Handle(lease(), random.nextInt(9)),
                     oneIn(4) ? free() : file(),
-                    soleWriters && oneIn(4) ? LeaseChange.Access.SOLE_WRITE : LeaseChange.Access.READ_WRITE,
+                    allKinds && oneIn(4) ? LeaseChange.Access.SOLE_WRITE : LeaseChange.Access.READ_WRITE,
                     oneIn(2) ? Attributes.NONE : null,
                     false,
                     oneIn(8));
         }
+        return lockChange(allKinds && kind >= 14);
+    }
+
+    /** A lock, or the wait for one. */
+    LeaseChange lockChange(boolean waits) {
         int last = ModelFiles.LOCKED_BYTES - 1;
         int start = random.nextInt(last);
         int end = random.nextInt(start, last + 1);
-        return new LeaseChange.Lock(
-                handle(),
-                new RangeLock(
-                        random.nextInt(2),
-                        oneIn(5),
-                        pick(List.of(RangeLock.Type.values())),
-                        start,
-                        end == last ? Long.MAX_VALUE : end,
-                        0));
+        Anchor.Handle handle = handle();
+        RangeLock lock = new RangeLock(
+                random.nextInt(2),
+                oneIn(5),
+                pick(List.of(RangeLock.Type.values())),
+                start,
+                end == last ? Long.MAX_VALUE : end,
+                0);
+        return waits ? new LeaseChange.Wait(handle, lock) : new LeaseChange.Lock(handle, lock);
     }
 }

@@ -16,6 +16,7 @@ import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
+import io.metroon.namespace.lease.LockWaits;
 import io.metroon.namespace.machine.ModelFiles;
 import io.metroon.namespace.machine.Tester;
 import io.metroon.namespace.model.Anchor;
@@ -223,6 +224,48 @@ class LeaseTest {
         tester.must(lock(one, 1, 1));
         assertThat(ask("root", new Query.GetConflict(other, new RangeLock(1, false, RangeLock.Type.SHARED, 1, 9, 0))))
                 .isEqualTo(new Reply.Conflict(new RangeLock(1, false, RangeLock.Type.EXCLUSIVE, 0, 2, 77)));
+    }
+
+    private static Command waitFor(Anchor.Handle handle, long owner, long offset) {
+        return root(new Command.Lease(new LeaseChange.Wait(
+                handle, new RangeLock(owner, false, RangeLock.Type.EXCLUSIVE, offset, offset, 77))));
+    }
+
+    @Test
+    void aLongCircleOfWaits_isRefusedUntilOneExpires_andEndedLeasesLeaveNothing() throws IOException {
+        tester.must(file("/f"));
+        List<Anchor.Handle> circle =
+                Stream.generate(() -> opened("/f")).limit(30).toList();
+        Anchor.Handle last = circle.get(circle.size() - 1);
+        for (int i = 0; i < circle.size(); i++) {
+            tester.must(lock(circle.get(i), i, i));
+        }
+        for (int i = 1; i < circle.size(); i++) {
+            tester.must(waitFor(circle.get(i - 1), 1, i));
+        }
+
+        assertThat(refused(waitFor(last, 1, 0))).isEqualTo(ErrorCode.EDEADLK);
+        tester.load(tester.snapshot());
+        assertThat(refused(waitFor(last, 1, 0))).isEqualTo(ErrorCode.EDEADLK);
+        tester.pass(Lease.LIFE_MILLIS);
+        tester.must(waitFor(last, 1, 0));
+
+        circle.forEach(handle -> tester.must(root(new Command.Lease(new LeaseChange.End(handle.lease())))));
+        assertThat(tester.bytesIn(Table.LEASE)).isZero();
+    }
+
+    @Test
+    void theWaitsOfALease_areBounded_andNeedAHandle() {
+        tester.must(file("/f"));
+        Anchor.Handle handle = opened("/f");
+        for (int owner = 0; owner < LockWaits.WAITS_MAX; owner++) {
+            tester.must(waitFor(handle, owner, 0));
+        }
+
+        assertThat(refused(waitFor(handle, -1, 0))).isEqualTo(ErrorCode.ENOLCK);
+        tester.must(waitFor(handle, 0, 1));
+        assertThat(refused(waitFor(handle, 0, -1))).isEqualTo(ErrorCode.EINVAL);
+        assertThat(refused(waitFor(new Anchor.Handle(handle.lease(), 9), 0, 0))).isEqualTo(ErrorCode.EBADF);
     }
 
     @Test

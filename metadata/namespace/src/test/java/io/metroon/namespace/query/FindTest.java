@@ -41,7 +41,7 @@ class FindTest {
             @Nullable String xattr,
             int depthMax) {
         return new Search(
-                glob, types, owner, null, sizeMin, Long.MAX_VALUE, Long.MIN_VALUE, mtimeMax, xattr, null, depthMax);
+                glob, types, owner, null, sizeMin, Long.MAX_VALUE, Long.MIN_VALUE, mtimeMax, xattr, null, depthMax, 0);
     }
 
     private static Search named(String glob) {
