@@ -4,6 +4,7 @@
   two.py CHECK FIRST SECOND
 """
 
+import ctypes
 import errno
 import fcntl
 import os
@@ -20,6 +21,8 @@ from pathlib import Path
 LINES = 1000
 ROWS = 100
 LOCK = struct.Struct("hhqqi4x")
+LIBC = ctypes.CDLL(None, use_errno=True)
+AT_FDCWD = -100
 
 
 def on_both(work: Callable[[Path, int], None], first: Path, second: Path) -> None:
@@ -134,6 +137,65 @@ def locks(first: Path, second: Path) -> None:
         # Closing any descriptor ends the locks of a process.
         (first / "counter").read_bytes()
         fcntl.lockf(there, fcntl.LOCK_EX | fcntl.LOCK_NB)
+
+
+def lock_crosswise(directory: Path, number: int) -> bool:
+    """Whether it was told of a deadlock."""
+    with open(directory / f"lock-{number}", "w") as own, open(directory / f"lock-{1 - number}", "w") as other:
+        fcntl.lockf(own, fcntl.LOCK_EX)
+        (directory / f"holds-{number}").touch()
+        until((directory / f"holds-{1 - number}").exists)
+        signal.signal(signal.SIGALRM, give_up)
+        signal.alarm(60)
+        return fails(lambda: fcntl.lockf(other, fcntl.LOCK_EX), errno.EDEADLK)
+
+
+def deadlock(first: Path, second: Path) -> None:
+    with ProcessPoolExecutor(2) as pool:
+        assert sorted(pool.map(lock_crosswise, [first, second], [0, 1])) == [False, True]
+
+
+def checked(result: int) -> int:
+    if result < 0:
+        raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
+    return result
+
+
+def handle_of(path: Path) -> bytes:
+    handle = ctypes.create_string_buffer(struct.pack("I", 120), 128)
+    checked(LIBC.name_to_handle_at(AT_FDCWD, bytes(path), handle, ctypes.byref(ctypes.c_int()), 0))
+    return handle.raw
+
+
+def opened_by(handle: bytes, mount: Path, flags: int) -> int:
+    directory = os.open(mount, os.O_RDONLY)
+    try:
+        return checked(LIBC.open_by_handle_at(directory, handle, flags))
+    finally:
+        os.close(directory)
+
+
+def handles(first: Path, second: Path) -> None:
+    """A file handle leads to its entry or to none, also in a mount that has never seen it, as after the restart of an NFS server."""
+    for number in range(50):
+        (second / f"known-{number}").write_text("another file")
+    (first / "a/b").mkdir(parents=True)
+    (first / "a/b/kept").write_text("kept")
+    (first / "a/b/deleted").write_text("deleted")
+    directory, kept, deleted = (handle_of(first / name) for name in ("a/b", "a/b/kept", "a/b/deleted"))
+    (first / "a/b/deleted").unlink()
+    (first / "a").rename(first / "moved")
+
+    assert fails(lambda: opened_by(deleted, second, os.O_RDONLY), errno.ESTALE)
+    with open(opened_by(kept, second, os.O_RDWR), "r+") as file:
+        assert file.read() == "kept"
+        file.write(" and changed")
+    assert (first / "moved/b/kept").read_text() == "kept and changed"
+    found = opened_by(directory, second, os.O_RDONLY)
+    assert os.listdir(found) == ["kept"]
+    assert os.readlink(f"/proc/self/fd/{found}") == str(second / "moved/b")
+    os.close(found)
+    assert handle_of(second / "moved/b/kept") == kept
 
 
 def opens(first: Path, second: Path) -> None:
@@ -264,5 +326,5 @@ def delays(first: Path, second: Path) -> None:
 
 
 if __name__ == "__main__":
-    checks = {check.__name__: check for check in (appends, sqlite, locks, opens, moves, paths, races, delays)}
+    checks = {check.__name__: check for check in (appends, sqlite, locks, deadlock, handles, opens, moves, paths, races, delays)}
     checks[sys.argv[1]](Path(sys.argv[2]).absolute(), Path(sys.argv[3]).absolute())

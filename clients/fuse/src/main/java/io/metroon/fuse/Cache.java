@@ -184,12 +184,21 @@ final class Cache {
         return link != null && link.node.lookedUp.isAfter(sinceNanos) ? handOut(link) : null;
     }
 
+    /** Hands out the node with an id, as one that no name leads to; null if there is none. */
+    synchronized @Nullable Found find(long id) {
+        Node node = table.byId(id);
+        return node == null ? null : handOut(node, false);
+    }
+
     private Found handOut(Link link) {
-        Node node = link.node;
+        return handOut(link.node, link.trusted);
+    }
+
+    private Found handOut(Node node, boolean trusted) {
         node.lookups++;
         node.evicted = false;
         Node unused = table.byId(node.id);
-        return new Found(node, node.stat, link.trusted, node.fresh);
+        return new Found(node, node.stat, trusted, node.fresh);
     }
 
     /** All names of a directory; null if they are not known, or the directory has changed since it was listed. */

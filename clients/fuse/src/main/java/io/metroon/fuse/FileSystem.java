@@ -15,6 +15,7 @@ import io.metroon.client.RenameMode;
 import io.metroon.client.Stat;
 import io.metroon.client.Transaction;
 import io.metroon.client.Usage;
+import io.metroon.fuse.Cache.Found;
 import io.metroon.fuse.Cache.Ticket;
 import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.Errno;
@@ -52,9 +53,11 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, FileHandles files, 
 
     @Override
     public Entry lookup(Caller caller, long directory, byte[] bytes) {
-        Node parent = cache.node(directory);
-        Octets name = name(bytes);
+        return inodes.entry(find(cache.node(directory), name(bytes)));
+    }
 
+    /** Asks the cluster for an entry, and hands it out. */
+    Found find(Node parent, Octets name) {
         return remote.unsent.reading(parent, name, () -> fetch(parent, name));
     }
 
@@ -62,11 +65,11 @@ record FileSystem(Cache cache, Remote remote, Inodes inodes, FileHandles files, 
         return remote.at(parent, path -> remote.client.execute(new Operation.GetStat(path.resolve(name), false)));
     }
 
-    private Entry fetch(Node parent, Octets name) {
+    private Found fetch(Node parent, Octets name) {
         Ticket ticket = cache.ticket();
         try {
             Outcome.Done done = stat(parent, name);
-            return inodes.entry(cache.found(parent, name, done.entry(), ticket.answeredAt(done.revision())));
+            return cache.found(parent, name, done.entry(), ticket.answeredAt(done.revision()));
         } catch (ErrnoException failed) {
             if (failed.errno() == Errno.ENOENT) {
                 cache.missing(parent, name);

@@ -7,6 +7,7 @@ import io.metroon.fuse.Node.Fate;
 import io.metroon.fuse.Node.Link;
 import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.Operations;
+import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,12 +18,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The nodes and their names, from which paths are made. A node stays while the kernel knows it or a name below it is
  * known, and after that until it is evicted or loses its last name. Counts the heap that all this takes. Not thread-safe.
+ *
+ * <p>The kernel puts a node's id into file handles, which outlive the node and the mount. So the id of a live entry follows from its inode
+ * number. Snapshots repeat these numbers, so the ids of their entries are counted up from a random one.
  */
 final class NodeTable {
     static final Octets SNAPSHOTS = MetroonPath.SNAPSHOTS;
@@ -30,6 +35,7 @@ final class NodeTable {
     private static final int NODE_BYTES = 512;
     private static final int LINK_BYTES = 110;
     private static final int DEPTH_MAX = 1024;
+    private static final long FIRST_PAST_ID = 1L << 62;
 
     final Node root;
     final MetroonPath rootPath;
@@ -41,13 +47,20 @@ final class NodeTable {
     /** Those without a link that still exist. */
     private final Set<Node> strays = new HashSet<>();
 
-    private long nextId = Operations.ROOT;
+    private long nextPastId = FIRST_PAST_ID + new SecureRandom().nextLong(FIRST_PAST_ID / 2);
     private long bytes;
 
     NodeTable(MetroonPath path, Stat stat) {
         rootPath = path;
-        root = add(path.isInSnapshot() ? mark(0, SNAPSHOTS) : 0, stat);
+        root = add(Operations.ROOT, path.isInSnapshot() ? mark(0, SNAPSHOTS) : 0, stat);
         root.lookups = 1;
+    }
+
+    /** The inode number of the live entry that has an id; empty if the id can't be that of one. */
+    static OptionalLong inodeOf(long id) {
+        return id > Operations.ROOT && id < FIRST_PAST_ID
+                ? OptionalLong.of(id - Operations.ROOT)
+                : OptionalLong.empty();
     }
 
     long bytes() {
@@ -61,6 +74,11 @@ final class NodeTable {
     /** Counts as a use. */
     @Nullable Node byId(long id) {
         return byId.get(id);
+    }
+
+    /** False for a node that was dropped, also if a new one has its id. */
+    private boolean holds(Node node) {
+        return node.isLive() ? live(node.inode) == node : byId.containsKey(node.id);
     }
 
     @Nullable Node live(long inode) {
@@ -101,7 +119,11 @@ final class NodeTable {
     }
 
     Node add(long snapshot, Stat stat) {
-        Node node = new Node(nextId++, snapshot, Stats.compact(stat));
+        return add(snapshot == 0 ? Operations.ROOT + stat.inode() : nextPastId++, snapshot, stat);
+    }
+
+    private Node add(long id, long snapshot, Stat stat) {
+        Node node = new Node(id, snapshot, Stats.compact(stat));
         byId.put(node.id, node);
         if (node.isLive()) {
             liveByInode.put(node.inode, node);
@@ -111,7 +133,7 @@ final class NodeTable {
     }
 
     void setStat(Node node, Stat stat) {
-        if (byId.containsKey(node.id)) {
+        if (holds(node)) {
             bytes += Stats.extraBytes(stat) - Stats.extraBytes(node.stat);
         }
         node.stat = Stats.compact(stat);
@@ -191,7 +213,7 @@ final class NodeTable {
     /** Drops a node that nothing needs, if it is evicted or can't be found again. False if it stays. */
     boolean dropIfUnused(Node node) {
         boolean unused = node.lookups == 0 && node.children == null && (node.evicted || node.links.isEmpty());
-        if (!unused || byId.remove(node.id) == null) {
+        if (!unused || !byId.remove(node.id, node)) {
             return false;
         }
         liveByInode.remove(node.inode, node);

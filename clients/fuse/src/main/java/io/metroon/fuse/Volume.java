@@ -94,10 +94,10 @@ final class Volume {
         }
         all = new KernelPages(all, new WholeAppends(all.files(), WriteCalls::length), cache, kernel);
         boolean checksRights = owners.servesManyUsers() || settings.flags().contains(MountPoint.Flag.ALLOW_OTHER);
-        EarlyOpens guarded = new EarlyOpens(
-                new Deadlocks(new SqliteWal(all.files(), cache, remote, kernel, handles)), all, cache, threads);
-        operations = new CurrentPaths(
-                all, guarded, inodes, new KernelChecks(cache, remote, owners, kernel, checksRights), invalidator, host);
+        EarlyOpens guarded =
+                new EarlyOpens(new SqliteWal(all.files(), cache, remote, kernel, handles), all, cache, threads);
+        KernelChecks checks = new KernelChecks(cache, remote, owners, kernel, checksRights);
+        operations = new Exports(new CurrentPaths(all, guarded, inodes, checks, invalidator, host), plain);
         if (cache.node(Operations.ROOT).isLive()) {
             threads.execute(new Feed(feed, settings.path(), root.revision(), cache, remote, failures));
         }

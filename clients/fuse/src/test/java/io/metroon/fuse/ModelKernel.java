@@ -219,6 +219,18 @@ final class ModelKernel implements KernelCache, Host {
         }
     }
 
+    /** As open_by_handle_at(2) by root, of a node that is not cached. Its second attempt has no path to walk. */
+    String readByHandle(long node) {
+        keep(new Name(node, "."), mount.get().lookup(Machine.ROOT, node, ".".getBytes(UTF_8)));
+        Opened opened = call(() -> mount.get().files().open(Machine.ROOT, node, O_RDONLY, false));
+        Descriptor file = new Descriptor(Machine.ROOT, node, opened.handle(), O_RDONLY);
+        try {
+            return read(file);
+        } finally {
+            close(file);
+        }
+    }
+
     void writeFile(Caller caller, String path, String text) {
         Descriptor file = open(caller, path, O_WRONLY | O_CREAT | O_TRUNC);
         try {

@@ -93,6 +93,8 @@ final class ModelRun implements AutoCloseable {
         add(1, PAUSES, () -> pauseBeyondTheLease(bug));
         add(1, WAITS, this::hungHolder);
         add(1, WAITS, this::twoUpgrades);
+        add(1, WAITS, this::circleOfWaits);
+        add(1, FileScenes.DESCRIPTORS, this::fileHandle);
         add(1, RestedTree.RULE, () -> new RestedTree(here, rest, random, "rested-" + names++).play(40));
         FileScenes.BY_RULE.forEach(scene -> add(1, scene.getKey(), () -> {
             machines.forEach(machine -> machine.feed.release());
@@ -411,6 +413,77 @@ final class ModelRun implements AutoCloseable {
                 .containsExactly(OK, OK, "EAGAIN", OK);
         here.kernel.close(one);
         second.kernel.close(two);
+    }
+
+    /** Programs on any machines each hold a file, and wait for that of the next. */
+    private void circleOfWaits() {
+        String top = stage();
+        int count = 2 + random.nextInt(2);
+        List<Supplier<String>> programs = new ArrayList<>();
+        List<Runnable> closes = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            Machine machine = any(machines);
+            Operations.Files files = machine.operations().files();
+            Lock lock = new Lock(names++, false, LockType.EXCLUSIVE, 0, 9, 1);
+            var own = machine.kernel.open(Machine.ROOT, top + "/" + i, ModelKernel.O_RDWR | ModelKernel.O_CREAT);
+            var next = machine.kernel.open(
+                    Machine.ROOT, top + "/" + (i + 1) % count, ModelKernel.O_RDWR | ModelKernel.O_CREAT);
+            files.lock(own.handle(), lock);
+            programs.add(() -> {
+                String outcome = outcome(ok(() -> files.awaitUnlock(next.handle(), lock)));
+                files.flush(own.handle(), lock.owner());
+                return outcome;
+            });
+            closes.add(() -> List.of(own, next).forEach(machine.kernel::close));
+        }
+
+        List<CompletableFuture<String>> outcomes = programs.stream()
+                .map(program -> CompletableFuture.supplyAsync(program, task -> new Thread(task).start()))
+                .toList();
+
+        assertThat(outcomes.stream()
+                        .map(one -> one.orTimeout(1, TimeUnit.MINUTES).join())
+                        .filter(one -> !one.equals(OK)))
+                .containsExactly("EDEADLK");
+        closes.forEach(Runnable::run);
+    }
+
+    /** A handle of open_by_handle_at(2) leads to its file on any machine, wherever that is, or to none. */
+    private void fileHandle() {
+        String top = cachedStage();
+        var file = here.kernel.open(Machine.ROOT, top + "/d/f", ModelKernel.O_RDONLY);
+        here.kernel.close(file);
+        here.kernel.forget();
+        String expected = switch (random.nextInt(6)) {
+            case 0 -> {
+                rest.createDirectory(stored(top + "/e"));
+                rest.rename(stored(top + "/d"), stored(top + "/e/moved"));
+                yield "old";
+            }
+            case 1 -> {
+                rest.execute(new Operation.Link(stored(top + "/d/f"), stored(top + "/g")));
+                rest.delete(stored(top + "/d/f"));
+                yield "old";
+            }
+            case 2 -> {
+                rest.snapshots().create(stored(top), Octets.of("s"), false);
+                rest.delete(stored(top + "/d/f"));
+                rest.putContent(stored(top + "/d/f"), "another file".getBytes(UTF_8));
+                yield "ESTALE";
+            }
+            case 3 -> {
+                rest.rename(stored(top + "/d"), MetroonPath.of("/outside-" + names++));
+                yield "ESTALE";
+            }
+            case 4 -> {
+                rest.delete(stored(top + "/d"), true);
+                yield "ESTALE";
+            }
+            default -> "old";
+        };
+        here = any(machines);
+
+        assertThat(outcome(() -> here.kernel.readByHandle(file.node()))).isEqualTo(expected);
     }
 
     private String flock(Machine machine, ModelKernel.Descriptor file, LockType type) {

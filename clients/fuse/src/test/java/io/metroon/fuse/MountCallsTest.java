@@ -13,10 +13,10 @@ import io.metroon.client.EntryType;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.client.PosixAcl;
+import io.metroon.client.Quota;
 import io.metroon.embedded.InMemoryNode;
 import io.metroon.files.OpenFiles;
 import io.metroon.fuse.ModelKernel.Descriptor;
-import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.Operations;
 import io.metroon.fuse.kernel.Operations.Created;
 import io.metroon.fuse.kernel.Operations.Lock;
@@ -25,11 +25,6 @@ import io.metroon.fuse.kernel.Operations.NewName;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -123,36 +118,79 @@ class MountCallsTest {
     }
 
     @Test
-    void ofThreeProgramsThatWaitInACircle_oneIsTold_andTheOthersGoOn() throws Exception {
-        Operations.Files files = here.operations().files();
-        List<Long> handles = Stream.of("a", "b", "c")
-                .map(name -> kernel.open(ROOT, name, ModelKernel.O_RDWR | ModelKernel.O_CREAT)
-                        .handle())
-                .toList();
-        List<Callable<String>> programs = new ArrayList<>();
-        for (int owner = 0; owner < handles.size(); owner++) {
-            Lock lock = new Lock(owner, false, LockType.EXCLUSIVE, 0, 9, 1);
-            long own = handles.get(owner);
-            long next = handles.get((owner + 1) % handles.size());
-            files.lock(own, lock);
-            programs.add(() -> {
-                try {
-                    files.awaitUnlock(next, lock);
-                    return "free";
-                } catch (ErrnoException refused) {
-                    return refused.errno().name();
-                } finally {
-                    files.flush(own, lock.owner());
-                }
-            });
+    void theHandleOfADirectory_leadsUpToTheMountedOne_alsoInALaterMount_andAfterAMove() throws IOException {
+        rest.createDirectories("/a/b/c");
+        long handle = 0;
+        for (String name : List.of("a", "b", "c")) {
+            handle = here.operations()
+                    .lookup(ROOT, Math.max(handle, Operations.ROOT), bytes(name))
+                    .node();
         }
-        ExecutorService threads = Executors.newCachedThreadPool();
-        try {
-            assertThat(threads.invokeAll(programs, 30, TimeUnit.SECONDS))
-                    .extracting(Future::get)
-                    .containsExactlyInAnyOrder("free", "free", "EDEADLK");
-        } finally {
-            threads.shutdownNow();
+
+        try (Machine later = new Machine(node, MetroonPath.ROOT, false, Bug.NONE)) {
+            assertThat(upwards(later, handle)).isEqualTo(inodes("/a/b/c", "/a/b", "/a", "/"));
+        }
+        rest.createDirectories("/x/y");
+        rest.rename("/a/b/c", "/x/y/z");
+        assertThat(upwards(here, handle)).isEqualTo(inodes("/x/y/z", "/x/y", "/x", "/"));
+    }
+
+    private static List<Long> upwards(Machine machine, long handle) {
+        List<Long> inodes = new ArrayList<>();
+        Operations.Entry entry = machine.operations().lookup(ROOT, handle, bytes("."));
+        for (; entry.node() != Operations.ROOT; entry = machine.operations().lookup(ROOT, entry.node(), bytes(".."))) {
+            inodes.add(entry.status().inode());
+        }
+        inodes.add(entry.status().inode());
+        return inodes;
+    }
+
+    private List<Long> inodes(String... paths) {
+        return Stream.of(paths).map(path -> rest.stat(path).inode()).toList();
+    }
+
+    @Test
+    void aCachedHandle_costsOneRoundTrip_andOneOfASnapshotEndsWithItsMount() throws IOException {
+        rest.createDirectory("/d");
+        rest.putContent("/d/f", bytes("then"));
+        rest.snapshots().create(MetroonPath.of("/d"), Octets.of("s"), false);
+        Descriptor past = kernel.open(ROOT, "d/.snapshot/s/f", ModelKernel.O_RDONLY);
+        kernel.close(past);
+        kernel.forget();
+        long before = here.client.requestsSent();
+
+        assertThat(here.operations().lookup(ROOT, past.node(), bytes(".")).node())
+                .isEqualTo(past.node());
+
+        assertThat(here.client.requestsSent() - before).isEqualTo(1);
+        try (Machine later = new Machine(node, MetroonPath.ROOT, false, Bug.NONE)) {
+            assertThat(later.kernel.readFile(ROOT, "d/.snapshot/s/f")).isEqualTo("then");
+            assertThatThrownBy(() -> later.kernel.readByHandle(past.node())).hasMessage("ESTALE");
+        }
+    }
+
+    @Test
+    void aSharedCopy_isLeftToTheKernelAtAFullQuota_andReachesAReaderOnAnotherMachine() throws IOException {
+        String content = "x".repeat(OpenFiles.WHOLE_BYTES_MAX + 1);
+        Quota.Subject limited = new Quota.Directory(MetroonPath.of("/d"));
+        rest.putContent("/f", bytes(content));
+        rest.createDirectory("/d");
+        rest.quotas().set(limited, Quota.NONE.withBytes(1_000));
+        Descriptor from = kernel.open(ROOT, "f", ModelKernel.O_RDONLY);
+        Descriptor to = kernel.open(ROOT, "d/f", ModelKernel.O_WRONLY | ModelKernel.O_CREAT);
+        Operations.Files files = here.operations().files();
+        try (Machine there = new Machine(node, MetroonPath.ROOT, false, Bug.NONE)) {
+            Descriptor reader = there.kernel.open(ROOT, "d/f", ModelKernel.O_RDONLY);
+
+            assertThatThrownBy(() -> files.copy(from.handle(), to.handle(), 1 << 20))
+                    .hasMessage("EOPNOTSUPP");
+            assertThatThrownBy(() -> kernel.write(to, 0, content)).hasMessage("EDQUOT");
+            assertThat(there.kernel.read(reader)).isEmpty();
+
+            rest.quotas().set(limited, Quota.NONE);
+            assertThat(files.copy(from.handle(), to.handle(), 1 << 20)).isEqualTo(content.length());
+            there.catchUp();
+            assertThat(there.kernel.read(reader)).isEqualTo(content);
         }
     }
 

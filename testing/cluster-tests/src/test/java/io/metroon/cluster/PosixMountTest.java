@@ -106,7 +106,9 @@ class PosixMountTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"appends", "sqlite", "locks", "opens", "moves", "paths", "races", "delays"})
+    @ValueSource(
+            strings = {"appends", "sqlite", "locks", "deadlock", "handles", "opens", "moves", "paths", "races", "delays"
+            })
     void twoMounts_agree(String check) throws Exception {
         String name = shared(check);
         String said = mounts.user.run(

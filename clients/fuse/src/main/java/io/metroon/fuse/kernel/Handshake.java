@@ -25,6 +25,7 @@ record Handshake(int minor, int readAhead, long flags) {
     private static final long ASYNC_READ = 1L;
     private static final long POSIX_LOCKS = 1L << 1;
     private static final long ATOMIC_O_TRUNC = 1L << 3;
+    private static final long EXPORT_SUPPORT = 1L << 4;
     private static final long BIG_WRITES = 1L << 5;
     private static final long DONT_MASK = 1L << 6;
     private static final long FLOCK_LOCKS = 1L << 10;
@@ -44,6 +45,7 @@ record Handshake(int minor, int readAhead, long flags) {
     private static final long WANTED = ASYNC_READ
             | POSIX_LOCKS
             | ATOMIC_O_TRUNC
+            | EXPORT_SUPPORT
             | BIG_WRITES
             | DONT_MASK
             | FLOCK_LOCKS

@@ -116,6 +116,7 @@ public interface Operations {
         void add(byte[] name, long inode, int mode, long next, @Nullable Entry entry);
     }
 
+    /** For a file handle, the kernel looks up "." in a node of any type that it may have forgotten long ago, and then ".." in a directory. */
     Entry lookup(Caller caller, long directory, byte[] name);
 
     /** Must not block. */
@@ -198,7 +199,7 @@ public interface Operations {
         /** Takes, changes or releases a lock: EAGAIN if another is in the way. */
         void lock(long handle, Lock lock);
 
-        /** Waits until a refused lock is worth another try. It must change nothing, since any signal interrupts it. */
+        /** Waits until a refused lock is worth another try: EDEADLK if it never will be. It must take no lock, since any signal interrupts it. */
         void awaitUnlock(long handle, Lock lock);
     }
 

@@ -40,7 +40,7 @@ final class Replies {
     }
 
     static void entry(ByteBuffer out, Entry entry) {
-        // The generation is 0, since no number of a node is used twice.
+        // The generation is 0, since no two entries get the same number.
         out.putLong(entry.node()).putLong(0);
         out.putLong(entry.seconds()).putLong(entry.status().seconds()).putLong(0);
         attributes(out, entry.status());
