@@ -21,6 +21,7 @@ class KillTest {
     private static final Duration WITHOUT_HELP = Duration.ofMillis(1_500);
 
     private static final Duration SLACK = Duration.ofSeconds(10);
+    private static final int ANSWERS_MIN = 10;
 
     @Test
     @Tag(Effort.SCALED)
@@ -31,10 +32,12 @@ class KillTest {
         try (TestCluster cluster = TestCluster.start(3);
                 Load load = Load.start(cluster, CLIENTS, seed)) {
             int all = 0;
+            int restarts = 0;
             Duration mayWait = WITH_HELP;
             for (int kill = 0; kill < kills; kill++) {
                 // At a random moment of the load, whether or not a dead node is back already.
-                awaitProgress(load, random.nextInt(60), mayWait);
+                awaitProgress(load, ANSWERS_MIN + random.nextInt(50), mayWait);
+                restarts += mayWait.equals(WITH_HELP) ? 1 : 0;
                 if (random.nextInt(4) == 0) {
                     cluster.killAll();
                     all++;
@@ -63,7 +66,10 @@ class KillTest {
             for (int node : cluster.nodes()) {
                 HistoryCheck.requireSame(model, cluster, node);
             }
-            assertThat(history.size()).as("the load ran between the kills").isGreaterThan(kills * 10);
+            // Without a restart there may be no majority, for any number of kills in a row.
+            assertThat(history.size())
+                    .as("the load ran between the kills")
+                    .isGreaterThanOrEqualTo(restarts * ANSWERS_MIN);
         }
     }
 
