@@ -8,12 +8,12 @@ import java.util.TreeMap;
  * When a leader tells its members what is chosen. Usually it does so at once. Under load only members that serve clients are told at
  * once, and the others once a tick. These then apply many entries together, and a round takes one message each way instead of two.
  *
+ * <p>Load is two commits within a tick, or in two ticks in a row. So one client that waits for each answer is load, also on a slow machine,
+ * where the further messages would make it slower still.
+ *
  * <p>Safety doesn't depend on this: any commit point up to the leader's own is true.
  */
 final class CommitNotices {
-    /** The leader is under load after a tick in which its commit point moved this often. */
-    private static final int LOAD_MOVES = 3;
-
     private final CoreContext context;
     /** The tick at which each member last forwarded a command or asked for a read position. */
     private final Map<Integer, Long> askedAt = new TreeMap<>();
@@ -22,6 +22,7 @@ final class CommitNotices {
     private long chosen;
     private long dueToAll;
     private int moves;
+    private boolean movedLastTick;
     private boolean underLoad;
 
     CommitNotices(CoreContext context, long chosenUpTo) {
@@ -54,7 +55,8 @@ final class CommitNotices {
             context.trace(TraceEvent.COMMITS_BATCHED, chosen);
         }
         dueToAll = chosen;
-        underLoad = moves >= LOAD_MOVES;
+        underLoad = moves > (movedLastTick ? 0 : 1);
+        movedLastTick = moves > 0;
         moves = 0;
     }
 

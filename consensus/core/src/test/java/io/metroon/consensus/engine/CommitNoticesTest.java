@@ -81,6 +81,19 @@ class CommitNoticesTest {
     }
 
     @Test
+    void oneSlowClient_isLoad_andCommitsFurtherApartAreNot() {
+        cluster.ticks(2);
+        commit(leader, "x");
+        cluster.ticks(1);
+        commit(leader, "y");
+        assertThat(other.commands()).endsWith("y");
+
+        cluster.ticks(1);
+        commit(leader, "z");
+        assertThat(other.commands()).endsWith("y");
+    }
+
+    @Test
     void afterTheLoad_allAreToldAtOnceAgain() {
         cluster.ticks(1);
         commit(leader, "x");
