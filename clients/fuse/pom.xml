@@ -22,6 +22,12 @@
       <artifactId>jna</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
+      <version>${errorprone.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>io.metroon</groupId>
       <artifactId>metroon-embedded</artifactId>
       <scope>test</scope>

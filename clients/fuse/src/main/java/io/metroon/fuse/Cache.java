@@ -141,6 +141,15 @@ final class Cache {
         return way;
     }
 
+    /** The first of {@link #way} that passes a test; null if none does. Each request asks this several times, so it makes no list. */
+    synchronized @Nullable Node firstOnWay(Node node, Predicate<Node> wanted) {
+        return table.firstOnWay(node, wanted);
+    }
+
+    boolean isAtOrBelow(Node node, Node directory) {
+        return firstOnWay(node, passed -> passed == directory) != null;
+    }
+
     /** The names that lead from the mounted directory to a node. */
     synchronized List<Octets> names(Node node) {
         List<Octets> all = table.path(node).names();

@@ -86,7 +86,7 @@ final class CurrentPaths extends Forwarding {
             } catch (ErrnoException failed) {
                 boolean maybeElsewhere = failed.errno() == Errno.ENOENT
                         && !retry
-                        && cache.way(parent).stream().anyMatch(node -> node.moved.isAfter(since));
+                        && cache.firstOnWay(parent, node -> node.moved.isAfter(since)) != null;
                 throw maybeElsewhere && !creates(host.intent(caller, name)) ? Errno.ESTALE.exception() : failed;
             }
         });
@@ -400,12 +400,15 @@ final class CurrentPaths extends Forwarding {
         retries.arrived(caller);
         long since = unsureSince();
         Runnable guard = () -> {
-            if (!retry && ends.stream().anyMatch(end -> hasChanged(caller, end, since))) {
-                throw Errno.ESTALE.exception();
+            for (End end : ends) {
+                if (!retry && hasChanged(caller, end, since)) {
+                    throw Errno.ESTALE.exception();
+                }
             }
         };
         return retries.serving(caller, () -> {
-            boolean inAnchors = !retry && ends.stream().allMatch(end -> checks.fitAnchor(caller, end));
+            boolean inAnchors =
+                    !retry && checks.concern(caller) && ends.stream().allMatch(end -> checks.fitAnchor(caller, end));
             if (!inAnchors && !confirm(caller, ends)) {
                 throw Errno.ESTALE.exception();
             }
@@ -447,9 +450,11 @@ final class CurrentPaths extends Forwarding {
 
     private boolean hasChanged(Caller caller, End end, long since) {
         return (end.name != null && end.node.lostName.isAfter(since))
-                || cache.way(end.node).stream()
-                        .anyMatch(node -> node.moved.isAfter(since)
-                                || (checks.concern(caller) && node.rightsChanged.isAfter(since)));
+                || cache.firstOnWay(
+                                end.node,
+                                node -> node.moved.isAfter(since)
+                                        || (checks.concern(caller) && node.rightsChanged.isAfter(since)))
+                        != null;
     }
 
     /** The walk of a request that arrives now may have missed what the mount has learned since this time. */

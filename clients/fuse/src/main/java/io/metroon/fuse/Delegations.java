@@ -1,5 +1,6 @@
 package io.metroon.fuse;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.LeaseOperation;
 import io.metroon.client.MetroonException;
@@ -76,16 +77,16 @@ final class Delegations implements Unsent {
     private final Cache cache;
 
     private final BiConsumer<String, Throwable> failures;
-    /** The requests under way that have taken no delegation's turn, with their nodes. Guarded by the cache, as are the next two. */
-    private final Map<Thread, Node> outside = new HashMap<>();
+    /** The requests under way that have taken no delegation's turn, with their nodes. */
+    @GuardedBy("cache") private final Map<Thread, Node> outside = new HashMap<>();
 
     /** The directory that the mount is asking for. Its own requests there wait, since they would recall it. */
-    private @Nullable Node coming;
+    @GuardedBy("cache") private @Nullable Node coming;
 
-    private long comingUntilNanos;
+    @GuardedBy("cache") private long comingUntilNanos;
 
-    /** By the inode of their directory. Guarded by the cache. */
-    private final Map<Long, Delegation> byInode = new HashMap<>();
+    /** By the inode of their directory. */
+    @GuardedBy("cache") private final Map<Long, Delegation> byInode = new HashMap<>();
 
     final AtomicLong recalls = new AtomicLong();
     private volatile boolean on;
@@ -129,13 +130,9 @@ final class Delegations implements Unsent {
             if (byInode.isEmpty() || !node.isLive()) {
                 return null;
             }
-            for (Link link : cache.above(node)) {
-                Delegation held = byInode.get(link.directory.inode);
-                if (held != null) {
-                    return held;
-                }
-            }
-            return byInode.get(node.inode);
+            Set<Long> delegated = byInode.keySet();
+            Node top = cache.firstOnWay(node, passed -> passed != node && delegated.contains(passed.inode));
+            return byInode.get(top == null ? node.inode : top.inode);
         }
     }
 
@@ -204,29 +201,30 @@ final class Delegations implements Unsent {
             return false;
         }
         if (node.inode == held.inode) {
-            return cache.way(node).stream().allMatch(Delegations::isAsShown);
+            return cache.firstOnWay(node, passed -> !isAsShown(passed)) == null;
         }
-        return node.links.size() == (node.stat.isDirectory() ? 1 : node.stat.nlink())
-                && !node.links.isEmpty()
-                && node.links.stream().allMatch(name -> name.trusted && leadsInto(held, name.directory));
+        for (Link name : node.links) {
+            if (!name.trusted || !leadsInto(held, name.directory)) {
+                return false;
+            }
+        }
+        return !node.links.isEmpty() && node.links.size() == (node.stat.isDirectory() ? 1 : node.stat.nlink());
     }
 
     private boolean leadsInto(Delegation held, Node directory) {
-        for (Node passed : cache.way(directory)) {
-            if (passed.inode == held.inode) {
-                return isCertain(held, passed);
-            }
-            Link link = passed.bestLink();
-            if (link == null || !link.trusted || !passed.fresh || !isAsShown(passed)) {
-                break;
-            }
-        }
-        return false;
+        Node end = cache.firstOnWay(directory, passed -> passed.inode == held.inode || !isTrusted(passed));
+        return end != null && end.inode == held.inode && isCertain(held, end);
     }
 
+    private static boolean isTrusted(Node directory) {
+        Link link = directory.bestLink();
+        return link != null && link.trusted && directory.fresh && isAsShown(directory);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // only a shortcut
     private static boolean isAsShown(Node node) {
         Stat shown = node.shownToKernel;
-        return shown == null || KernelChecks.haveSameRights(shown, node.stat);
+        return shown == null || shown == node.stat || KernelChecks.haveSameRights(shown, node.stat);
     }
 
     /** The delegation of a node, if it can be used. Waits a moment for one that is about to be. */
@@ -242,15 +240,17 @@ final class Delegations implements Unsent {
         }
     }
 
-    private void awaitGrant(Node node) {
-        await(
-                () -> coming == null
-                        || outside.containsKey(Thread.currentThread())
-                        || !cache.way(node).contains(coming),
-                comingUntilNanos);
+    @GuardedBy("cache") private void awaitGrant(Node node) {
+        await(() -> !isHeldBack(node), comingUntilNanos);
     }
 
-    private void await(BooleanSupplier condition, long untilNanos) {
+    private boolean isHeldBack(Node node) {
+        synchronized (cache) {
+            return coming != null && !outside.containsKey(Thread.currentThread()) && cache.isAtOrBelow(node, coming);
+        }
+    }
+
+    @GuardedBy("cache") private void await(BooleanSupplier condition, long untilNanos) {
         try {
             while (untilNanos - System.nanoTime() > 0 && !condition.getAsBoolean()) {
                 TimeUnit.NANOSECONDS.timedWait(cache, untilNanos - System.nanoTime());
@@ -261,7 +261,9 @@ final class Delegations implements Unsent {
     }
 
     private boolean isQuiet(Node directory) {
-        return outside.values().stream().noneMatch(node -> cache.way(node).contains(directory));
+        synchronized (cache) {
+            return outside.values().stream().noneMatch(node -> cache.isAtOrBelow(node, directory));
+        }
     }
 
     private boolean isUsable(Delegation held) {

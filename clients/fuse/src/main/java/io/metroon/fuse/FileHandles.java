@@ -171,7 +171,7 @@ final class FileHandles implements Operations.Files {
     }
 
     boolean hasOpenBelow(Node directory) {
-        return open.values().stream().anyMatch(handle -> cache.way(handle.node).contains(directory));
+        return open.values().stream().anyMatch(handle -> cache.isAtOrBelow(handle.node, directory));
     }
 
     /** Opens a file in the cluster that the kernel has open already, under a delegation. */

@@ -29,7 +29,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -378,12 +377,16 @@ final class LocalChanges {
         boolean givesAway = (wanted.owner() != null && !wanted.owner().equals(stat.owner()))
                 || (wanted.group() != null && !wanted.group().equals(stat.group()));
         // The cluster shows extended attributes only to those who may read.
-        return Stream.concat(wanted.xattrs().keySet().stream(), stat.xattrs().keySet().stream())
-                        .allMatch(name -> PLAIN_XATTR.matcher(name).matches())
+        return arePlain(wanted.xattrs())
+                && arePlain(stat.xattrs())
                 && (stat.version() == 0 || owners.allows(stat, READ))
                 && (stat.isDirectory() || isPlain(stat.type(), stat.mode()))
                 && (wanted.mode() == null || isPlain(stat.type(), wanted.mode()))
                 && (!givesAway || owners.isSuperuser());
+    }
+
+    private static boolean arePlain(Map<String, ?> xattrs) {
+        return xattrs.isEmpty() || xattrs.keySet().stream().allMatch(PLAIN_XATTR.asMatchPredicate());
     }
 
     private boolean isPlain(EntryType type, int mode) {

@@ -140,11 +140,12 @@ final class Node {
 
     /** The name that is most likely to be right. */
     @Nullable Link bestLink() {
-        for (Link link : links) {
-            if (link.trusted) {
-                return link;
+        int count = links.size();
+        for (int i = 0; count > 1 && i < count; i++) {
+            if (links.get(i).trusted) {
+                return links.get(i);
             }
         }
-        return links.isEmpty() ? null : links.get(0);
+        return count == 0 ? null : links.get(0);
     }
 }

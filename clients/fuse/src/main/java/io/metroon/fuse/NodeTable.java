@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -257,6 +258,19 @@ final class NodeTable {
             links.add(link);
         }
         return links;
+    }
+
+    /** The first of a node and the directories above it that passes a test; null if none does. */
+    @Nullable Node firstOnWay(Node node, Predicate<Node> wanted) {
+        Node passed = node;
+        for (int depth = 0; !wanted.test(passed); depth++) {
+            Link link = passed.bestLink();
+            if (link == null || depth > DEPTH_MAX) {
+                return null;
+            }
+            passed = link.directory;
+        }
+        return passed;
     }
 
     /** The node at a path, as far as the links tell. */

@@ -34,7 +34,8 @@ import java.util.function.Supplier;
 final class Remote {
     private static final Duration FEED_WAIT = Duration.ofSeconds(5);
     private static final int MOVES_MAX = 64;
-    private static final ThreadLocal<Guard> GUARD = ThreadLocal.withInitial(() -> (node, path) -> path);
+    private static final Guard UNGUARDED = (node, path) -> path;
+    private static final ThreadLocal<Guard> GUARD = ThreadLocal.withInitial(() -> UNGUARDED);
 
     final BlockingMetroonClient client;
     /** Of the cluster, when the mount began. */
@@ -75,7 +76,7 @@ final class Remote {
         try {
             return request.get();
         } finally {
-            GUARD.remove();
+            GUARD.set(UNGUARDED);
         }
     }
 

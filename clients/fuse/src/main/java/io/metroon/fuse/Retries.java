@@ -30,7 +30,7 @@ final class Retries {
     }
 
     boolean isRetry(Caller caller) {
-        Retry retry = expected.get(caller);
+        Retry retry = expected.isEmpty() ? null : expected.get(caller);
         return retry != null && !retry.isOver() && retry.call.mayBe(host.callOf(caller));
     }
 
@@ -46,7 +46,7 @@ final class Retries {
         } finally {
             if (stale) {
                 expect(caller);
-            } else {
+            } else if (!expected.isEmpty()) {
                 expected.computeIfPresent(
                         caller,
                         (same, retry) -> retry.deadlineNanos - began < 0

@@ -118,7 +118,7 @@ public sealed interface LeaseOperation extends Operation {
 
     /**
      * Tells that the owner of a lock waits for it, for the next 20 seconds and in place of its last wait. The type {@code NONE} only ends that
-     * one. Refused with {@code EDEADLK} if the holders wait for this owner. Not for locks of {@code flock}. Needs the feature {@code lock-waits}.
+     * one. Refused with {@code EDEADLK} if the holders wait for this owner. Not for locks of flock(2). Needs the feature {@code lock-waits}.
      */
     record Wait(Handle handle, RangeLock lock) implements LeaseOperation {}
 

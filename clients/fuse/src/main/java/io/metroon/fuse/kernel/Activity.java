@@ -4,7 +4,6 @@ import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +18,7 @@ public final class Activity {
     private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Map<Opcode, Counts> counts = new EnumMap<>(Opcode.class);
-    private final Set<Request> running = ConcurrentHashMap.newKeySet();
+    private final Map<Long, Request> running = new ConcurrentHashMap<>();
     private final BiFunction<Long, byte[], String> paths;
     private final Consumer<String> log;
     private final boolean traces;
@@ -57,7 +56,7 @@ public final class Activity {
         }
 
         void end(@Nullable Errno error) {
-            running.remove(this);
+            running.remove(header.unique());
             long nanos = nanoClock.getAsLong() - beganNanos;
             Counts all = Objects.requireNonNull(counts.get(header.opcode()));
             all.requests.increment();
@@ -85,13 +84,13 @@ public final class Activity {
 
     Request begin(Header header, byte[] name) {
         Request request = new Request(header, name);
-        running.add(request);
+        running.put(header.unique(), request);
         return request;
     }
 
     /** Logs, once each, the slow requests that have no answer yet. */
     void logWaiting() {
-        for (Request request : running) {
+        for (Request request : running.values()) {
             long nanos = nanoClock.getAsLong() - request.beganNanos;
             if (nanos >= SLOW_NANOS && !request.logged) {
                 request.log("still waiting", nanos);

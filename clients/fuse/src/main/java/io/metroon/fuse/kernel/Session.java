@@ -25,9 +25,16 @@ import org.jspecify.annotations.Nullable;
  * read, or neither an INTERRUPT nor an unlock would arrive while requests wait. It starts another before it serves; if
  * there are {@link #READERS_MAX}, it hands the request to another thread, since all of them may be waiting for one directory. Reads and writes
  * take much memory, so they share a few threads. Waits for locks can last for ever, so they never take a reader.
+ *
+ * <p>The kernel wakes the reader that has waited longest, whose stack and buffer have left the processor's caches if there are many. So
+ * the readers that a burst has started end soon after it.
  */
 public final class Session {
     private static final int READERS_MAX = 24;
+    /** Enough for one program: its call, the release of its last file, and one left to read. */
+    private static final int READERS_IDLE = 3;
+
+    private static final long SPARE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int QUEUED_BYTES_MAX = 8 << 20;
     private static final int TRANSFERS_MAX = 4;
     private static final int OTHERS_MAX = 512;
@@ -58,6 +65,8 @@ public final class Session {
     private final Semaphore queuedBytes = new Semaphore(QUEUED_BYTES_MAX);
     private int readers;
     private int reading;
+    /** When the last reader last took a request. */
+    private long scarceNanos;
 
     private record Queued(Call call, byte[] request) {
         static Queued of(Call call, ByteBuffer bytes) {
@@ -133,7 +142,9 @@ public final class Session {
         public void run() {
             try (Channel.Slot slot = channel.slot(SLOT_BYTES)) {
                 while (slot.receive()) {
-                    take(Header.of(slot.bytes()), slot);
+                    if (!take(Header.of(slot.bytes()), slot)) {
+                        return;
+                    }
                 }
                 ended.complete(null);
             } catch (IOException | RuntimeException | Error broken) {
@@ -141,7 +152,8 @@ public final class Session {
             }
         }
 
-        private void take(Header header, Channel.Slot slot) throws IOException {
+        /** Returns whether this thread is to read on. */
+        private boolean take(Header header, Channel.Slot slot) throws IOException {
             switch (header.opcode()) {
                 case FORGET, BATCH_FORGET -> dispatcher.forget(header, slot.bytes());
                 case INTERRUPT -> {
@@ -156,19 +168,28 @@ public final class Session {
                     Call call = interrupts.add(header);
                     if (stopReading()) {
                         serve(call, slot);
-                        synchronized (this) {
-                            reading++;
-                        }
-                    } else {
-                        handOver(Queued.of(call, slot.bytes()));
+                        return resumeReading();
                     }
+                    handOver(Queued.of(call, slot.bytes()));
                 }
             }
+            return true;
+        }
+
+        /** False if this thread is not needed. */
+        private synchronized boolean resumeReading() {
+            if (reading >= READERS_IDLE && System.nanoTime() - scarceNanos > SPARE_NANOS) {
+                readers--;
+                return false;
+            }
+            reading++;
+            return true;
         }
 
         /** False if this thread must go on reading. */
         private synchronized boolean stopReading() {
             if (reading == 1) {
+                scarceNanos = System.nanoTime();
                 if (readers == READERS_MAX) {
                     return false;
                 }

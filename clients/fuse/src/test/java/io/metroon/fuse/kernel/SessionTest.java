@@ -2,6 +2,7 @@ package io.metroon.fuse.kernel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.metroon.fuse.kernel.Operations.Created;
 import io.metroon.fuse.kernel.Operations.Entry;
@@ -13,6 +14,7 @@ import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +71,7 @@ class SessionTest {
     private final AtomicLong nanos = new AtomicLong();
     private Activity activity = activity(false);
     private final CountDownLatch answerLookups = new CountDownLatch(1);
+    private final AtomicInteger closedSlots = new AtomicInteger();
 
     private final Channel channel = size -> new Channel.Slot() {
         private final ByteBuffer bytes = little(size);
@@ -99,7 +103,9 @@ class SessionTest {
         }
 
         @Override
-        public void close() {}
+        public void close() {
+            closedSlots.incrementAndGet();
+        }
     };
 
     private Activity activity(boolean traces) {
@@ -313,6 +319,29 @@ class SessionTest {
         send(READDIRPLUS, 4, little(40).putLong(1).putLong(0).putInt(479).array());
 
         assertThat(replies.take().getLong(8)).isEqualTo(4);
+    }
+
+    @Test
+    void theReadersOfABurst_end_andTheOthersServeOn() throws Exception {
+        int burst = 12;
+        started();
+        for (int i = 0; i < burst; i++) {
+            send(LOOKUP, 100 + 2 * i, new byte[] {'a', 0});
+        }
+        await().atMost(Duration.ofMinutes(1)).until(() -> calls.size() == burst);
+        answerLookups.countDown();
+        for (int i = 0; i < burst; i++) {
+            replies.take();
+        }
+
+        await().pollInterval(Duration.ofMillis(10))
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> {
+                    send(OPENDIR, 4, new byte[8]);
+                    return replies.take().getLong(8) == 4 && closedSlots.get() >= burst - 2;
+                });
+        send(OPENDIR, 6, new byte[8]);
+        assertThat(replies.take().getLong(8)).isEqualTo(6);
     }
 
     @Test
