@@ -32,6 +32,13 @@ class Link:
         self.listener = socket.create_server((mounts.HOST, 0))
         threading.Thread(target=self.accept, daemon=True).start()
 
+    def endpoint(self) -> str:
+        return f"http://{mounts.HOST}:{self.listener.getsockname()[1]}"
+
+    def rclone(self) -> list[str]:
+        return ["rclone", "--config", os.devnull, "--s3-provider", "SeaweedFS", "--s3-endpoint", self.endpoint(),
+                "--s3-access-key-id", "key", "--s3-secret-access-key", "secret"]
+
     def accept(self) -> None:
         while True:
             ends = self.listener.accept()[0], socket.create_connection((mounts.HOST, self.port))
@@ -73,15 +80,19 @@ def start_bucket(machine: mounts.Machine, port: int) -> None:
                   "-volume.max=64", "-s3", "-s3.port.iceberg=0", *ports)
 
 
-def jobs(machine: mounts.Machine, chosen: argparse.Namespace) -> content.Jobs:
+def linked_bucket(machine: mounts.Machine, port: int, delay: float, rate: float) -> Link:
+    """Starts a store with the bucket "files", and gives the programs of this process its credentials."""
     os.environ.pop("AWS_CA_BUNDLE", None)  # rclone refuses to start with it
     os.environ.update(AWS_ACCESS_KEY_ID="key", AWS_SECRET_ACCESS_KEY="secret", AWS_EC2_METADATA_DISABLED="true")
-    start_bucket(machine, chosen.port + 200)
-    link = Link(chosen.port + 200, chosen.millis / 1000, chosen.rate * mounts.MIB)
-    endpoint = f"http://{mounts.HOST}:{link.listener.getsockname()[1]}"
-    rclone = ["rclone", "--config", os.devnull, "--s3-provider", "SeaweedFS", "--s3-endpoint", endpoint,
-              "--s3-access-key-id", "key", "--s3-secret-access-key", "secret"]
-    mounts.run(*rclone, "mkdir", ":s3:files")
+    start_bucket(machine, port)
+    link = Link(port, delay, rate)
+    mounts.run(*link.rclone(), "mkdir", ":s3:files")
+    return link
+
+
+def jobs(machine: mounts.Machine, chosen: argparse.Namespace) -> content.Jobs:
+    link = linked_bucket(machine, chosen.port + 200, chosen.millis / 1000, chosen.rate * mounts.MIB)
+    endpoint, rclone = link.endpoint(), link.rclone()
     launcher, data = Path(os.environ["METROON"]).absolute(), machine.work / "metroon"
     machine.callback(mounts.run, launcher, "down", "--data", data)
     mounts.run(launcher, "up", "--data", data, "--http-port", str(chosen.port), "--bucket", f"s3://files/metroon?endpoint={endpoint}")

@@ -3,7 +3,7 @@
 Metroon has three nodes and syncs every change. It is mounted twice, once with --delegate. SeaweedFS has one master, one filer and
 three volume servers with a copy each, and otherwise its defaults, which sync nothing. MooseFS has one master and three chunk servers with a
 copy each, and syncs its log and each close. bindfs passes calls to the local disk. The systems
-take turns in each round, and ratios are taken within a round: of the mount with --delegate, if it takes part.
+take turns in each round, and ratios are taken within a round: of the mount with --delegate if it takes part, but to a baseline in the same mode.
 
 MooseFS needs root, for a network namespace. The baseline is another release of Metroon, whose launcher the variable BASELINE names.
 """
@@ -446,6 +446,7 @@ SYSTEMS = {
     "bindfs": System("bindfs", "bindfs", bindfs),
 }
 OWN = ("metroon", "delegated")
+BASELINES = {"baseline": "metroon", "baseline-delegated": "delegated"}
 # The seconds of each round, by job and system.
 Times = dict[str, dict[str, list[float]]]
 
@@ -496,11 +497,12 @@ def measure(ports: dict[Path, int], points: dict[str, Path], jobs: list[str], in
 def table(times: Times, inputs: Inputs) -> str:
     systems = list(next(iter(times.values())))
     compared = next((system for system in reversed(OWN) if system in systems), "")
-    others = [system for system in systems if system not in OWN] if compared else []
-    rows = [["Seconds"] + [SYSTEMS[system].title for system in systems] + [f"÷ {SYSTEMS[other].title}" for other in others]]
+    pairs = [(BASELINES.get(other, compared), other) for other in systems if other not in OWN]
+    pairs = [pair for pair in pairs if pair[0] in systems]
+    rows = [["Seconds"] + [SYSTEMS[system].title for system in systems] + [f"÷ {SYSTEMS[other].title}" for _, other in pairs]]
     files = len(inputs.names)
     for job, of in times.items():
-        ratios = ([own / theirs for own, theirs in zip(of[compared], of[other], strict=True)] for other in others)
+        ratios = ([own / theirs for own, theirs in zip(of[one], of[other], strict=True)] for one, other in pairs)
         title = JOBS[job].title.format(files=files, stats=files * STATS_PER_FILE, mebibytes=inputs.mebibytes)
         rows.append([title] + [f"{statistics.median(figures):.2f}" for figures in (*of.values(), *ratios)])
     lines = ["| " + " | ".join(row) + " |" for row in rows]
