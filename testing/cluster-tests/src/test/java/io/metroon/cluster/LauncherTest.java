@@ -86,6 +86,19 @@ class LauncherTest {
         }
     }
 
+    /** As {@code /bin/metroon} of the Debian package, where {@code /bin} leads to {@code /usr/bin}. */
+    @Test
+    void aRelativeLink_inALinkedDirectory_findsTheDistribution() throws IOException {
+        Path real = Files.createDirectories(bin.resolve("usr/bin"));
+        Files.createSymbolicLink(bin.resolve("usr/share"), Launcher.home());
+        Files.createSymbolicLink(real.resolve("metroon"), Path.of("../share/bin/metroon"));
+        Path linked = Files.createSymbolicLink(bin.resolve("linked"), real);
+
+        Launcher.Result result = Launcher.run(linked.resolve("metroon"), List.of("--version"));
+
+        assertThat(result.out()).as(result.err()).startsWith("Metroon ");
+    }
+
     /** Without it the JVM doesn't use the processor's instructions for TLS. */
     @Test
     void commandsThatMoveContent_haveTheOptimizingCompiler_andStartWithASmallHeap() throws IOException {
