@@ -114,7 +114,8 @@ public final class S3Gate implements Gate, Facade {
         if (!signature.isBy(config.keys().secret(signature.keyId(), hash))) {
             authenticator.refused(user, client);
             throw S3Error.SIGNATURE_MISMATCH.because(
-                    "the secret is wrong, a proxy has changed the request or its Host, or the request has a body and no "
+                    "the secret is wrong, the key is from before a restore without s3.keyFile and must be created again, "
+                            + "a proxy has changed the request or its Host, or the request has a body and no "
                             + Signature.HASH_HEADER);
         }
     }
