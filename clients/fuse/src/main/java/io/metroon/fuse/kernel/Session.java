@@ -65,7 +65,7 @@ public final class Session {
     private final Semaphore queuedBytes = new Semaphore(QUEUED_BYTES_MAX);
     private int readers;
     private int reading;
-    /** When the last reader last took a request. */
+    /** When a request last found only one thread reading. */
     private long scarceNanos;
 
     private record Queued(Call call, byte[] request) {
