@@ -2,6 +2,8 @@ package io.metroon.consensus.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
@@ -10,12 +12,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("full")
 class ShrinkerTest {
-    private static final long NANOS = 60_000_000_000L;
-
-    /** A reduced run keeps at most this fraction of its faults, or the few that a violation may need. */
-    private static final int SHRINKS_BY = 3;
-
-    private static final int NEEDED_MAX = 6;
+    /** Longer than a test may run, so that the result doesn't depend on the machine's speed. */
+    private static final long NANOS = Duration.ofHours(1).toNanos();
 
     /** With fewer faults there is nothing to reduce. */
     private static final int FAULTS_MIN = 10;
@@ -33,7 +31,7 @@ class ShrinkerTest {
     @EnumSource(
             value = Mutant.class,
             names = {"FORGETS_PROMISE_AT_RESTART", "SYNC_DOES_NOTHING", "KEEPS_CONFLICTING_ENTRIES"})
-    void failingSeed_isReducedToAFewFaults_andReplaysIdentically(Mutant mutant) {
+    void failingSeed_isReducedToTheFaultsThatItNeeds_andReplaysIdentically(Mutant mutant) {
         SimulationOptions options =
                 SimulationOptions.DEFAULT.withEngine(mutant.engine()).withInjectedBug(mutant);
         Report failing = firstFailing(options);
@@ -50,8 +48,16 @@ class ShrinkerTest {
                 failing.faults().size(),
                 shrunk.faults().size(),
                 reduction));
-        assertThat(shrunk.faults())
-                .hasSizeLessThanOrEqualTo(Math.max(NEEDED_MAX, failing.faults().size() / SHRINKS_BY));
+        assertThat(shrunk.faults()).hasSizeLessThan(failing.faults().size());
+        List<String> kept = shrunk.faults().stream().map(Fault::name).toList();
+        for (String needed : kept) {
+            List<String> others =
+                    kept.stream().filter(name -> !name.equals(needed)).toList();
+            Report without = Batch.run(failing.seed(), options.withReduction(reduction.keeping(others)));
+            assertThat(without.passed() || !invariantOf(without).equals(invariantOf(failing)))
+                    .as("the violation needs %s", needed)
+                    .isTrue();
+        }
         assertThat(invariantOf(shrunk)).isEqualTo(invariantOf(failing));
         assertThat(replayed.digest()).isEqualTo(shrunk.digest());
         assertThat(String.valueOf(replayed.violation())).isEqualTo(String.valueOf(shrunk.violation()));
