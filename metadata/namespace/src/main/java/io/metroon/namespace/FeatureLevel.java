@@ -17,8 +17,11 @@ public final class FeatureLevel {
     /** That of the third release. */
     public static final int ELEVENTH = 11;
 
+    /** That of the fourth release. */
+    public static final int TWELFTH = 12;
+
     /** The highest level that this release supports. */
-    public static final int NEWEST = 12;
+    public static final int NEWEST = 13;
 
     private FeatureLevel() {}
 

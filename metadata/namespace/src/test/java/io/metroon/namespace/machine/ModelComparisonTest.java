@@ -102,8 +102,13 @@ public class ModelComparisonTest {
             this.seed = seed;
             random = new Random(seed);
             commands = new RandomCommands(random);
-            level = List.of(FeatureLevel.FIRST, FeatureLevel.TENTH, FeatureLevel.ELEVENTH, FeatureLevel.NEWEST)
-                    .get(random.nextInt(4));
+            level = List.of(
+                            FeatureLevel.FIRST,
+                            FeatureLevel.TENTH,
+                            FeatureLevel.ELEVENTH,
+                            FeatureLevel.TWELFTH,
+                            FeatureLevel.NEWEST)
+                    .get(random.nextInt(5));
             raisedAt = random.nextInt(STEPS);
             tester = new Tester(store, LIMITS, level);
             model.run(new Command.RaiseLevel(level));
