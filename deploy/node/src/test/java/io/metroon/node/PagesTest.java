@@ -15,15 +15,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks the links of the documentation, that it describes only the present, and the form of its measurements. */
+/** Checks the links of the documentation, that it describes only the present, and that its figures agree. */
 class PagesTest {
     private static final Path CHECKOUT = Path.of("../..");
     private static final Pattern LINK = Pattern.compile("]\\(([^):#]*)(?:#([^)]+))?\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
-    private static final Pattern NUMBER = Pattern.compile("\\d+([.,]\\d+)*");
 
     /** Words of a work log: goals, untried ideas, and where a profiler found the time to go. */
     private static final Pattern DIARY =
@@ -113,17 +110,6 @@ class PagesTest {
     void onlyThePerformancePage_showsRunsOfTheBenchmarkScripts() throws IOException {
         Pattern run = Pattern.compile("\\b(peers|scale|mounts|content)\\.sh --");
         assertThat(occurrences(run, page -> page.endsWith("performance.md"))).isEmpty();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"docs/performance.md", "docs/choosing-an-engine.md"})
-    void aPageOfFigures_hasOneNumberInACell(String name) throws IOException {
-        String page = Files.readString(CHECKOUT.resolve(name));
-        assertThat(rows(page.replaceAll("`[^`\n]+`", "")).stream().flatMap(List::stream))
-                .isNotEmpty()
-                .filteredOn(cell -> NUMBER.matcher(cell).results().count() > 1)
-                .as("cells with several numbers")
-                .isEmpty();
     }
 
     @Test

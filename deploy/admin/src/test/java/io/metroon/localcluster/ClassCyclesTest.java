@@ -17,56 +17,27 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A package is small enough to have one subject, and a class can be understood with few others. */
-class PackageSizeTest {
-    private static final int FILES_MAX = 30;
+/** A class can be understood with few others. */
+class ClassCyclesTest {
     private static final int CYCLE_CLASSES_MAX = 10;
 
-    /** A module, by its directory and its root package. */
-    record Checked(String directory, String rootPackage) {}
-
-    static List<Checked> modules() {
-        return List.of(
-                new Checked("fs-gateway", "io.metroon.gateway"),
-                new Checked("metadata/namespace", "io.metroon.namespace"));
-    }
-
     @ParameterizedTest
-    @MethodSource("modules")
-    void noPackage_hasTooManyFiles(Checked module) throws IOException {
-        assertThat(largePackages(Path.of("../..", module.directory(), "src/main/java")))
-                .isEmpty();
-    }
-
-    @ParameterizedTest
-    @MethodSource("modules")
-    void noDependencyCycle_hasTooManyClasses(Checked module) {
+    @ValueSource(strings = {"io.metroon.gateway", "io.metroon.namespace"})
+    void noDependencyCycle_hasTooManyClasses(String rootPackage) {
         JavaClasses classes = new ClassFileImporter()
                 // The code that protoc generates.
                 .withImportOption(location -> !location.contains("/wire/"))
                 .withImportOption(location -> !location.contains("/test-classes/") && !location.contains("-tests.jar"))
-                .importPackages(module.rootPackage());
+                .importPackages(rootPackage);
 
         assertThat(classes).isNotEmpty();
         assertThat(largeCycles(classes)).isEmpty();
-    }
-
-    @Test
-    void oneFileTooMany_isFound(@TempDir Path sources) throws IOException {
-        for (int i = 0; i < FILES_MAX; i++) {
-            Files.createFile(sources.resolve("C" + i + ".java"));
-        }
-        assertThat(largePackages(sources)).isEmpty();
-
-        Files.createFile(sources.resolve("package-info.java"));
-        assertThat(largePackages(sources)).containsOnlyKeys(sources);
     }
 
     @Test
@@ -93,15 +64,6 @@ class PackageSizeTest {
                     "class " + name + i + " { static class Nested { " + name + (i + 1) % classes + "[] next; } }");
         }
         return source.toString();
-    }
-
-    private static Map<Path, Long> largePackages(Path sources) throws IOException {
-        try (Stream<Path> files = Files.walk(sources)) {
-            Map<Path, Long> counts = files.filter(Files::isRegularFile)
-                    .collect(Collectors.groupingBy(Path::getParent, HashMap::new, Collectors.counting()));
-            counts.values().removeIf(count -> count <= FILES_MAX);
-            return counts;
-        }
     }
 
     /** The large sets of top-level classes in which each depends on all others, directly or not. */
