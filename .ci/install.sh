@@ -1,0 +1,34 @@
+# shellcheck shell=bash
+# Installs the programs that the tests with the tag "full" need. Source it at the top of the checkout.
+
+packages=(shellcheck chromium python3 litmus rclone cadaver davfs2 fuse3 gvfs gvfs-backends libglib2.0-bin dbus dbus-bin
+    gpg gpg-agent git rsync acl attr make gcc libc6-dev libc-l10n iproute2
+    curl openssl default-jre-headless systemd prometheus nginx postgresql fio restic)
+# A Node.js from another source includes npm, and Debian's npm package would conflict with it.
+command -v npm >/dev/null || packages+=(nodejs npm)
+
+install_packages() {
+    local missing=() package
+    for package in "${packages[@]}"; do
+        dpkg -s "$package" >/dev/null 2>&1 || missing+=("$package")
+    done
+    [ ${#missing[@]} -eq 0 ] && return 0
+    if [ "$(id -u)" -ne 0 ] || ! command -v apt-get >/dev/null; then
+        echo "Not installed, since this needs root and apt-get: ${missing[*]}"
+        return 0
+    fi
+    apt-get update -qq >/dev/null
+    DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends "${missing[@]}" >/dev/null
+}
+
+# Debian has neither Helm, ruff, SeaweedFS nor current versions of Compose and S3's clients.
+install_validators() {
+    local prefix=$PWD/target/validators
+    if ! command -v micromamba >/dev/null; then
+        echo "Not installed, since this needs micromamba: helm docker-compose ruff mypy weed aws tofu"
+    elif [ ! -d "$prefix/bin" ]; then
+        micromamba create -q -y -p "$prefix" -c conda-forge kubernetes-helm=4.2.0 docker-compose=5.5.1 ruff=0.16.9 mypy=2.3.0 \
+            seaweedfs=4.18 awscli=2.34.24 opentofu=1.11.5 pyarrow=24.0.0 boto3=1.43.107 || return
+    fi
+    PATH=$prefix/bin:$PATH
+}
