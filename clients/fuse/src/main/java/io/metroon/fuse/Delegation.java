@@ -15,6 +15,9 @@ final class Delegation {
     final MetroonPath path;
     /** The revision that the feed must reach before the cache has all earlier changes of others; 0 for a new directory. */
     final long since;
+
+    /** Whether the cluster had wide delegations at the grant. Unsent changes depend on it, so it stays through an upgrade. */
+    final boolean wide;
     /** Requests to the cluster share it, and a local change has it alone. So no answer is older than a local change. */
     final ReentrantReadWriteLock turns = new ReentrantReadWriteLock(true);
     /** Held while it is given back. */
@@ -46,12 +49,13 @@ final class Delegation {
     long expiryNanos;
     volatile long usedNanos = System.nanoTime();
 
-    Delegation(long lease, Node directory, MetroonPath path, long since) {
+    Delegation(long lease, Node directory, MetroonPath path, long since, boolean wide) {
         this.lease = lease;
         this.directory = directory;
         inode = directory.inode;
         this.path = path;
         this.since = since;
+        this.wide = wide;
         settled = since == 0;
         rooted = since == 0;
         pathBytes = path.encoded().length();

@@ -11,6 +11,7 @@ import io.metroon.client.Outcome;
 import io.metroon.client.ReadMode;
 import io.metroon.client.Stat;
 import io.metroon.client.Transaction;
+import io.metroon.fuse.ClusterFeatures.Feature;
 import io.metroon.fuse.Node.Link;
 import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
@@ -69,8 +70,7 @@ final class Delegations implements Unsent {
     final Demand demand;
     final UntoldLosses losses = new UntoldLosses();
 
-    /** Whether the cluster has the feature {@code wide-delegations}. */
-    final boolean wide;
+    private final ClusterFeatures features;
 
     private final Semaphore news = new Semaphore(0);
     private final BlockingMetroonClient client;
@@ -94,6 +94,7 @@ final class Delegations implements Unsent {
     /** {@code bytesMax} bounds the journal, and again the content of local files. */
     Delegations(
             BlockingMetroonClient client,
+            ClusterFeatures features,
             Cache cache,
             Demand demand,
             long bytesMax,
@@ -101,10 +102,14 @@ final class Delegations implements Unsent {
         this.client = client.reading(ReadMode.LINEARIZABLE);
         this.cache = cache;
         this.demand = demand;
-        wide = client.features().contains("wide-delegations");
+        this.features = features;
         this.failures = failures;
         journal = new Journal(cache, this::commit, Math.min(JOURNAL_BYTES_MAX, bytesMax), this::lost);
         files = new LocalFiles(cache, journal, bytesMax);
+    }
+
+    boolean areWide() {
+        return features.has(Feature.WIDE_DELEGATIONS);
     }
 
     /** Takes two threads until they are interrupted. */
@@ -233,7 +238,7 @@ final class Delegations implements Unsent {
             awaitGrant(node);
             Delegation held = of(node);
             // An older cluster moves the feed only with the next change.
-            if (held != null && wide) {
+            if (held != null && areWide()) {
                 await(() -> !held.kept || isUsable(held), held.grantedNanos + GRANT_NANOS);
             }
             return held != null && isUsable(held) ? held : null;
@@ -525,8 +530,8 @@ final class Delegations implements Unsent {
         try {
             while (on) {
                 awaitAny();
-                boolean unused =
-                        news.tryAcquire(wide && cache.hasFollowedTo(0) ? CHECK_NANOS : ASK_NANOS, TimeUnit.NANOSECONDS);
+                boolean unused = news.tryAcquire(
+                        areWide() && cache.hasFollowedTo(0) ? CHECK_NANOS : ASK_NANOS, TimeUnit.NANOSECONDS);
                 news.drainPermits();
                 try {
                     ask(held(one -> one.kept && System.nanoTime() - one.renewedNanos > RENEW_NANOS), true);

@@ -5,6 +5,7 @@ import io.metroon.client.Octets;
 import io.metroon.client.Search;
 import io.metroon.client.Stat;
 import io.metroon.fuse.Cache.Found;
+import io.metroon.fuse.ClusterFeatures.Feature;
 import io.metroon.fuse.Node.Link;
 import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.Errno;
@@ -85,7 +86,7 @@ final class Exports extends Forwarding {
     private Found search(long id) {
         long inode = NodeTable.inodeOf(id).orElseThrow(Errno.ESTALE::exception);
         MetroonPath top = cache.path(cache.node(ROOT)).anchored(null);
-        for (int searches = 0; searches < SEARCHES_MAX && remote.features.contains("find-inode"); searches++) {
+        for (int searches = 0; searches < SEARCHES_MAX && remote.features.has(Feature.FIND_INODE); searches++) {
             List<Octets> path = remote.call(() -> remote.client
                             .find(top, Search.ALL.inode(inode), closed -> {})
                             .findFirst())

@@ -11,6 +11,7 @@ import io.metroon.files.OpenFiles;
 import io.metroon.files.OpenOptions;
 import io.metroon.fuse.Cache.Found;
 import io.metroon.fuse.Cache.Ticket;
+import io.metroon.fuse.ClusterFeatures.Feature;
 import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
@@ -119,7 +120,7 @@ final class FileHandles implements Operations.Files {
 
     @Override
     public Created createNameless(Caller caller, NewName name, int flags) {
-        if (!remote.features.contains("temporary-files")) {
+        if (!remote.features.has(Feature.TEMPORARY_FILES)) {
             throw Errno.EOPNOTSUPP.exception();
         }
         Node parent = inodes.writable(name.directory());

@@ -78,7 +78,7 @@ record Grants(
         synchronized (cache) {
             found = cache.trustNew(created.apply(made.entry()));
             Delegation held = new Delegation(
-                    granted.lease().id(), found.node(), create.path().anchored(null), 0);
+                    granted.lease().id(), found.node(), create.path().anchored(null), 0, delegations.areWide());
             held.renewed(granted.lease(), sent);
             if (delegations.hold(held, List.of())) {
                 return found;
@@ -161,10 +161,10 @@ record Grants(
         if (!inside.isEmpty()) {
             delegations.journal.drain();
         }
+        boolean wide = delegations.areWide();
         Transaction all = client.transaction();
         inside.forEach(held -> all.add(new LeaseOperation.End(held.lease)));
-        all.add(new LeaseOperation.Delegate(
-                path, label, delegations.wide, delegations.wide ? filesLease.getAsLong() : 0));
+        all.add(new LeaseOperation.Delegate(path, label, wide, wide ? filesLease.getAsLong() : 0));
         long sent = System.nanoTime();
         Outcome.Done granted;
         try {
@@ -175,10 +175,10 @@ record Grants(
             }
             return false;
         }
-        Delegation held = new Delegation(granted.lease().id(), top, path.anchored(null), granted.revision());
+        Delegation held = new Delegation(granted.lease().id(), top, path.anchored(null), granted.revision(), wide);
         held.renewed(granted.lease(), sent);
         held.changes = inside.isEmpty() ? Demand.CHANGES_MIN : 0;
-        held.pathBytes = delegations.wide ? PATH_BYTES_GRANTED : Integer.MAX_VALUE;
+        held.pathBytes = wide ? PATH_BYTES_GRANTED : Integer.MAX_VALUE;
         if (!delegations.hold(held, inside)) {
             delegations.end(held.lease);
         }

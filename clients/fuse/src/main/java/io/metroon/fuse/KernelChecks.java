@@ -8,6 +8,7 @@ import io.metroon.client.PosixAcl;
 import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
 import io.metroon.fuse.Cache.Ticket;
+import io.metroon.fuse.ClusterFeatures.Feature;
 import io.metroon.fuse.CurrentPaths.End;
 import io.metroon.fuse.Node.Link;
 import io.metroon.fuse.kernel.Caller;
@@ -84,7 +85,7 @@ record KernelChecks(Cache cache, Remote remote, Owners owners, KernelCache kerne
     boolean fitAnchor(Caller caller, End end) {
         Node node = end.node();
         if (!concern(caller)
-                || !remote.features.contains("anchor-rights")
+                || !remote.features.has(Feature.ANCHOR_RIGHTS)
                 || cache.isGone(node)
                 || cache.kernelLinks(node).size() > 1) {
             return false;
@@ -215,7 +216,7 @@ record KernelChecks(Cache cache, Remote remote, Owners owners, KernelCache kerne
 
     private boolean isOpenToday(Caller caller, Stat then, MetroonPath path, int rights) {
         if (owners.isSuperuser()
-                && remote.features.contains("successors")
+                && remote.features.has(Feature.SUCCESSORS)
                 && !path.name().equals(NodeTable.SNAPSHOTS)) {
             return owners.allows(caller, remote.client.snapshots().successor(path), rights);
         }

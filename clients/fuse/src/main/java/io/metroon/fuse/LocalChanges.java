@@ -237,10 +237,10 @@ final class LocalChanges {
                         ? open
                         : null;
         byte[] content = resized(file, size);
-        if ((large && start > node.stat.size()) || (content == null && !delegations.wide)) {
+        if ((large && start > node.stat.size()) || (content == null && !held.wide)) {
             return false;
         }
-        if ((large && !appends) || !delegations.wide) {
+        if ((large && !appends) || !held.wide) {
             file.written += from.remaining();
             if (file.written > ContentChange.BYTES_MAX || (joined == null && ++file.steps > STEPS_MAX)) {
                 return false;
@@ -257,13 +257,8 @@ final class LocalChanges {
         }
         // An older cluster takes only whole files.
         ContentChange change = new ContentChange(
-                node,
-                delegations.wide ? Kind.WRITES : Kind.REPLACES,
-                path,
-                held.lease,
-                delegations.wide ? start : 0,
-                owners);
-        change.append(delegations.wide ? from : ByteBuffer.wrap(Objects.requireNonNull(content)));
+                node, held.wide ? Kind.WRITES : Kind.REPLACES, path, held.lease, held.wide ? start : 0, owners);
+        change.append(held.wide ? from : ByteBuffer.wrap(Objects.requireNonNull(content)));
         log(held, written(change, size, stamp(held)), Subject.changed(node));
         return true;
     }
@@ -399,7 +394,7 @@ final class LocalChanges {
     Optional<Found> link(Node node, Node parent, Octets name) {
         return delegations.locally(parent, Use.CHANGES, held -> {
             Stat stat = node.stat;
-            if (!delegations.wide
+            if (!held.wide
                     || !hasBytes(stat)
                     || stat.nlink() >= KernelChecks.NAMES_MAX
                     || stat.size() > ContentChange.BYTES_MAX

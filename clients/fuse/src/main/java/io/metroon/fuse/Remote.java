@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -39,7 +38,7 @@ final class Remote {
 
     final BlockingMetroonClient client;
     /** Of the cluster, when the mount began. */
-    final Set<String> features;
+    final ClusterFeatures features;
 
     final OpenFiles files;
     final Unsent unsent;
@@ -50,12 +49,13 @@ final class Remote {
 
     Remote(
             BlockingMetroonClient client,
+            ClusterFeatures features,
             OpenFiles files,
             Cache cache,
             Unsent unsent,
             BiConsumer<String, Throwable> failures) {
         this.client = client;
-        features = client.features();
+        this.features = features;
         this.files = files;
         this.unsent = unsent;
         this.cache = cache;

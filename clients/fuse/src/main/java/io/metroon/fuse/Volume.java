@@ -29,8 +29,8 @@ final class Volume {
     /** With delegations: for changes to send, and as much for the content of small files. */
     private static final double DELEGATED_SHARE = 0.05;
 
-    /** The feed, the journal, the keeper of delegations and the request for one. */
-    private static final int LOOPS = 4;
+    /** The feed, the journal, the keeper of delegations, the request for one, and the request for features. */
+    private static final int LOOPS = 5;
 
     final Cache cache;
     final Operations operations;
@@ -55,6 +55,7 @@ final class Volume {
             Host host,
             Feed.Source feed) {
         BiConsumer<String, Throwable> failures = settings.failures();
+        ClusterFeatures features = new ClusterFeatures(client.blocking()::features);
         ShortReads kernel = new ShortReads(notified);
         files = OpenFiles.over(
                 client,
@@ -70,13 +71,14 @@ final class Volume {
         delegations = settings.delegates()
                 ? new Delegations(
                         client.blocking(),
+                        features,
                         cache,
                         new Demand(cache, owners, System::nanoTime),
                         share(settings, DELEGATED_SHARE),
                         failures)
                 : null;
-        Remote remote =
-                new Remote(client.blocking(), files, cache, delegations == null ? Unsent.NONE : delegations, failures);
+        Remote remote = new Remote(
+                client.blocking(), features, files, cache, delegations == null ? Unsent.NONE : delegations, failures);
         Inodes inodes = new Inodes(cache, remote, owners);
         FileHandles handles = new FileHandles(cache, remote, inodes, kernel, invalidator);
         FileSystem plain = new FileSystem(
@@ -98,6 +100,7 @@ final class Volume {
                 new EarlyOpens(new SqliteWal(all.files(), cache, remote, kernel, handles), all, cache, threads);
         KernelChecks checks = new KernelChecks(cache, remote, owners, kernel, checksRights);
         operations = new Exports(new CurrentPaths(all, guarded, inodes, checks, invalidator, host), plain);
+        features.follow(threads);
         if (cache.node(Operations.ROOT).isLive()) {
             threads.execute(new Feed(feed, settings.path(), root.revision(), cache, remote, failures));
         }

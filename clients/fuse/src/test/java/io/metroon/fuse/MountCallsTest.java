@@ -243,7 +243,8 @@ class MountCallsTest {
         List.of("/a", "/b", "/c").forEach(rest::createFile);
         Cache cache = here.volume.cache;
         try (OpenFiles files = OpenFiles.over(node.client(), OpenFiles.Settings.of("unused"))) {
-            Remote remote = new Remote(rest, files, cache, Unsent.NONE, (what, failure) -> {});
+            Remote remote = new Remote(
+                    rest, new ClusterFeatures(rest::features), files, cache, Unsent.NONE, (what, failure) -> {});
             OpenDirectories withoutRoom = new OpenDirectories(
                     cache,
                     remote,
