@@ -51,7 +51,7 @@
   </scm>
 
   <properties>
-    <revision>0.1.0-SNAPSHOT</revision>
+    <revision>0.2.0-SNAPSHOT</revision>
     <!-- Where the sources are published; deploy/release sets it. -->
     <repository.url>https://metroon.example</repository.url>
     <maven.compiler.release>17</maven.compiler.release>
@@ -605,6 +605,30 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <!-- The commit for version.properties. A build of copied sources is given -Dmetroon.commit, which takes precedence. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <id>commit</id>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <phase>initialize</phase>
+            <configuration>
+              <target>
+                <exec dir="${project.basedir}" discardError="true" executable="git" failifexecutionfails="false" outputproperty="described">
+                  <arg line="--git-dir=.git describe --always --dirty --abbrev=8 --exclude=*"/>
+                </exec>
+                <property name="described" value=""/>
+                <echo file="${project.basedir}/target/commit.properties" message="metroon.commit=${described}"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>

@@ -2726,6 +2726,8 @@ components:
         leader: {type: [string, "null"]}
         quorums: {$ref: "#/components/schemas/Quorums"}
         retained: {$ref: "#/components/schemas/Retained"}
+        featureLevel: {type: integer, description: The feature level in force}
+        upgradeHeld: {type: boolean, description: "Whether the level is kept from rising: the group `metroon-upgrade-hold` has a quota"}
         nodes:
           type: array
           description: The members of the epoch; with `self` only the node that answers, even if it is not a member
@@ -2786,6 +2788,14 @@ components:
         diskFree: {type: [integer, "null"]}
         contentRevision: {type: [integer, "null"], description: "Revision of the last comparison of the node's chunks with those that files use"}
         contentLacking: {type: [integer, "null"], description: "Chunks that the node lacked then"}
+        release:
+          type: object
+          description: The software of the node. Absent if it is unreachable
+          required: [version, commit, newestLevel]
+          properties:
+            version: {type: string}
+            commit: {type: [string, "null"]}
+            newestLevel: {type: [integer, "null"], description: The highest feature level that it supports}
         archive:
           type: object
           description: Only for a node with an archive. Nodes that don't lead report no ranges and 0 bytes

@@ -99,6 +99,9 @@
     </dependency>
   </dependencies>
   <build>
+    <filters>
+      <filter>../../target/commit.properties</filter>
+    </filters>
     <resources>
       <resource>
         <filtering>true</filtering>

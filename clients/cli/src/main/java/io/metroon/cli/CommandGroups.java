@@ -28,7 +28,7 @@ final class CommandGroups implements IHelpSectionRenderer {
         groups.put("Whole directories", List.of("import", "export", "mount", "unmount", "clients"));
         groups.put("Backups", List.of("backup", "verify", "restore", "drill"));
         groups.put("Users", List.of("user", "group", "token", "s3", "quota", "certs"));
-        groups.put("Clusters on several machines", List.of("members", "engine", "node", "config"));
+        groups.put("Clusters on several machines", List.of("members", "engine", "upgrade", "node", "config"));
         return groups;
     }
 

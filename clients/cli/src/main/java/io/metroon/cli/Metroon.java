@@ -14,6 +14,7 @@ import io.metroon.cli.cluster.InstallVerb;
 import io.metroon.cli.cluster.MembersVerb;
 import io.metroon.cli.cluster.SpaceVerb;
 import io.metroon.cli.cluster.StatusVerb;
+import io.metroon.cli.cluster.UpgradeVerb;
 import io.metroon.cli.cluster.VersionVerb;
 import io.metroon.cli.console.ProductVersion;
 import io.metroon.cli.console.Terminal;
@@ -130,6 +131,7 @@ final class Metroon implements Runnable {
         commands.put("members", MembersVerb.class);
         commands.put("clients", ClientsVerb.class);
         commands.put("engine", EngineVerb.class);
+        commands.put("upgrade", UpgradeVerb.class);
         commands.put("demo", Demo.class);
         commands.put("bench", Bench.class);
         commands.put("install", InstallVerb.class);

@@ -15,6 +15,8 @@ import java.util.Optional;
  * @param quorums sizes of the quorums in this epoch
  * @param nodes members of the cluster
  * @param retained what the answering node keeps of the past
+ * @param featureLevel the feature level in force; 0 from a node of version 0.1.0
+ * @param upgradeHeld whether an operator keeps that level from rising; false from a node of version 0.1.0
  */
 public record Cluster(
         String id,
@@ -24,7 +26,22 @@ public record Cluster(
         Optional<String> leader,
         Quorums quorums,
         List<Node> nodes,
-        Retained retained) {
+        Retained retained,
+        int featureLevel,
+        boolean upgradeHeld) {
+    /** A cluster whose feature level is unknown. */
+    public Cluster(
+            String id,
+            long epoch,
+            String engine,
+            long revision,
+            Optional<String> leader,
+            Quorums quorums,
+            List<Node> nodes,
+            Retained retained) {
+        this(id, epoch, engine, revision, leader, quorums, nodes, retained, 0, false);
+    }
+
     /**
      * A cluster that keeps nothing of the past.
      *
@@ -95,6 +112,15 @@ public record Cluster(
     }
 
     /**
+     * The software of a node.
+     *
+     * @param version such as {@code 0.2.0}
+     * @param commit of its sources; empty if unknown
+     * @param newestLevel the highest feature level that it supports; 0 if unknown
+     */
+    public record Release(String version, String commit, int newestLevel) {}
+
+    /**
      * A member of the cluster.
      *
      * @param id id of the node
@@ -109,6 +135,7 @@ public record Cluster(
      * @param digest digest of the node's namespace at {@code applied}; empty if unknown
      * @param alarms problems that an operator should look at, one sentence each
      * @param archive empty if the node has no archive
+     * @param release empty if the node is unreachable, or the answering node has version 0.1.0
      */
     public record Node(
             String id,
@@ -122,7 +149,38 @@ public record Cluster(
             long diskFree,
             String digest,
             List<String> alarms,
-            Optional<Archive> archive) {
+            Optional<Archive> archive,
+            Optional<Release> release) {
+        /** A node whose release is unknown. */
+        public Node(
+                String id,
+                String http,
+                String peer,
+                String role,
+                Membership membership,
+                boolean ready,
+                long applied,
+                long lag,
+                long diskFree,
+                String digest,
+                List<String> alarms,
+                Optional<Archive> archive) {
+            this(
+                    id,
+                    http,
+                    peer,
+                    role,
+                    membership,
+                    ready,
+                    applied,
+                    lag,
+                    diskFree,
+                    digest,
+                    alarms,
+                    archive,
+                    Optional.empty());
+        }
+
         /**
          * A node without an archive.
          *

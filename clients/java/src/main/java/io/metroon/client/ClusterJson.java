@@ -24,7 +24,9 @@ final class ClusterJson {
                         json.at("/quorums/phase1").asInt(),
                         json.at("/quorums/phase2").asInt()),
                 List.copyOf(nodes),
-                retained(json.path("retained")));
+                retained(json.path("retained")),
+                json.path("featureLevel").asInt(),
+                json.path("upgradeHeld").asBoolean());
     }
 
     private static Cluster.Node node(JsonNode json) {
@@ -45,7 +47,15 @@ final class ClusterJson {
                 json.path("diskFree").asLong(-1),
                 json.path("digest").asText(""),
                 List.copyOf(alarms),
-                Optional.ofNullable(json.get("archive")).map(ClusterJson::archive));
+                Optional.ofNullable(json.get("archive")).map(ClusterJson::archive),
+                Optional.ofNullable(json.get("release")).map(ClusterJson::release));
+    }
+
+    private static Cluster.Release release(JsonNode json) {
+        return new Cluster.Release(
+                json.path("version").asText(),
+                json.path("commit").asText(""),
+                json.path("newestLevel").asInt());
     }
 
     private static Cluster.Archive archive(JsonNode json) {

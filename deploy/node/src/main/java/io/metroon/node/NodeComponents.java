@@ -172,6 +172,7 @@ final class NodeComponents {
         view = new LiveClusterView(
                 config,
                 meta.identity(),
+                NodeVersion.release(),
                 started,
                 namespace,
                 new PeerStatusClient(vertx, keys),
@@ -369,6 +370,7 @@ final class NodeComponents {
         network.start().toCompletionStage().toCompletableFuture().join();
         metrics.watch(config.data());
         metrics.watch(namespace);
+        metrics.watch(NodeVersion.release(), namespace);
         metrics.watch(opened::status, this::alarms);
         metrics.watch(opened::status, surroundings, readers);
         service.serve(opened);

@@ -13,6 +13,7 @@ import io.metroon.node.content.NodeContent;
 import io.metroon.node.namespace.QueryThreads;
 import io.metroon.node.runtime.ThreadExecutor;
 import io.metroon.node.runtime.ThreadedEnvironment;
+import io.metroon.node.status.ClusterStatus;
 import io.metroon.node.tls.NodeCertificates;
 import io.metroon.replica.Observer;
 import io.metroon.replica.ReplicaStatus;
@@ -162,6 +163,25 @@ final class NodeMetrics implements Observer {
                     .tags(Tags.of("lane", lane.duty()))
                     .register(registry);
         }
+    }
+
+    /** Adds gauges for the progress of an upgrade. */
+    void watch(ClusterStatus.Release release, Namespace namespace) {
+        Gauge.builder("metroon.version", () -> 1)
+                .description("always 1; the labels name the release of this node")
+                .tags("version", release.version(), "commit", release.commit())
+                .register(registry);
+        gauge("metroon.feature.level", "feature level in force", namespace::featureLevel, level -> level);
+        gauge(
+                "metroon.feature.level.newest",
+                "highest feature level that this node supports",
+                release::newestLevel,
+                level -> level);
+        gauge(
+                "metroon.upgrade.held",
+                "1 while an operator keeps the feature level from rising",
+                namespace::isUpgradeHeld,
+                held -> held ? 1 : 0);
     }
 
     /** Adds gauges for the quotas, and for what is kept of the past. */

@@ -211,6 +211,7 @@ function NodeRow({ node, cluster, onChange }) {
     null,
     th({ scope: "row" }, a({ href: node.http }, `Node ${node.id}`)),
     td(null, span({ class: `role ${node.role}` }, node.role), node.member === "voter" ? "" : ` ${node.member}`),
+    td(null, [node.release?.version ?? "–", node.release?.commit].filter(Boolean).join("+")),
     td({ class: "number" }, count(node.applied)),
     td({ class: "number" }, count(node.lag)),
     td({ class: "number" }, bytes(node.diskFree)),
@@ -236,12 +237,13 @@ export function Cluster({ cluster, events }) {
   }
   const alarms = cluster.nodes.flatMap((node) => node.alarms.map((alarm) => `Node ${node.id}: ${alarm}`));
   const other = cluster.engine === "raft" ? "paxos" : "raft";
-  const columns = [["Node"], ["Role"], ["Revision", "number"], ["Behind", "number"], ["Disk free", "number"], ["Last sync", "number"], ["Median sync", "number"]];
+  const columns = [["Node"], ["Role"], ["Version"], ["Revision", "number"], ["Behind", "number"], ["Disk free", "number"], ["Last sync", "number"], ["Median sync", "number"]];
   return section(
     null,
     p(
       { class: "summary" },
       `${engineName(cluster.engine)}, epoch ${cluster.epoch}, revision ${count(cluster.revision)}. `,
+      cluster.featureLevel > 0 && `Feature level ${cluster.featureLevel}${cluster.upgradeHeld ? ", held" : ""}. `,
       button({ class: "outline secondary small", onClick: () => setChange(switchTo(other)) }, switchTo(other).title),
     ),
     alarms.length > 0 && article({ class: "alarms", role: "alert" }, alarms.map((alarm) => p(null, alarm))),

@@ -125,7 +125,7 @@ class ReleaseTest {
                 context/bin/metroon version
                 """);
         assertThat(printed.lines())
-                .filteredOn(line -> line.startsWith("Metroon " + version))
+                .filteredOn(line -> line.startsWith("Metroon " + version) && line.matches(".*, commit [0-9a-f]{8}"))
                 .hasSize(2);
     }
 

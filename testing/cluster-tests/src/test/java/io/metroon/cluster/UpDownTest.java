@@ -288,6 +288,6 @@ class UpDownTest {
         Files.createSymbolicLink(link, Launcher.home().resolve("bin/metroon"));
         Launcher.Result result = Launcher.run(link, List.of("version"));
         assertThat(result.exit()).as(result.err()).isZero();
-        assertThat(result.out()).contains("0.1.0");
+        assertThat(result.out()).containsPattern("Metroon [0-9.]+, ");
     }
 }

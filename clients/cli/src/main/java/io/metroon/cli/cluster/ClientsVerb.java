@@ -35,7 +35,8 @@ public final class ClientsVerb implements Runnable {
             name = "list",
             description = {
                 "List your clients that have a lease, oldest first. Superusers see those of all users.",
-                "A client has a lease while it holds files open for writing, locked or unlinked."
+                "A client has a lease while it holds files open for writing, locked or unlinked.",
+                "The label of a mount ends with its version."
             })
     static final class ListVerb implements Runnable {
         private static final String COLUMNS = "%-12s %-12s %6s %8s  ";

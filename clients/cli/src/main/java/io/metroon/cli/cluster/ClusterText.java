@@ -3,6 +3,7 @@ package io.metroon.cli.cluster;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.metroon.cli.console.ByteSize;
+import io.metroon.cli.console.ProductVersion;
 import io.metroon.client.Cluster;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +11,7 @@ import java.util.Locale;
 
 /** Formats the state of a cluster as text and as JSON. */
 final class ClusterText {
-    private static final String COLUMNS = "%-4s %-28s %-8s %-11s %-6s %12s %8s %10s  %s";
+    private static final String COLUMNS = "%-4s %-28s %-8s %-11s %-6s %12s %8s %10s  %-32s  %s";
 
     private ClusterText() {}
 
@@ -35,8 +36,12 @@ final class ClusterText {
                 "APPLIED",
                 "LAG",
                 "DISK FREE",
-                "DIGEST"));
+                "DIGEST",
+                "VERSION"));
         cluster.nodes().forEach(node -> lines.add(line(node)));
+        if (cluster.featureLevel() > 0) {
+            lines.add(level(cluster));
+        }
         if (cluster.nodes().stream().anyMatch(node -> node.archive().isPresent())) {
             cluster.nodes().forEach(node -> lines.addAll(archive(node)));
         }
@@ -50,6 +55,32 @@ final class ClusterText {
             lines.add(withoutLeader(cluster));
         }
         return lines;
+    }
+
+    private static String level(Cluster cluster) {
+        String level = "Feature level " + cluster.featureLevel();
+        if (cluster.upgradeHeld()) {
+            return level + ", held until \"metroon upgrade finalize\"";
+        }
+        int newest = newestLevel(cluster);
+        return newest > cluster.featureLevel()
+                ? level + ", rises to " + newest + " for good when all members support that"
+                : level;
+    }
+
+    /** The highest feature level that any member is known to support. */
+    static int newestLevel(Cluster cluster) {
+        return cluster.nodes().stream().mapToInt(ClusterText::newestLevel).max().orElse(0);
+    }
+
+    static int newestLevel(Cluster.Node node) {
+        return node.release().map(Cluster.Release::newestLevel).orElse(0);
+    }
+
+    static String version(Cluster.Node node) {
+        return node.release()
+                .map(release -> ProductVersion.withCommit(release.version(), release.commit()))
+                .orElse("?");
     }
 
     private static List<String> archive(Cluster.Node node) {
@@ -111,7 +142,8 @@ final class ClusterText {
                 known(node.applied()),
                 known(node.lag()),
                 node.diskFree() < 0 ? "?" : ByteSize.text(node.diskFree()),
-                node.digest().isEmpty() ? "?" : node.digest());
+                node.digest().isEmpty() ? "?" : node.digest(),
+                version(node));
     }
 
     private static String known(long value) {
@@ -124,6 +156,9 @@ final class ClusterText {
         json.putObject("quorums")
                 .put("phase1", cluster.quorums().phase1())
                 .put("phase2", cluster.quorums().phase2());
+        if (cluster.featureLevel() > 0) {
+            json.put("featureLevel", cluster.featureLevel()).put("upgradeHeld", cluster.upgradeHeld());
+        }
         Cluster.Retained kept = cluster.retained();
         json.putObject("retained")
                 .put("snapshots", kept.snapshots())
@@ -145,6 +180,11 @@ final class ClusterText {
             one.put("diskFree", node.diskFree() < 0 ? null : node.diskFree());
             one.put("digest", node.digest());
             node.alarms().forEach(one.putArray("alarms")::add);
+            node.release()
+                    .ifPresent(release -> one.putObject("release")
+                            .put("version", release.version())
+                            .put("commit", release.commit().isEmpty() ? null : release.commit())
+                            .put("newestLevel", release.newestLevel() == 0 ? null : release.newestLevel()));
             node.archive().ifPresent(archive -> fill(one.putObject("archive"), archive));
         }
     }

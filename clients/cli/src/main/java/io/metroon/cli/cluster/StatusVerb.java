@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "status",
         description = {
-            "Show the nodes of a cluster: roles, revisions, lag, disk and digests.",
+            "Show the nodes of a cluster: roles, revisions, lag, disk, digests and versions.",
             "The exit code is 3 if there is no leader.",
             "Without a login at a cluster that has users, shows only whether a node is ready, as for a health check."
         })

@@ -14,7 +14,9 @@ public final class VersionVerb implements Runnable {
 
     @Override
     public void run() {
-        print.json(json -> json.put("version", ProductVersion.current()).put("java", ProductVersion.java()));
+        print.json(json -> json.put("version", ProductVersion.current())
+                .put("commit", ProductVersion.commit())
+                .put("java", ProductVersion.java()));
         print.line(ProductVersion.line());
     }
 }

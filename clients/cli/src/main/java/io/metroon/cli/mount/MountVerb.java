@@ -2,6 +2,7 @@ package io.metroon.cli.mount;
 
 import io.metroon.cli.console.ClusterOptions;
 import io.metroon.cli.console.Output;
+import io.metroon.cli.console.ProductVersion;
 import io.metroon.cli.console.Terminal;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
@@ -147,12 +148,13 @@ public final class MountVerb implements Callable<Integer> {
         return 0;
     }
 
-    /** The machine, the directory and the process. */
+    /** The machine, the directory, the process and the version. */
     private static String label(Path target) throws IOException {
         String host = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
         String place = target.toString().replaceAll("[^ -~]", "?");
         return host + ":" + place.substring(Math.max(0, place.length() - 100)) + " pid "
-                + ProcessHandle.current().pid();
+                + ProcessHandle.current().pid() + " version "
+                + ProductVersion.withCommit(ProductVersion.current(), ProductVersion.commit());
     }
 
     private int mountWebDav(MountSupport machine) throws IOException {

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.client.Cluster;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class ClusterTextTest {
@@ -45,5 +47,41 @@ class ClusterTextTest {
                 "c", 1, "paxos", 7, Optional.empty(), new Cluster.Quorums(2, 2), nodes, Cluster.Retained.NONE);
         assertThat(ClusterText.lines(cluster))
                 .endsWith("No leader: 1 of 3 voters answer, 2 are needed; start node 2, 3");
+    }
+
+    private static Cluster atLevel12(boolean held, Cluster.@Nullable Release... releases) {
+        List<Cluster.Node> nodes = new ArrayList<>();
+        Cluster.Membership voter = new Cluster.Membership("voter", 0, "");
+        for (Cluster.Release release : releases) {
+            nodes.add(new Cluster.Node(
+                    "" + (nodes.size() + 1),
+                    "",
+                    "",
+                    "",
+                    voter,
+                    true,
+                    9,
+                    0,
+                    0,
+                    "",
+                    List.of(),
+                    Optional.empty(),
+                    Optional.ofNullable(release)));
+        }
+        return new Cluster(
+                "c", 1, "raft", 9, Optional.of("1"), new Cluster.Quorums(2, 2), nodes, Cluster.Retained.NONE, 12, held);
+    }
+
+    @Test
+    void anUpgrade_showsEachVersion_andWhatKeepsTheLevelFromRising() {
+        Cluster.Release next = new Cluster.Release("0.2.0", "0123abcd", 13);
+        Cluster mixed = atLevel12(false, next, new Cluster.Release("0.1.0", "", 0), null);
+
+        assertThat(String.join("\n", ClusterText.lines(mixed)))
+                .containsSubsequence(" 0.2.0+0123abcd\n", " 0.1.0\n", " ?\n", "Feature level 12, rises to 13");
+        assertThat(UpgradeVerb.obstacles(mixed)).containsExactly("node 2 has version 0.1.0", "node 3 is unreachable");
+        assertThat(ClusterText.lines(atLevel12(true, next)))
+                .endsWith("Feature level 12, held until \"metroon upgrade finalize\"");
+        assertThat(UpgradeVerb.obstacles(atLevel12(true, next, next))).isEmpty();
     }
 }

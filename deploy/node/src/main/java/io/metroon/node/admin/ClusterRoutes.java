@@ -51,6 +51,8 @@ final class ClusterRoutes {
         json.writeNumberField("phase2", status.quorums().phase2());
         json.writeEndObject();
         write(json, status.retained());
+        json.writeNumberField("featureLevel", status.featureLevel());
+        json.writeBooleanField("upgradeHeld", status.upgradeHeld());
         json.writeArrayFieldStart("nodes");
         for (Node node : status.nodes()) {
             write(json, node);
@@ -92,9 +94,20 @@ final class ClusterRoutes {
             json.writeString(alarm);
         }
         json.writeEndArray();
+        if (node.release() != null) {
+            write(json, node.release());
+        }
         if (node.archive() != null) {
             write(json, node.archive());
         }
+        json.writeEndObject();
+    }
+
+    private static void write(JsonGenerator json, ClusterStatus.Release release) throws IOException {
+        json.writeObjectFieldStart("release");
+        json.writeStringField("version", release.version());
+        json.writeStringField("commit", release.commit().isEmpty() ? null : release.commit());
+        write(json, "newestLevel", release.newestLevel() == 0 ? null : Long.valueOf(release.newestLevel()));
         json.writeEndObject();
     }
 

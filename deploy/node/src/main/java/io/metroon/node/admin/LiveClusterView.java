@@ -45,6 +45,7 @@ public final class LiveClusterView implements ClusterView, NodeInfo {
 
     private final NodeConfig config;
     private final NodeIdentity identity;
+    private final ClusterStatus.Release release;
     private final EpochConfig started;
     private final Namespace namespace;
     private final PeerStatusClient peers;
@@ -65,6 +66,7 @@ public final class LiveClusterView implements ClusterView, NodeInfo {
     public LiveClusterView(
             NodeConfig config,
             NodeIdentity identity,
+            ClusterStatus.Release release,
             EpochConfig started,
             Namespace namespace,
             PeerStatusClient peers,
@@ -73,6 +75,7 @@ public final class LiveClusterView implements ClusterView, NodeInfo {
             Executor readers) {
         this.config = config;
         this.identity = identity;
+        this.release = release;
         this.started = started;
         this.namespace = namespace;
         this.peers = peers;
@@ -164,7 +167,8 @@ public final class LiveClusterView implements ClusterView, NodeInfo {
                 report.alarms(),
                 report.contentRevision(),
                 report.contentLacking(),
-                report.archive());
+                report.archive(),
+                report.release());
     }
 
     private ClusterStatus.Node unreachable(Member member) {
@@ -180,6 +184,7 @@ public final class LiveClusterView implements ClusterView, NodeInfo {
                 null,
                 null,
                 List.of(),
+                null,
                 null,
                 null,
                 null);
@@ -216,7 +221,8 @@ public final class LiveClusterView implements ClusterView, NodeInfo {
                 status == null ? List.of() : alarms(status),
                 content.map(ContentMaintenance.Compared::revision).orElse(null),
                 content.map(ContentMaintenance.Compared::lacking).orElse(null),
-                archive == null ? null : archive.get());
+                archive == null ? null : archive.get(),
+                release);
     }
 
     private List<String> alarms(ReplicaStatus status) {
@@ -281,6 +287,8 @@ public final class LiveClusterView implements ClusterView, NodeInfo {
                 leader == 0 ? null : Integer.toString(leader),
                 new ClusterStatus.Quorums(epoch.phase1Quorum(), epoch.phase2Quorum()),
                 lines,
-                namespace.retained());
+                namespace.retained(),
+                namespace.featureLevel(),
+                namespace.isUpgradeHeld());
     }
 }

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Commands that the leader itself proposes, as ordinary log entries: {@link Command.Reclaim} while there is something
- * to reclaim, and {@link Command.RaiseLevel} once every member supports a higher feature level. One at a time, so that
+ * to reclaim, and {@link Command.RaiseLevel} once every member supports a higher feature level and no operator holds
+ * the upgrade. One at a time, so that
  * a large delete never crowds out requests. Any node whose disk is low has the trash emptied, since such a node stops leading.
  *
  * <p>Writing restores and freeing take turns. If a step of one is refused, that one pauses and raises an alarm, and the other goes on.
@@ -121,8 +122,8 @@ public final class Housekeeping implements Runnable {
         boolean restores =
                 leads && !needsRoom() && namespace.isRestoring() && !restoring.isRefusedWithin(AFTER_REFUSAL);
         // A refused or lost proposal is repeated at the next call.
-        if (leads && service.commonFeatureLevel() > namespace.featureLevel()) {
-            propose(new Command.RaiseLevel(service.commonFeatureLevel()), false, reply -> {});
+        if (leads && mayRaiseLevel()) {
+            raiseLevel();
         } else if (service.isInDoubt()) {
             // It changes nothing, but brings the next slot closer at which states are compared.
             propose(new Command.RaiseLevel(namespace.featureLevel()), false, reply -> {});
@@ -135,6 +136,25 @@ public final class Housekeeping implements Runnable {
             restoredLast = true;
             propose(new Command.Reclaim(entries, retentionMillis, true), true, restoring::answered);
         }
+    }
+
+    private boolean mayRaiseLevel() {
+        return service.commonFeatureLevel() > namespace.featureLevel() && !namespace.isUpgradeHeld();
+    }
+
+    /** A new leader may have a hold in its log that it has not applied yet, so it checks again after a linearizable read. */
+    private void raiseLevel() {
+        CompletableFuture<?> unused = replica.readIndex(TIMEOUT)
+                .thenComposeAsync(
+                        index -> mayRaiseLevel()
+                                ? replica.propose(
+                                        service.encode(new Command.RaiseLevel(service.commonFeatureLevel()), null),
+                                        SpaceEffect.SHRINKS,
+                                        TIMEOUT)
+                                : CompletableFuture.completedFuture(null),
+                        executor)
+                .whenComplete((done, failure) -> resumeAfter(RETRY_MILLIS));
+        underWay = true;
     }
 
     /** A leader stays on a low disk only if no other member can take over, so then the cluster takes no writes. */

@@ -133,10 +133,11 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
             return recovering();
         }
         if (command.featureLevel() > namespace.featureLevel()) {
-            return CompletableFuture.failedFuture(new ServiceException(
-                    ServiceException.Kind.UNAVAILABLE,
-                    "this needs feature level " + command.featureLevel()
-                            + ", which is in force when every member of the cluster has this release"));
+            return CompletableFuture.failedFuture(
+                    new ServiceException(
+                            ServiceException.Kind.UNAVAILABLE,
+                            "this needs feature level " + command.featureLevel()
+                                    + ", which is in force when every member of the cluster has this release and the upgrade is not held"));
         }
         if ((command instanceof Command.As as ? as.command() : command) instanceof Command.Batch batch) {
             withoutEntries.add(batch.items().size() - 1L);

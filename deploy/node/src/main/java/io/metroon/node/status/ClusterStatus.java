@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param quorums of the epoch
  * @param nodes the members of the epoch, in order of id
  * @param retained what the answering node keeps of the past
+ * @param featureLevel the one in force at the answering node
+ * @param upgradeHeld whether an operator keeps that level from rising
  */
 public record ClusterStatus(
         String id,
@@ -24,7 +26,19 @@ public record ClusterStatus(
         @Nullable String leader,
         Quorums quorums,
         List<Node> nodes,
-        Retained retained) {
+        Retained retained,
+        int featureLevel,
+        boolean upgradeHeld) {
+    /**
+     * The software of a node.
+     *
+     * @param commit empty if unknown
+     * @param newestLevel the highest feature level that it supports; 0 if unknown
+     */
+    public record Release(String version, String commit, int newestLevel) {
+        /** Of a node that reports none. All such releases have this version. */
+        static final Release UNREPORTED = new Release("0.1.0", "", 0);
+    }
 
     /**
      * The quorum sizes.
@@ -63,6 +77,7 @@ public record ClusterStatus(
      *     caught up
      * @param contentLacking chunks that it still lacked at the end of that; 0 when it has the content of every file
      * @param archive absent if the node has none
+     * @param release absent if the node is unreachable
      */
     public record Node(
             String id,
@@ -78,5 +93,6 @@ public record ClusterStatus(
             List<String> alarms,
             @Nullable Long contentRevision,
             @Nullable Long contentLacking,
-            @Nullable ArchiveStatus archive) {}
+            @Nullable ArchiveStatus archive,
+            @Nullable Release release) {}
 }

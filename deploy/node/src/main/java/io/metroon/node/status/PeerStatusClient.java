@@ -74,10 +74,20 @@ public final class PeerStatusClient {
                     alarms(node),
                     number(node.path("contentRevision")),
                     number(node.path("contentLacking")),
-                    node.has("archive") ? archive(node.path("archive")) : null);
+                    node.has("archive") ? archive(node.path("archive")) : null,
+                    release(node.path("release")));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private static ClusterStatus.Release release(JsonNode release) {
+        return release.isObject()
+                ? new ClusterStatus.Release(
+                        release.path("version").asText(),
+                        release.path("commit").asText(""),
+                        release.path("newestLevel").asInt())
+                : ClusterStatus.Release.UNREPORTED;
     }
 
     private static ArchiveStatus archive(JsonNode archive) {

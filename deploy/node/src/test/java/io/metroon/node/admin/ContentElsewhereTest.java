@@ -31,12 +31,13 @@ class ContentElsewhereTest {
                 List.of(),
                 lacking == null ? null : 1L,
                 lacking,
+                null,
                 null);
     }
 
     private static ClusterStatus cluster(Node... nodes) {
         return new ClusterStatus(
-                "c", 1, "paxos", 1, "3", new ClusterStatus.Quorums(2, 2), List.of(nodes), Retained.NONE);
+                "c", 1, "paxos", 1, "3", new ClusterStatus.Quorums(2, 2), List.of(nodes), Retained.NONE, 12, false);
     }
 
     private static void refuses(String reason, Node... nodes) {

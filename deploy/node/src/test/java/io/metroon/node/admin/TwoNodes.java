@@ -42,7 +42,8 @@ final class TwoNodes extends ClusterAdmin implements ClusterView {
                 List.of("the disk is full: 1 MiB are free, 64 MiB should be"),
                 40L,
                 3L,
-                null);
+                null,
+                new ClusterStatus.Release("0.2.0", "0123abcd", 13));
         ClusterStatus.Node gone = new ClusterStatus.Node(
                 "n2",
                 "http://127.0.0.1:8421",
@@ -57,6 +58,7 @@ final class TwoNodes extends ClusterAdmin implements ClusterView {
                 List.of(),
                 null,
                 null,
+                null,
                 null);
         return CompletableFuture.completedFuture(new ClusterStatus(
                 "c-1",
@@ -66,7 +68,9 @@ final class TwoNodes extends ClusterAdmin implements ClusterView {
                 "n1",
                 new ClusterStatus.Quorums(1, 1),
                 List.of(here, gone),
-                new Retained(1, 2, 3, 4, 5, 6, 7)));
+                new Retained(1, 2, 3, 4, 5, 6, 7),
+                12,
+                true));
     }
 
     @Override

@@ -22,7 +22,16 @@ class ContentRedundancyTest {
     private CompletionStage<ClusterStatus> status() {
         return answers
                 ? CompletableFuture.completedFuture(new ClusterStatus(
-                        "c", 1, "paxos", 1, "1", new ClusterStatus.Quorums(2, 2), List.copyOf(nodes), Retained.NONE))
+                        "c",
+                        1,
+                        "paxos",
+                        1,
+                        "1",
+                        new ClusterStatus.Quorums(2, 2),
+                        List.copyOf(nodes),
+                        Retained.NONE,
+                        12,
+                        false))
                 : CompletableFuture.failedFuture(new IllegalStateException("no answer"));
     }
 
@@ -43,6 +52,7 @@ class ContentRedundancyTest {
                     List.of(),
                     1L,
                     chunks,
+                    null,
                     null));
         }
     }

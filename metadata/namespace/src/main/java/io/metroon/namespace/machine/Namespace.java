@@ -56,6 +56,7 @@ import io.metroon.namespace.tree.Tree;
 import io.metroon.namespace.tree.UsageCounter;
 import io.metroon.namespace.usage.Standings;
 import io.metroon.namespace.usage.SumKeeper;
+import io.metroon.namespace.usage.UpgradeHold;
 import io.metroon.namespace.watch.ChangeFeed;
 import java.io.IOException;
 import java.io.InputStream;
@@ -378,6 +379,11 @@ public final class Namespace implements AutoCloseable {
                 trash.usage().entries(),
                 trash.usage().bytes(),
                 reads.pins());
+    }
+
+    /** Whether the current state has an {@link UpgradeHold}. Reads a row. */
+    public boolean isUpgradeHeld() {
+        return UpgradeHold.isIn(state.view());
     }
 
     /** How full the quotas are, as {@link Standings#fullness} tells. Reads a few rows for each. */

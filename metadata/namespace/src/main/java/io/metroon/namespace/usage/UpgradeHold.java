@@ -1,0 +1,20 @@
+package io.metroon.namespace.usage;
+
+import io.metroon.namespace.store.View;
+
+/**
+ * An operator's order to stay at the feature level in force, so that nodes can return to their earlier release.
+ *
+ * <p>The order must be given to nodes of that release, and must survive on them. So it is stored as something that they know: a quota of a
+ * reserved group, with any limits. Only operators can change it, no rollback touches it, and new members and backups have it. The state
+ * machine ignores the hold. The leader obeys it, since even a refused entry with a newer level would stop the earlier release.
+ */
+public final class UpgradeHold {
+    public static final String GROUP = "metroon-upgrade-hold";
+
+    private UpgradeHold() {}
+
+    public static boolean isIn(View view) {
+        return view.contains(new UsageKey.Limited(new UsageKey.OfOwner(true, GROUP)));
+    }
+}
