@@ -14,6 +14,7 @@ import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.Stat;
+import io.metroon.testing.Seeds;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import java.time.Duration;
@@ -48,13 +49,14 @@ final class SnapshotDiffTest {
     @Tag("full")
     @Test
     void differences_turnOneSnapshotIntoTheOther_withManySeeds(Vertx vertx) {
-        run(vertx, 20, 200);
+        long first = Seeds.one("namespace");
+        run(vertx, first, first + 180);
     }
 
-    private static void run(Vertx vertx, int first, int end) {
+    private static void run(Vertx vertx, long first, long end) {
         try (RunningGateway metroon = new RunningGateway(vertx)) {
             metroon.service.raiseLevel();
-            for (int seed = first; seed < end; seed++) {
+            for (long seed = first; seed < end; seed++) {
                 new Round(metroon, "/seed" + seed, new Random(seed)).run();
             }
         }

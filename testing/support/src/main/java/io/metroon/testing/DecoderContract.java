@@ -32,7 +32,6 @@ public abstract class DecoderContract {
     private static final int CHANGES_MAX = 5;
     private static final long ALLOCATED_BYTES_MAX = 32L << 20;
     private static final long ALLOCATED_BYTES_PER_BYTE_MAX = 1_000;
-    private static final long MILLIS_PER_DAY = 86_400_000;
 
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
@@ -97,11 +96,11 @@ public abstract class DecoderContract {
         return tests(0, INPUTS);
     }
 
-    /** Other inputs each day. */
+    /** Other inputs for each commit. */
     @Tag("full")
     @TestFactory
     Stream<DynamicTest> muchDamagedInput_isDecodedOrRefused() throws Exception {
-        return tests(System.currentTimeMillis() / MILLIS_PER_DAY * INPUTS_OF_FULL, INPUTS_OF_FULL);
+        return tests(Seeds.one("fuzz"), INPUTS_OF_FULL);
     }
 
     private Stream<DynamicTest> tests(long seed, int inputs) throws Exception {

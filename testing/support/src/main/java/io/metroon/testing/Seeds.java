@@ -5,9 +5,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 
-/** Seeds that follow from the commit: each commit tries new inputs, and a failure repeats in the next run. */
+/**
+ * Seeds that follow from the commit: each commit tries new inputs, and a failure repeats in the next run. {@code .ci/soak} runs every test
+ * class that uses this one, and gives it other seeds with {@code -Dtest.seed}.
+ */
 public final class Seeds {
-    private static final long BASE = ofCommit();
+    /** Keeps {@code -Pfull} from repeating the seeds of the fast check. */
+    private static final long OFFSET = Effort.of(0, 100) > 0 ? 1_000_000 : 0;
+
+    private static final long BASE = Long.getLong("test.seed", ofCommit() + OFFSET);
 
     private Seeds() {}
 

@@ -22,7 +22,7 @@ final class Batch {
 
     private final EpochConfig.Engine engine;
     private final Coverage coverage = new Coverage();
-    private final List<Report> failures = new ArrayList<>();
+    private int violations;
     private int seeds;
     private int longSeeds;
     private long steps;
@@ -63,8 +63,11 @@ final class Batch {
         tellProgress();
         coverage.add(report.coverage());
         if (!report.passed()) {
-            failures.add(report);
+            violations++;
             print(explain(report, length));
+            publish();
+            // At once, since a soak may stop the batch before its end.
+            throw new AssertionError("seed " + seed + " under " + name(engine) + ": " + report.violation());
         }
     }
 
@@ -81,7 +84,7 @@ final class Batch {
                     steps,
                     seeds / seconds,
                     steps / seconds,
-                    failures.size()));
+                    violations));
         }
     }
 
@@ -128,10 +131,6 @@ final class Batch {
         return seeds;
     }
 
-    List<Report> failures() {
-        return failures;
-    }
-
     Coverage coverage() {
         return coverage;
     }
@@ -144,7 +143,7 @@ final class Batch {
                 seeds,
                 longSeeds,
                 steps,
-                failures.size());
+                violations);
     }
 
     /**

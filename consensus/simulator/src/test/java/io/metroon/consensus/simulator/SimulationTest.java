@@ -173,7 +173,6 @@ class SimulationTest {
             batch.runLong(base + i);
         }
         batch.publish();
-        assertThat(batch.failures()).isEmpty();
         if (least >= SEEDS) {
             assertThat(expected)
                     .allSatisfy(situation -> assertThat(batch.coverage().count(situation))

@@ -2,10 +2,11 @@ package io.metroon.namespace.mapdb;
 
 import io.metroon.namespace.machine.ModelComparisonTest;
 import io.metroon.namespace.store.NamespaceStore;
+import io.metroon.testing.Effort;
+import io.metroon.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,8 +18,7 @@ class MapDbModelComparisonTest extends ModelComparisonTest {
     Path directory;
 
     static LongStream seeds() {
-        Long one = Long.getLong("namespace.seed");
-        return one != null ? LongStream.of(one) : LongStream.concat(LongStream.of(1), new Random().longs(1));
+        return Seeds.of("namespace", Effort.of(2, 4));
     }
 
     @Override

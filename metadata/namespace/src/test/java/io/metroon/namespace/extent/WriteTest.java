@@ -27,6 +27,8 @@ import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.model.UploadId;
 import io.metroon.namespace.store.Table;
 import io.metroon.namespace.tree.Checks;
+import io.metroon.testing.Effort;
+import io.metroon.testing.Seeds;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -39,7 +41,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Content that changes in place. */
 class WriteTest {
@@ -69,9 +71,13 @@ class WriteTest {
                 .isEmpty();
     }
 
+    static LongStream seeds() {
+        return Seeds.of("namespace", Effort.of(3, 12));
+    }
+
     /** The file grows to three levels of nodes, which snapshots and copies share. */
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @MethodSource("seeds")
     void randomWrites_giveTheBytesOfAnArray_andLeaveSnapshotsAndCopiesAlone(long seed) throws IOException {
         Random random = new Random(seed);
         Map<String, byte[]> frozen = new TreeMap<>();
@@ -289,7 +295,7 @@ class WriteTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4})
+    @MethodSource("seeds")
     void writesIntoAnUploadedFile_meetSnapshotsCopiesAndHousekeeping(long seed) throws IOException {
         Random random = new Random(seed);
         upload(random.ints(300, 0, 100)

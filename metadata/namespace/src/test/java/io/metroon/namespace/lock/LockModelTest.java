@@ -22,6 +22,8 @@ import io.metroon.namespace.model.LockState;
 import io.metroon.namespace.model.Name;
 import io.metroon.namespace.store.NamespaceState;
 import io.metroon.namespace.store.Table;
+import io.metroon.testing.Effort;
+import io.metroon.testing.Seeds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,8 +43,7 @@ class LockModelTest {
     private static final String[] NAMES = {"a", "b", "c"};
 
     static LongStream seeds() {
-        Long one = Long.getLong("namespace.seed");
-        return one != null ? LongStream.of(one) : LongStream.concat(LongStream.range(1, 4), new Random().longs(3));
+        return Seeds.of("namespace", Effort.of(6, 60));
     }
 
     @ParameterizedTest

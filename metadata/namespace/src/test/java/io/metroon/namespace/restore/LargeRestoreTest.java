@@ -36,6 +36,8 @@ import io.metroon.namespace.model.TrashLimits;
 import io.metroon.namespace.store.Digest;
 import io.metroon.namespace.store.MemoryRunFiles;
 import io.metroon.namespace.store.NamespaceStore;
+import io.metroon.testing.Effort;
+import io.metroon.testing.Seeds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -379,8 +381,7 @@ public class LargeRestoreTest {
     }
 
     static LongStream seeds() {
-        Long one = Long.getLong("namespace.seed");
-        return one != null ? LongStream.of(one) : LongStream.rangeClosed(1, Integer.getInteger("namespace.seeds", 3));
+        return Seeds.of("namespace", Effort.of(3, 20));
     }
 
     @ParameterizedTest

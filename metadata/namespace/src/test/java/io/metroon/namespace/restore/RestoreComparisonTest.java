@@ -26,6 +26,8 @@ import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.model.TrashLimits;
 import io.metroon.namespace.store.Table;
+import io.metroon.testing.Effort;
+import io.metroon.testing.Seeds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -70,7 +72,7 @@ class RestoreComparisonTest {
     }
 
     static LongStream seeds() {
-        return LargeRestoreTest.seeds();
+        return Seeds.of("namespace", Effort.of(3, 20));
     }
 
     @ParameterizedTest

@@ -31,6 +31,8 @@ import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.model.TrashItem;
 import io.metroon.namespace.model.TrashLimits;
+import io.metroon.testing.Effort;
+import io.metroon.testing.Seeds;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.time.Duration;
@@ -103,11 +105,7 @@ public class RollbackTest {
     }
 
     static LongStream seeds() {
-        Long one = Long.getLong("namespace.seed");
-        return one != null
-                ? LongStream.of(one)
-                : LongStream.concat(
-                        LongStream.range(1, 30), new Random().longs(Integer.getInteger("namespace.seeds", 10)));
+        return Seeds.of("namespace", Effort.of(39, 200));
     }
 
     @ParameterizedTest

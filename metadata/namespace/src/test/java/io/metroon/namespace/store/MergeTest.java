@@ -6,6 +6,7 @@ import io.metroon.namespace.run.Row;
 import io.metroon.namespace.run.Run;
 import io.metroon.namespace.run.SortedRows;
 import io.metroon.testing.Effort;
+import io.metroon.testing.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -147,7 +148,7 @@ class MergeTest {
     }
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Effort.of(1, 6));
+        return Seeds.of("namespace", Effort.of(1, 6));
     }
 
     @Tag(Effort.SCALED)

@@ -11,6 +11,7 @@ import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.tree.UserOperations.Step;
+import io.metroon.testing.Seeds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -62,7 +63,7 @@ class KernelPermissionsTest {
                 Files.isReadable(Path.of("/proc/self/status")) && isRoot() && hasPython(),
                 "skipped: comparing permissions with Linux needs root and python3");
         Long one = Long.getLong("permissions.seed");
-        long base = one != null ? one : new Random().nextLong() >>> 16;
+        long base = Seeds.one("permissions");
         int sequences = one != null ? 1 : Integer.getInteger("permissions.sequences", SEQUENCES);
         List<String> differences = new ArrayList<>();
         try (KernelTree kernel = new KernelTree()) {

@@ -19,6 +19,8 @@ import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.store.NamespaceState;
+import io.metroon.testing.Effort;
+import io.metroon.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,21 +41,7 @@ class ChangeReplayTest {
     private static final Caller ADA = new Caller("ada", List.of("ada", "dev"));
 
     static LongStream seeds() {
-        Long one = Long.getLong("namespace.seed");
-        return one != null
-                ? LongStream.of(one)
-                : LongStream.concat(
-                        LongStream.of(
-                                1,
-                                2,
-                                3,
-                                -6325693547713120263L,
-                                5213439616935009154L,
-                                -6053865195565376409L,
-                                -8000579651498972903L,
-                                5172939170676955265L,
-                                -7235521164798488300L),
-                        new Random().longs(Long.getLong("namespace.seeds", 5)));
+        return Seeds.of("namespace", Effort.of(10, 100));
     }
 
     @ParameterizedTest
