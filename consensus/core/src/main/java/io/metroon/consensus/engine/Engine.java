@@ -62,6 +62,9 @@ public interface Engine {
     /** Called before a chosen value from a peer replaces what this node has in its slot. Returns what to record. */
     Entry learning(Entry entry);
 
+    /** Called before this node's own vote is committed because a peer has confirmed its hash. */
+    default void confirming(Entry entry) {}
+
     /** Called before a snapshot of this epoch replaces everything up to its slot. */
     void installing(long slot, Hash128 runningHash);
 

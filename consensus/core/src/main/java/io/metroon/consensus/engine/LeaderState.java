@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 
@@ -133,6 +134,11 @@ public final class LeaderState {
         recovering.addAll(entries);
         recoveredSlot = lastSlot() + entries.size();
         drainQueue();
+    }
+
+    /** The entry that recovery has yet to propose in a slot. */
+    public Optional<Entry> toRecoverAt(long slot) {
+        return recovering.stream().filter(entry -> entry.slot() == slot).findFirst();
     }
 
     private void drainQueue() {
@@ -323,7 +329,9 @@ public final class LeaderState {
 
     /** The progress of the members. */
     ClusterProgress progress() {
-        boolean settled = learner.applied() >= recoveredSlot && learner.chosenUpTo() >= recoveredSlot;
+        // The learner may be ahead of recovery, and a seal would then take the slot of a recovered entry.
+        boolean settled =
+                recovering.isEmpty() && learner.applied() >= recoveredSlot && learner.chosenUpTo() >= recoveredSlot;
         return new ClusterProgress(lastSlot(), held(), checkQuorum.live(), settled);
     }
 

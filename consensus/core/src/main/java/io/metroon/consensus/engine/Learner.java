@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,7 @@ public final class Learner {
     private final VoteTable votes;
     private final LoggedSlots logged;
     private final UnaryOperator<Entry> learning;
+    private final Consumer<Entry> confirming;
     private long chosenUpTo;
     private long knownChosenUpTo;
     private long applied;
@@ -83,12 +85,18 @@ public final class Learner {
     private long arrivingFrom;
     private boolean fetchingSnapshot;
 
-    /** Starts with what the disk gave back. {@code learning} is called with a value from a peer, and returns what to store. */
-    Learner(CoreContext context, VoteTable votes, RecoveredState recovered, UnaryOperator<Entry> learning) {
+    /** Starts with what the disk gave back. The functions are {@link Engine#learning} and {@link Engine#confirming}. */
+    Learner(
+            CoreContext context,
+            VoteTable votes,
+            RecoveredState recovered,
+            UnaryOperator<Entry> learning,
+            Consumer<Entry> confirming) {
         this.context = context;
         this.votes = votes;
         this.logged = new LoggedSlots(recovered);
         this.learning = learning;
+        this.confirming = confirming;
         this.comparison = new LogComparison(context);
         this.chosenUpTo = recovered.appliedSlot();
         this.applied = recovered.appliedSlot();
@@ -448,6 +456,7 @@ public final class Learner {
         if (hash == null || entry == null || !entry.hash().equals(hash)) {
             return false;
         }
+        confirming.accept(entry);
         choose(entry);
         return true;
     }

@@ -73,7 +73,7 @@ public final class ReconfigurableCore implements ConsensusCore, EpochMessage.Han
         this.recovered = recovered;
         context = new CoreContext(self, store, epoch, settings, rules, readRules, random, recovered.lastLsn());
         votes = new VoteTable(recovered.votes(), recovered.faults(), recovered.appliedSlot());
-        learner = new Learner(context, votes, recovered, this::learning);
+        learner = new Learner(context, votes, recovered, this::learning, this::confirming);
         entrySender = new EntrySender(context, votes, learner);
         adminRequests = new AdminRequestHandler(context, engines.keySet());
         quorumReads = new QuorumReads(context);
@@ -96,6 +96,10 @@ public final class ReconfigurableCore implements ConsensusCore, EpochMessage.Han
 
     private Entry learning(Entry entry) {
         return engine.learning(entry);
+    }
+
+    private void confirming(Entry entry) {
+        engine.confirming(entry);
     }
 
     private static Ballot highest(Ballot one, Ballot other) {

@@ -148,14 +148,21 @@ public final class PaxosCore extends ElectedEngine<PaxosLeader> implements Paxos
 
     @Override
     public Entry learning(Entry entry) {
-        // Chosen in a higher ballot, so another node leads. This leader might otherwise propose in slots that it knows
-        // to be chosen.
         election.saw(entry.ballot());
+        giveWayIfDeposedBy(entry);
+        return acceptor.learned(entry);
+    }
+
+    @Override
+    public void confirming(Entry entry) {
+        giveWayIfDeposedBy(entry);
+    }
+
+    private void giveWayIfDeposedBy(Entry chosen) {
         PaxosLeader leader = leading();
-        if (leader != null && leader.leadership().ballot().isBelow(entry.ballot())) {
+        if (leader != null && leader.isDeposedBy(chosen)) {
             giveWay();
         }
-        return acceptor.learned(entry);
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.metroon.consensus.engine.VoteTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -118,6 +119,16 @@ final class PaxosLeader implements LogReplicator {
     @Override
     public boolean mayPropose(long sealSlot) {
         return rules.mayPropose(sealSlot);
+    }
+
+    /** Whether an entry that a peer knows to be chosen shows that another node has led since. */
+    boolean isDeposedBy(Entry chosen) {
+        long slot = chosen.slot();
+        return ballot.isBelow(chosen.ballot()) || (slot >= startSlot && !rules.mayLeadOn(ownAt(slot), chosen));
+    }
+
+    private Optional<Entry> ownAt(long slot) {
+        return slot <= leadership.lastSlot() ? Optional.ofNullable(votes.entry(slot)) : leadership.toRecoverAt(slot);
     }
 
     // ---- acknowledgements ----

@@ -70,6 +70,16 @@ public class PaxosRules {
         return sealSlot == 0;
     }
 
+    /**
+     * Whether a leader may go on after it has learned what is chosen in one of its slots. Only a higher ballot can choose another value than
+     * its own, and it would go on to vote over chosen entries. The entry's ballot doesn't tell: a peer may hold the value from a lower one.
+     *
+     * @param own what the leader has proposed in that slot, or has yet to recover there
+     */
+    public boolean mayLeadOn(Optional<Entry> own, Entry chosen) {
+        return own.isPresent() && own.get().hash().equals(chosen.hash());
+    }
+
     /** Phase 1 is complete with the promises of q1 voters. Flexible Paxos, section 3. */
     public boolean isPhase1Quorum(Collection<Integer> nodes, EpochConfig epoch) {
         return nodes.stream().filter(epoch::isVoter).count() >= epoch.phase1Quorum();
