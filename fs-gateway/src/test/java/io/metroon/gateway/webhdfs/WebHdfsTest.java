@@ -281,6 +281,7 @@ final class WebHdfsTest {
         assertThat(thrown(strict("/e", "/f", "OVERWRITE"))).isEqualTo("403 IOException");
         assertThat(thrown(strict("/e", "/d", "OVERWRITE"))).isEqualTo("403 IOException");
         assertThat(thrown(strict("/d", "/d/sub/x", "NONE"))).isEqualTo("403 IOException");
+        assertThat(thrown(strict("/d", "/d/no/x", "NONE"))).isEqualTo("403 IOException");
         assertThat(thrown(strict("/", "/x", "NONE"))).isEqualTo("403 IOException");
         Answer done = strict("/f", "/g", "overwrite");
         assertThat(done.status()).isEqualTo(200);

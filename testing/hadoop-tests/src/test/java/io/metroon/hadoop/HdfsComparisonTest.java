@@ -128,7 +128,7 @@ class HdfsComparisonTest {
     }
 
     static LongStream seeds() {
-        return Seeds.of("hadoop", Effort.of(1, 4), 2690573979L);
+        return Seeds.of("hadoop", Effort.of(1, 4));
     }
 
     @ParameterizedTest

@@ -23,16 +23,16 @@ public final class Seeds {
     }
 
     /**
-     * The seeds that once failed, and {@code fresh} new ones. {@code -DNAME.seeds} changes their number, and {@code -DNAME.seed} repeats
-     * one. Each is printed, since the report of a failure shows only its index.
+     * So many new seeds. {@code -DNAME.seeds} changes their number, and {@code -DNAME.seed} repeats one. Each is printed, since the
+     * report of a failure shows only its index.
+     *
+     * <p>A seed that has failed is not kept, since the next change to the test's draws takes it elsewhere. Keep its steps as a test.
      */
-    public static LongStream of(String name, int fresh, long... failed) {
+    public static LongStream of(String name, int fresh) {
         Long one = Long.getLong(name + ".seed");
-        LongStream seeds = one != null
-                ? LongStream.of(one)
-                : LongStream.concat(
-                        LongStream.of(failed), LongStream.range(BASE, BASE + Long.getLong(name + ".seeds", fresh)));
-        return seeds.distinct().peek(seed -> System.out.println("-D" + name + ".seed=" + seed));
+        LongStream seeds =
+                one != null ? LongStream.of(one) : LongStream.range(BASE, BASE + Long.getLong(name + ".seeds", fresh));
+        return seeds.peek(seed -> System.out.println("-D" + name + ".seed=" + seed));
     }
 
     private static long ofCommit() {

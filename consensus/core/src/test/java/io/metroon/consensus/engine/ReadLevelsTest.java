@@ -10,9 +10,12 @@ import io.metroon.consensus.EngineMessage;
 import io.metroon.consensus.Freshness;
 import io.metroon.consensus.Input;
 import io.metroon.consensus.Lease;
+import io.metroon.consensus.PaxosMessage;
+import io.metroon.consensus.RaftMessage;
 import io.metroon.consensus.ReadSettings;
 import io.metroon.consensus.epoch.Admin;
 import io.metroon.consensus.epoch.EpochConfig;
+import io.metroon.consensus.epoch.MembershipChange;
 import io.metroon.consensus.paxos.ScriptedCluster;
 import io.metroon.consensus.paxos.ScriptedCluster.Node;
 import java.util.List;
@@ -136,6 +139,29 @@ class ReadLevelsTest {
             assertThat(cluster.node(others[0]).view().role()).isEqualTo(Role.FOLLOWER);
             assertThat(cluster.node(others[1]).view().role()).isEqualTo(Role.FOLLOWER);
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(EpochConfig.Engine.class)
+    void aLeaderThatFindsASeal_takesNoLease_sinceTheNextEpochMayHaveOne(EpochConfig.Engine engine) {
+        ScriptedCluster cluster = cluster(engine);
+        Node first = awaitLease(cluster);
+        cluster.loses = wire -> wire.to() == first.id;
+        first.step(new Input.AdminAsked(
+                1, new Admin.Reconfigure(new MembershipChange.SetPriority(1, 1).applyTo(cluster.epoch))));
+        ticks(cluster, 1);
+        cluster.cut(first.id);
+        cluster.loses = wire -> wire.message() instanceof PaxosMessage.Accept
+                || (wire.message() instanceof RaftMessage.AppendEntries append
+                        && !append.entries().isEmpty());
+
+        ticks(cluster, 100);
+
+        assertThat(cluster.nodes.values())
+                .filteredOn(node -> node.view().role() == Role.LEADING)
+                .singleElement()
+                .matches(
+                        leader -> leader.view().epoch() == 1 && !leaseOf(leader).holdsAt(time()));
     }
 
     @ParameterizedTest

@@ -213,6 +213,15 @@ class EpochTest {
     }
 
     @Test
+    void aVoterWhoseConnectionHasJustBroken_doesNotCountAsLive() {
+        Node leader = leader();
+        Node dead = after(leader);
+        leader.step(new Input.PeerDown(dead.id));
+        ask(leader, new MembershipChange.Remove(after(dead).id), cluster.epoch);
+        assertThat(verdict(leader)).isEqualTo(Verdict.QUORUM_NOT_LIVE);
+    }
+
+    @Test
     void aSecondChange_isRefused_andSoIsOneMadeForAnOldEpoch() {
         Node leader = leader();
         ask(leader, CHANGE, cluster.epoch);

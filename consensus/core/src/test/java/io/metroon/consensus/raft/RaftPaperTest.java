@@ -405,6 +405,15 @@ class RaftPaperTest {
     }
 
     @Test
+    void aHoleForWhichALostSnapshotStood_isAMismatch() {
+        restart(HIGH, List.of(), Vote.of(entry(2, HIGH, "b")));
+
+        receive(2, append(HIGH, new Position(2, 2), 2, entry(3, HIGH, "c")));
+
+        assertThat(lastAnswer(RaftMessage.AppendReply.class).matched()).isFalse();
+    }
+
+    @Test
     void aLostEntryBeforeOthers_isReplacedOnlyIfTheMessageShowsThatTheyFollowIt() {
         Entry b = entry(2, HIGH, "b");
         restart(HIGH, List.of(new SlotRange(1, 1)), Vote.of(b));

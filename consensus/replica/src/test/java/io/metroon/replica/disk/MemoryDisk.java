@@ -37,6 +37,7 @@ public final class MemoryDisk implements Disk {
     private int operationsLeft = Integer.MAX_VALUE;
     private int operations;
     private boolean syncFails;
+    private long unreadableFrom = Long.MAX_VALUE;
 
     /** An empty disk. */
     public MemoryDisk(int blockBytes) {
@@ -135,6 +136,11 @@ public final class MemoryDisk implements Disk {
         for (byte[] image : List.of(inode.current, inode.synced)) {
             Arrays.fill(image, block * blockBytes, Math.min(image.length, (block + 1) * blockBytes), with);
         }
+    }
+
+    /** Damages all files: a read that goes beyond this offset fails. */
+    public void unreadableFrom(long offset) {
+        unreadableFrom = offset;
     }
 
     /** Damages a file: truncates it. */
@@ -249,7 +255,10 @@ public final class MemoryDisk implements Disk {
         }
 
         @Override
-        public int read(long position, ByteBuffer into) {
+        public int read(long position, ByteBuffer into) throws IOException {
+            if (position + into.remaining() > unreadableFrom) {
+                throw new IOException("unreadable sector");
+            }
             int count = (int) Math.max(0, Math.min(into.remaining(), inode.current.length - position));
             into.put(inode.current, (int) Math.min(position, inode.current.length), count);
             return count;

@@ -217,6 +217,24 @@ class WriteAheadLogTest {
     }
 
     @Test
+    void read_givesAnEntry_althoughWhatLiesBehindItIsUnreadable() throws IOException {
+        WriteAheadLog log = fresh(disk);
+        fill(log, 1, 1);
+        int readable = 0;
+        do {
+            readable += 512;
+            disk.unreadableFrom(readable);
+        } while (log.read(1, 1, 0).isEmpty() && readable < 64 << 10);
+        assertThat(log.read(1, 1, 0)).hasSize(1);
+
+        // The last sector that it needed is one of the entry's own.
+        for (int at = readable - 512; at < readable; at++) {
+            disk.flip(DIRECTORY + "/0000000000000001.segment", at, 1);
+        }
+        assertThat(log.read(1, 1, 0)).isEmpty();
+    }
+
+    @Test
     void release_removesWholeSegments_andThePromiseSurvives() throws IOException {
         WriteAheadLog log = fresh(disk);
         log.append(List.of(promised(7)), 1, 0);

@@ -2,15 +2,12 @@ package io.metroon.consensus.simulator;
 
 import io.metroon.consensus.epoch.EpochConfig;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 
 /** Runs many seeds and sums up their results. */
 final class Batch {
@@ -88,19 +85,6 @@ final class Batch {
         }
     }
 
-    /** The seeds that have ever failed; each line of the file has a number and the reason. */
-    static List<Long> corpus(EpochConfig.Engine engine) {
-        try (InputStream in = Objects.requireNonNull(Batch.class.getResourceAsStream("/seeds.txt"))) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8)
-                    .lines()
-                    .filter(line -> line.startsWith(name(engine) + " "))
-                    .map(line -> Long.parseLong(line.split(" ", -1)[1]))
-                    .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
     private String explain(Report report, int length) {
         SimulationOptions options = options().withLength(length);
         Reduction reduction = shrink(report, options, SHRINKING_NANOS);
@@ -117,7 +101,8 @@ final class Batch {
                 + " -Dsurefire.failIfNoSpecifiedTests=false -Dsimulation.seed=" + report.seed()
                 + " -Dsimulation.engine=" + name(engine)
                 + (length == 1 ? "" : " -Dsimulation.length=" + length)
-                + "\n  replay of the reduced run: the same with -Dsimulation.mask=" + reduction;
+                + "\n  replay of the reduced run: the same with -Dsimulation.mask=" + reduction
+                + "\n  keep the bug as a scripted test or a mutant: see CONTRIBUTING.md";
     }
 
     /** Reduces a failing run, within this time. */

@@ -83,8 +83,20 @@ class OverloadTest {
     @Tag("long")
     @ParameterizedTest
     @EnumSource
+    void largeCommands_onTheSlowestLinksOrDisks_areSurvived(EpochConfig.Engine engine) {
+        Overload links = new Overload(5, Hardware.FAST, MB, 5 * MIB / 2, false, 0);
+        Overload disks = new Overload(3, new Hardware(8 * MB, 7 * Overload.SECOND / 4, 0, 0), 0, 7 * MIB / 2, true, 0);
+
+        assertThatCode(() -> share(links, engine)).doesNotThrowAnyException();
+        assertThatCode(() -> share(disks, engine)).doesNotThrowAnyException();
+    }
+
+    @Tag("full")
+    @Tag("long")
+    @ParameterizedTest
+    @EnumSource
     void anySlowHardware_isSurvived(EpochConfig.Engine engine) {
-        Seeds.of("overload", Effort.of(5, 50), 73, 78)
+        Seeds.of("overload", Effort.of(5, 50))
                 .forEach(seed -> assertThatCode(
                                 () -> Overload.draw(seed).run(seed, SimulationOptions.DEFAULT.withEngine(engine)))
                         .as("seed %d", seed)

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Every build runs the seeds that have ever failed, then new ones. With the tag {@code full} a long batch continues
+ * Every build runs new seeds. With the tag {@code full} a long batch continues
  * from there. {@code -Dsimulation.seeds=N} sets the number of seeds, {@code -Dsimulation.base=N} the first one, {@code
  * -Dsimulation.seconds=N} a minimum duration, and {@code -Dsimulation.long=N} the number of additional runs of about a
  * million steps.
@@ -136,10 +136,8 @@ class SimulationTest {
 
     @ParameterizedTest
     @EnumSource(EpochConfig.Engine.class)
-    void everyInvariantHolds_onSeedsThatEverFailed_andOnNewOnes(EpochConfig.Engine engine) {
-        Batch batch = new Batch(engine);
-        Batch.corpus(engine).forEach(batch::run);
-        run(engine, batch, FreshSeeds.base());
+    void everyInvariantHolds_onNewSeeds(EpochConfig.Engine engine) {
+        run(engine, new Batch(engine), FreshSeeds.base());
     }
 
     @Tag("full")

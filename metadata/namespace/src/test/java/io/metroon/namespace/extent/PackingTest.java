@@ -135,7 +135,7 @@ class PackingTest {
     }
 
     static LongStream seeds() {
-        return Seeds.of("namespace", Effort.of(1, 10), 200696529050L);
+        return Seeds.of("namespace", Effort.of(1, 10));
     }
 
     @ParameterizedTest
@@ -194,6 +194,28 @@ class PackingTest {
         tester.stampMillis += 2_000;
         settle();
         assertThat(storedBytes() + tester.bytesIn(Table.SPACE)).isZero();
+    }
+
+    @Test
+    void filesThatShareLeaves_mergeNoChunks_whichTheOtherWouldSplitAgain() throws IOException {
+        Random random = new Random(1);
+        tester.must(Tester.file("/f"));
+        for (int at : List.of(0, MIB)) {
+            write(at, bytes(random, MIB));
+            write(at, bytes(random, MIB - 1_000));
+        }
+        for (int piece = 0; piece < 600; piece++) {
+            write(2 * MIB + piece * 10_000L, bytes(random, 10));
+        }
+        tester.must(new Command.Copy(FILE, false, Tester.path("/copy"), false));
+        write(9 * MIB, bytes(random, 10));
+
+        assertThat(plan())
+                .map(command -> (ContentChange.Pack) ((Command.Content) command).change())
+                .map(pack ->
+                        pack.runs().stream().filter(run -> run.chunk() != null).count())
+                .contains(1L)
+                .allMatch(oldChunks -> oldChunks <= 1);
     }
 
     @Test

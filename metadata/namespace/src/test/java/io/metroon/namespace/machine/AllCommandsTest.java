@@ -44,6 +44,7 @@ import io.metroon.namespace.model.object.ObjectInfo;
 import io.metroon.namespace.model.object.ObjectKey;
 import io.metroon.namespace.model.object.ObjectMatch;
 import io.metroon.namespace.model.object.ObjectQuery;
+import io.metroon.namespace.restore.RollbackTest;
 import io.metroon.namespace.store.MemoryRunFiles;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.testing.Effort;
@@ -61,6 +62,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -74,22 +76,18 @@ class AllCommandsTest {
     private static final Limits LIMITS = new Limits(64 << 10, 400, 32, 5, 2, 50, 20_000);
     private static final int STEPS = 400;
 
-    /** Seeds in which a command copies up a name of the directory that the restore's own command has changed last. */
-    private static final long[] COPY_UP_AFTER_A_RELOAD = {17, 19};
-
     private static final int ENTRIES_MAX = 80;
     private static final List<String> USERS = List.of("root", "root", "root", "ada", "bob");
 
     private final Tester replica = new Tester(LIMITS);
     private Tester tester = new Tester(LIMITS);
-    private boolean hasObjects = true;
     private Random random = new Random(0);
     private RandomCommands commands = new RandomCommands(random);
     private List<Stat> entries = List.of();
     private List<FilePath> snapshots = List.of();
 
     static LongStream seeds() {
-        return Seeds.of("namespace", Effort.of(1, 10), COPY_UP_AFTER_A_RELOAD);
+        return Seeds.of("namespace", Effort.of(2, 10));
     }
 
     @ParameterizedTest
@@ -97,8 +95,6 @@ class AllCommandsTest {
     void nothingThrows_andAReloadedReplicaAgrees(long seed) throws IOException {
         random = new Random(seed);
         commands = new RandomCommands(random, "/d");
-        // Other draws would take those seeds elsewhere.
-        hasObjects = LongStream.of(COPY_UP_AFTER_A_RELOAD).noneMatch(known -> known == seed);
         int raisedAt = random.nextBoolean() ? 0 : random.nextInt(STEPS);
         int stepsPerWrite = 2 + random.nextInt(30);
         tester =
@@ -132,8 +128,21 @@ class AllCommandsTest {
         replica.load(tester.snapshot());
     }
 
+    /** The name is copied up at the revision of the restore, for which only the replica that ran on could have something cached. */
+    @Test
+    void aChangeRightAfterALargeRestore_readsTheSameRowsOnAReloadedReplica() throws IOException {
+        List<String> names = List.of("/d/a", "/d/b", "/d/c", "/d/e");
+        tester.must(directory("/d"));
+        names.forEach(name -> tester.must(Tester.file(name)));
+        tester.must(take("/d", "s"), chmod("/d", 0700));
+        names.forEach(name -> tester.must(chmod(name, 0700)));
+        tester.must(RollbackTest.back("/d", "s", "undo"));
+
+        assertThat(applyAlsoAfterAReload(chmod("/d/e", 0750), null)).isInstanceOf(Reply.Stated.class);
+    }
+
     static LongStream delegationSeeds() {
-        return Seeds.of("namespace", Effort.of(1, 2), 2690573978L);
+        return Seeds.of("namespace", Effort.of(2, 6));
     }
 
     /**
@@ -281,9 +290,10 @@ class AllCommandsTest {
     }
 
     private Reply apply(Command command, @Nullable IdempotencyKey key) throws IOException {
-        if (random.nextInt(4) > 0) {
-            return tester.apply(command, key).reply();
-        }
+        return random.nextInt(4) > 0 ? tester.apply(command, key).reply() : applyAlsoAfterAReload(command, key);
+    }
+
+    private Reply applyAlsoAfterAReload(Command command, @Nullable IdempotencyKey key) throws IOException {
         replica.load(tester.snapshot());
         replica.stampMillis = tester.stampMillis;
         replica.apply(command, key);
@@ -390,7 +400,7 @@ class AllCommandsTest {
                                 ? new Quota.Directory(path(existing()))
                                 : new Quota.Owner(random.nextBoolean(), pick(USERS)),
                         random.nextInt(3) == 0 ? Quota.NONE : new Quota(random.nextInt(80), random.nextInt(900_000)));
-            default -> hasObjects && random.nextInt(3) == 0 ? new Command.OnObjects(objectChange()) : posix();
+            default -> random.nextInt(3) == 0 ? new Command.OnObjects(objectChange()) : posix();
         };
     }
 
@@ -428,7 +438,7 @@ class AllCommandsTest {
                         random.nextInt(3) == 0
                                 ? handle
                                 : new Anchor.Inode(some.path().names().size(), some.inode()));
-        return switch (random.nextInt(hasObjects ? 13 : 12)) {
+        return switch (random.nextInt(13)) {
             case 0, 1, 2 -> new Command.Link(file, path(free()));
             case 12 -> new Command.Copy(anywhere(), true, some.path().with(handle), false);
             case 10 ->
@@ -522,12 +532,10 @@ class AllCommandsTest {
                         new Query.GetQuotas(null),
                         new Query.CheckQuota(anywhere(), 500_000)));
             case 11 ->
-                !hasObjects
-                        ? (Query) read()
-                        : new Query.OnObjects(pick(List.of(
-                                new ObjectQuery.Get(key(anywhere()), true),
-                                new ObjectQuery.Keys(anywhere(), "", false, "", 20),
-                                new ObjectQuery.Uploads(anywhere(), "n1/", "", "", 5))));
+                new Query.OnObjects(pick(List.of(
+                        new ObjectQuery.Get(key(anywhere()), true),
+                        new ObjectQuery.Keys(anywhere(), "", false, "", 20),
+                        new ObjectQuery.Uploads(anywhere(), "n1/", "", "", 5))));
             case 0 -> new Query.GetLocks(anywhere());
             case 1 -> new Query.GetDifferences(directory, snapshot.name(), null, 1 + random.nextInt(20), null);
             case 2 -> new Query.GetSnapshotCost(directory, snapshot.name());
