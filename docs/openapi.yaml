@@ -2726,6 +2726,7 @@ components:
         leader: {type: [string, "null"]}
         quorums: {$ref: "#/components/schemas/Quorums"}
         retained: {$ref: "#/components/schemas/Retained"}
+        disksMayBeLost: {type: [integer, "null"], description: "Disks that can be lost now without the loss of a byte or of the quorum. Null with `self`"}
         featureLevel: {type: integer, description: The feature level in force}
         upgradeHeld: {type: boolean, description: "Whether the level is kept from rising: the group `metroon-upgrade-hold` has a quota"}
         nodes:
@@ -2786,8 +2787,10 @@ components:
         applied: {type: [integer, "null"]}
         lag: {type: [integer, "null"]}
         diskFree: {type: [integer, "null"]}
-        contentRevision: {type: [integer, "null"], description: "Revision of the last comparison of the node's chunks with those that files use"}
-        contentLacking: {type: [integer, "null"], description: "Chunks that the node lacked then"}
+        contentRevision: {type: [integer, "null"], description: "The node has all content up to this revision"}
+        contentLacking: {type: [integer, "null"], description: "Chunks that it lacks. 0 only if it has all that was acknowledged before this request"}
+        contentBytesLacking: {type: [integer, "null"], description: "Their length"}
+        contentBytesPerSecond: {type: integer, description: "How fast it has been copying them in the last seconds"}
         release:
           type: object
           description: The software of the node. Absent if it is unreachable

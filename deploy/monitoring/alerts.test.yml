@@ -25,6 +25,24 @@ tests:
     promql_expr_test:
       - {eval_time: 30m, expr: 'ALERTS', exp_samples: []}
 
+  - name: one node refills, and another is stuck
+    interval: 1m
+    input_series:
+      - {series: 'up{job="metroon", instance="a"}', values: '1x30'}
+      - {series: 'up{job="metroon", instance="b"}', values: '1x30'}
+      - {series: 'up{job="metroon", instance="c"}', values: '1x30'}
+      - {series: 'metroon_disks_may_be_lost{job="metroon", instance="a"}', values: '0x30'}
+      - {series: 'metroon_alarms{job="metroon", instance="b"}', values: '1x30'}
+      - {series: 'metroon_alarms{job="metroon", instance="c"}', values: '1x30'}
+      - {series: 'metroon_content_lacking_bytes{job="metroon", instance="b"}', values: '9000-100x30'}
+      - {series: 'metroon_content_lacking_bytes{job="metroon", instance="c"}', values: '9000x30'}
+    promql_expr_test:
+      - eval_time: 30m
+        expr: count by (alertname, instance) (ALERTS{alertstate="firing", alertname=~"MetroonNoDiskToSpare|MetroonCopyingStalls"})
+        exp_samples:
+          - {labels: '{alertname="MetroonCopyingStalls", instance="c"}', value: 1}
+          - {labels: '{alertname="MetroonNoDiskToSpare", instance="a"}', value: 1}
+
   - name: one of three nodes is down
     interval: 1m
     input_series:

@@ -96,6 +96,22 @@ groups:
           summary: 'Fewer than a majority of the nodes of {{ $labels.job }} have the content of every file'
           runbook: docs/operations/runbooks.md#content-is-missing-or-at-risk
 
+      - alert: MetroonNoDiskToSpare
+        expr: metroon_disks_may_be_lost == 0 and on (job) count by (job) (up) >= 3
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The loss of another disk of {{ $labels.job }} may cost content or the quorum'
+          runbook: docs/operations/runbooks.md#content-is-missing-or-at-risk
+
+      - alert: MetroonCopyingStalls
+        expr: min_over_time(metroon_content_lacking_bytes[10m]) > 0 and metroon_alarms > 0 and delta(metroon_content_lacking_bytes[10m]) >= 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} has {{ $value | humanize1024 }}B left to copy, and gets no further'
+          runbook: docs/operations/runbooks.md#content-is-missing-or-at-risk
+
       - alert: MetroonContentLost
         expr: metroon_content_missing > 0 or metroon_content_damaged > 0
         for: 10m

@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param retained what the answering node keeps of the past
  * @param featureLevel the feature level in force; 0 from a node of version 0.1.0
  * @param upgradeHeld whether an operator keeps that level from rising; false from a node of version 0.1.0
+ * @param disksMayBeLost how many disks can be lost now without the loss of a byte or of the quorum; -1 if unknown
  */
 public record Cluster(
         String id,
@@ -28,7 +29,8 @@ public record Cluster(
         List<Node> nodes,
         Retained retained,
         int featureLevel,
-        boolean upgradeHeld) {
+        boolean upgradeHeld,
+        int disksMayBeLost) {
     /** A cluster whose feature level is unknown. */
     public Cluster(
             String id,
@@ -39,7 +41,7 @@ public record Cluster(
             Quorums quorums,
             List<Node> nodes,
             Retained retained) {
-        this(id, epoch, engine, revision, leader, quorums, nodes, retained, 0, false);
+        this(id, epoch, engine, revision, leader, quorums, nodes, retained, 0, false, -1);
     }
 
     /**
@@ -121,6 +123,18 @@ public record Cluster(
     public record Release(String version, String commit, int newestLevel) {}
 
     /**
+     * What a node has left to copy: to its own disk, or to the bucket during a move.
+     *
+     * @param chunks 0 if it has everything that was acknowledged when it was asked; -1 if unknown
+     * @param bytes length of these chunks; -1 if unknown
+     * @param bytesPerSecond how fast it has been copying in the last seconds
+     */
+    public record Lacking(long chunks, long bytes, long bytesPerSecond) {
+        /** Of a node that doesn't tell. */
+        public static final Lacking UNKNOWN = new Lacking(-1, -1, 0);
+    }
+
+    /**
      * A member of the cluster.
      *
      * @param id id of the node
@@ -136,6 +150,7 @@ public record Cluster(
      * @param alarms problems that an operator should look at, one sentence each
      * @param archive empty if the node has no archive
      * @param release empty if the node is unreachable, or the answering node has version 0.1.0
+     * @param lacking the content that the node has left to copy
      */
     public record Node(
             String id,
@@ -150,7 +165,8 @@ public record Cluster(
             String digest,
             List<String> alarms,
             Optional<Archive> archive,
-            Optional<Release> release) {
+            Optional<Release> release,
+            Lacking lacking) {
         /** A node whose release is unknown. */
         public Node(
                 String id,
@@ -178,7 +194,8 @@ public record Cluster(
                     digest,
                     alarms,
                     archive,
-                    Optional.empty());
+                    Optional.empty(),
+                    Lacking.UNKNOWN);
         }
 
         /**

@@ -26,7 +26,8 @@ final class ClusterJson {
                 List.copyOf(nodes),
                 retained(json.path("retained")),
                 json.path("featureLevel").asInt(),
-                json.path("upgradeHeld").asBoolean());
+                json.path("upgradeHeld").asBoolean(),
+                json.path("disksMayBeLost").asInt(-1));
     }
 
     private static Cluster.Node node(JsonNode json) {
@@ -48,7 +49,11 @@ final class ClusterJson {
                 json.path("digest").asText(""),
                 List.copyOf(alarms),
                 Optional.ofNullable(json.get("archive")).map(ClusterJson::archive),
-                Optional.ofNullable(json.get("release")).map(ClusterJson::release));
+                Optional.ofNullable(json.get("release")).map(ClusterJson::release),
+                new Cluster.Lacking(
+                        json.path("contentLacking").asLong(-1),
+                        json.path("contentBytesLacking").asLong(-1),
+                        json.path("contentBytesPerSecond").asLong()));
     }
 
     private static Cluster.Release release(JsonNode json) {

@@ -1,6 +1,7 @@
 package io.metroon.replica;
 
 import io.metroon.consensus.epoch.AdminOutcome;
+import io.metroon.consensus.epoch.AdminOutcome.Verdict;
 import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.consensus.epoch.MembershipChange;
 import io.metroon.replica.disk.Disk;
@@ -117,6 +118,13 @@ public final class Replica<R> {
         return future;
     }
 
+    /** Whether the disks of the leader and of a quorum have room for commands that grow the state. Completes on the loop. */
+    public CompletableFuture<Boolean> admitsGrowth() {
+        CompletableFuture<Boolean> future = new CompletableFuture<>();
+        loop.post(() -> future.complete(loop.admitsGrowth()));
+        return future;
+    }
+
     // ---- reads ----
 
     /**
@@ -169,6 +177,22 @@ public final class Replica<R> {
         CompletableFuture<AdminOutcome> future = new CompletableFuture<>();
         if (!loop.refuseIfStopped(future)) {
             loop.post(() -> loop.reconfigure(change, timeout, future));
+        }
+        return future;
+    }
+
+    /** The same, but only if this epoch is in force. */
+    public CompletableFuture<AdminOutcome> reconfigure(MembershipChange change, long epoch, Duration timeout) {
+        CompletableFuture<AdminOutcome> future = new CompletableFuture<>();
+        if (!loop.refuseIfStopped(future)) {
+            loop.post(() -> {
+                long current = loop.epoch().epoch();
+                if (current == epoch) {
+                    loop.reconfigure(change, timeout, future);
+                } else {
+                    future.complete(new AdminOutcome(Verdict.EPOCH_CHANGED, "epoch " + current + " is in force"));
+                }
+            });
         }
         return future;
     }

@@ -272,6 +272,10 @@ final class ReplicaLoop<R> {
         }
     }
 
+    boolean admitsGrowth() {
+        return health.shortage(SpaceEffect.GROWS).isEmpty();
+    }
+
     void reconfigure(MembershipChange change, Duration timeout, CompletableFuture<AdminOutcome> future) {
         try {
             admin.add(new Admin.Reconfigure(change.applyTo(epoch())), timeout, future);

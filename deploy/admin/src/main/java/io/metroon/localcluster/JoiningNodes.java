@@ -5,9 +5,12 @@ import io.metroon.client.ClusterChange;
 import io.metroon.consensus.epoch.ClusterId;
 import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.node.config.NodeDirectory;
+import io.metroon.node.status.ClusterStatus;
+import io.metroon.node.status.PeerStatusClient;
 import io.metroon.replica.log.Meta;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -125,44 +128,22 @@ final class JoiningNodes {
     /**
      * Waits until the node has the content of every file, as long as it makes progress; reports that.
      *
-     * @return how many chunks are still missing
+     * @param revision at or after the one at which it joined
+     * @return what it still lacks; empty if nothing
      */
-    long awaitContent(JoiningNode joined) {
-        ContentProgress seen = new ContentProgress(joined.node().id());
-        Readiness.poll(
-                Duration.ofDays(30),
-                () -> probe.contentLacking(joined.node().http()).stream()
-                                .peek(seen::tell)
-                                .findFirst()
-                                .orElse(1)
-                        == 0,
-                () -> isAlive(joined.node()) && seen.isMoving());
-        return seen.lacking;
+    Optional<String> awaitContent(JoiningNode joined, long revision) {
+        return new CopyWait(CONTENT_STALLS, progress)
+                .until(() -> contentLeft(joined, revision), () -> isAlive(joined.node()));
     }
 
-    /** How many chunks are missing, and when the number last fell. */
-    private final class ContentProgress {
-        private final int number;
-        private long lacking = Long.MAX_VALUE;
-        private long fewerNanos = System.nanoTime();
-
-        ContentProgress(int number) {
-            this.number = number;
+    Optional<CopyWait.Left> contentLeft(JoiningNode joined, long revision) {
+        String name = "node " + joined.node().id();
+        Optional<ClusterStatus.Node> self = probe.self(joined.node().http()).map(PeerStatusClient::node);
+        if (self.isEmpty()) {
+            return Optional.of(new CopyWait.Left(name + " does not answer", List.of()));
         }
-
-        void tell(long now) {
-            if (now < lacking) {
-                fewerNanos = System.nanoTime();
-                if (now > 0) {
-                    progress.accept("Node " + number + " still needs " + now + " chunks of content ...");
-                }
-            }
-            lacking = now;
-        }
-
-        boolean isMoving() {
-            return System.nanoTime() - fewerNanos < CONTENT_STALLS.toNanos();
-        }
+        return self.filter(node -> node.content().completeUpTo() < revision)
+                .map(node -> new CopyWait.Left(name + ' ' + node.content().describe(), List.of(node)));
     }
 
     /** Reports progress every two seconds. */

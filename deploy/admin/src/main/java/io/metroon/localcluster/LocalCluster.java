@@ -301,13 +301,32 @@ public final class LocalCluster {
         NodeConfig fresh = new NodeConfig(node, home.root(), members);
         Optional<NodeConfig> kept = Files.exists(home.config()) ? Optional.of(existing(home)) : Optional.empty();
         NodeConfig wanted = new LocalArchive(directory)
-                .addTo(kept.map(fresh::withSettingsOf).orElse(fresh));
+                .addTo(kept.isPresent() ? fresh.withSettingsOf(kept.get()) : withSharedSettings(fresh));
         Optional<TlsFiles> tls = new LocalCertificates(directory).of(node);
         NodeConfig certified =
                 new LocalS3(directory).addTo(tls.map(wanted::with).orElse(wanted));
         if (kept.filter(certified::equals).isEmpty()) {
             NodeConfigFile.write(home.config(), certified);
         }
+    }
+
+    /** A new node gets the sections that should be the same on all nodes from another one. */
+    private NodeConfig withSharedSettings(NodeConfig fresh) throws IOException {
+        for (NodeConfig.Addresses member : fresh.members()) {
+            NodeDirectory home = NodeDirectory.of(directory.path(), member.node());
+            if (Files.exists(home.config()) && Files.exists(home.content())) {
+                NodeConfig other = existing(home);
+                NodeConfig shared = new NodeConfig(
+                        fresh.node(),
+                        fresh.data(),
+                        fresh.members(),
+                        fresh.diskHeadroomMib(),
+                        fresh.lease(),
+                        other.content());
+                return other.archive() == null ? shared : shared.withArchive(other.archive());
+            }
+        }
+        return fresh;
     }
 
     private static NodeConfig existing(NodeDirectory home) throws IOException {

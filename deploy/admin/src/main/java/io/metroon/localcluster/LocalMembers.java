@@ -9,6 +9,8 @@ import io.metroon.consensus.epoch.Member;
 import io.metroon.consensus.epoch.MembershipChange;
 import io.metroon.localcluster.JoiningNodes.JoiningNode;
 import io.metroon.node.config.NodeDirectory;
+import io.metroon.node.status.ClusterStatus;
+import io.metroon.node.status.Copies;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -71,6 +73,9 @@ public final class LocalMembers {
             throw e;
         }
         joining.awaitMember(joined, role);
+        joining.contentLeft(joined, acknowledged())
+                .ifPresent(left -> progress.accept("It counts as a copy once it has all content: " + left.sentence()
+                        + ". \"metroon status\" shows the progress"));
         return number;
     }
 
@@ -79,8 +84,8 @@ public final class LocalMembers {
      * file.
      *
      * @param giveUpContent whether to continue even if no other voter is known to have the content of every file
-     * @throws LocalClusterException when there is no such member, the others have no quorum without it, or it can't be
-     *     started
+     * @throws LocalClusterException when there is no such member, the others have no quorum or not all content without it, it can't be
+     *     started, or it stops short of all content
      * @throws MetroonException when the cluster refuses, or doesn't answer
      */
     public void replace(int number, boolean giveUpContent) throws IOException, LocalClusterException {
@@ -94,7 +99,7 @@ public final class LocalMembers {
             ClusterFile.Node node = node(cluster, number);
             EpochConfig known = known(cluster);
             joining.stop(node);
-            setAside(number);
+            setAside(before);
             return joining.start(cluster, node, known);
         });
         try {
@@ -107,13 +112,25 @@ public final class LocalMembers {
         }
         joining.awaitMember(joined, role);
         // The old directory may have the only copy of a chunk.
-        long lacking = joining.awaitContent(joined);
-        if (lacking > 0) {
-            progress.accept("Node " + number + " votes, but still lacks " + lacking + " chunks of content; "
-                    + aside(number) + " is kept");
-        } else if (Files.exists(aside(number))) {
-            new ClusterDirectory(aside(number)).delete();
+        Optional<String> lacking = joining.awaitContent(joined, acknowledged());
+        if (lacking.isPresent()) {
+            throw LocalClusterException.refused(
+                    "EAGAIN",
+                    "the node is a member, but its copying has stopped: " + lacking.get()
+                            + probe.waitsFor(joined.node().http())
+                            + ". It keeps trying; don't take another disk away before \"metroon status\" allows it"
+                            + (Files.exists(aside(number)) ? ". " + aside(number) + " is kept" : ""));
         }
+        for (Path old = aside(number); Files.exists(old); old = older(old)) {
+            new ClusterDirectory(old).delete();
+        }
+    }
+
+    /** A revision with everything that is acknowledged now: a node that is ready has applied that. */
+    private long acknowledged() {
+        return client.blocking().cluster().nodes().stream()
+                .mapToLong(node -> node.applied())
+                .reduce(1, Math::max);
     }
 
     /**
@@ -243,25 +260,30 @@ public final class LocalMembers {
     /** Checked here before the process is stopped; the cluster checks again. */
     private void requireContentElsewhere(int leaving, boolean giveUpContent) throws IOException, LocalClusterException {
         ClusterFile cluster = directory.whileLocked(this::require);
-        EpochConfig epoch = known(cluster);
-        List<ClusterFile.Node> others = cluster.nodes().stream()
-                .filter(node -> node.id() != leaving && epoch.isVoter(node.id()))
-                .toList();
-        if (others.isEmpty() || giveUpContent) {
+        if (giveUpContent) {
             return;
         }
-        boolean held = Readiness.poll(
-                CONTENT_TIMEOUT,
-                () -> others.stream()
-                        .anyMatch(node -> probe.contentLacking(node.http()).orElse(1) == 0),
-                () -> others.stream().anyMatch(node -> probe.isReady(node.http())));
-        if (!held) {
+        long revision = acknowledged();
+        Optional<String> refusal = new CopyWait(CONTENT_TIMEOUT, progress)
+                .until(() -> againstLeaving(cluster, leaving, revision), cluster::isRunning);
+        if (refusal.isPresent()) {
             throw LocalClusterException.refused(
                     "EBUSY",
-                    "without node " + leaving + " no voter is known to have the content of every file: wait until"
-                            + " contentLacking of another voter is 0 in /v1/cluster, or use --give-up-content to"
-                            + " lose what only node " + leaving + " may have");
+                    refusal.get() + ". Repair the others first, or use --give-up-content to lose what only node "
+                            + leaving + " may have");
         }
+    }
+
+    private Optional<CopyWait.Left> againstLeaving(ClusterFile cluster, int leaving, long revision) {
+        for (ClusterFile.Node node : cluster.nodes()) {
+            List<ClusterStatus.Node> members = probe.isReady(node.http()) ? probe.members(node.http()) : List.of();
+            if (!members.isEmpty()) {
+                return new Copies(members)
+                        .againstLeaving(leaving, revision)
+                        .map(why -> new CopyWait.Left(why, members));
+            }
+        }
+        return Optional.of(new CopyWait.Left("no node is ready", List.of()));
     }
 
     private boolean isMember(int number) {
@@ -285,18 +307,30 @@ public final class LocalMembers {
         return directory.path().resolve("node-" + number + ".old");
     }
 
-    private void setAside(int number) throws IOException {
-        Path home = NodeDirectory.of(directory.path(), number).root();
-        if (!Files.exists(home)) {
-            return;
+    private static Path older(Path aside) {
+        return aside.resolveSibling(aside.getFileName() + ".old");
+    }
+
+    /** Deletes nothing: after a replacement that was cut short, either directory may have the last copy of a chunk. */
+    private void setAside(Member member) throws IOException {
+        NodeDirectory home = NodeDirectory.of(directory.path(), member.node());
+        Path aside = aside(member.node());
+        if (Files.exists(home.root())) {
+            // The member's own directory takes the first name, from which a refusal puts it back.
+            boolean isAside = Files.exists(aside)
+                    && new NodeStore(new NodeDirectory(aside))
+                            .meta()
+                            .filter(meta -> meta.identity().store().equals(member.store()))
+                            .isPresent();
+            shift(home.root(), isAside ? older(aside) : aside);
         }
-        if (Files.exists(aside(number))) {
-            // The directory set aside was the member's; this one is from an attempt to
-            // replace it, and was never admitted.
-            new ClusterDirectory(home).delete();
-        } else {
-            Files.move(home, aside(number));
+    }
+
+    private static void shift(Path from, Path to) throws IOException {
+        if (Files.exists(to)) {
+            shift(to, older(to));
         }
+        Files.move(from, to);
     }
 
     /** Nothing changed in the cluster: the member gets its old directory back. */

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.metroon.cli.console.LocalToken;
 import io.metroon.node.config.Address;
+import io.metroon.node.status.ClusterStatus;
+import io.metroon.node.status.PeerStatusClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -12,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
@@ -98,13 +99,12 @@ final class NodeProbe {
         return alarms.isEmpty() ? "" : ": " + String.join("; ", alarms);
     }
 
-    /** How many chunks of content the node lacks; empty when it doesn't answer or hasn't checked yet. */
-    OptionalLong contentLacking(Address http) {
-        return self(http)
-                .map(node -> node.path("contentLacking"))
-                .filter(JsonNode::isNumber)
-                .map(lacking -> OptionalLong.of(lacking.asLong()))
-                .orElse(OptionalLong.empty());
+    /** The members as this node sees them; none when it doesn't answer. */
+    List<ClusterStatus.Node> members(Address http) {
+        List<ClusterStatus.Node> members = new ArrayList<>();
+        cluster(http)
+                .ifPresent(status -> status.path("nodes").forEach(node -> members.add(PeerStatusClient.node(node))));
+        return members;
     }
 
     private HttpURLConnection open(Address http, String path) throws IOException {

@@ -111,6 +111,7 @@ final class NodeComponents {
     private final ThreadedEnvironment surroundings;
     private final NamespaceBackups backups;
     private final NodeContent content;
+    private final ContentRedundancy redundancy;
     private final @Nullable Archiver archiver;
     private final Gateway gateway;
     private final AtomicBoolean failed = new AtomicBoolean();
@@ -166,8 +167,7 @@ final class NodeComponents {
         }
         readers = new QueryThreads(config.node(), READER_THREADS);
         service = new ReplicatedNamespace(namespace, readers, metrics::onCommitted);
-        content =
-                new NodeContent(vertx, config, meta.identity(), namespace, service, service::clockMillis, keys, guard);
+        content = new NodeContent(vertx, config, meta, namespace, service, service::clockMillis, keys, guard);
         archiver = config.archive() == null ? null : new Archiver(config.archive(), namespace, service, content);
         view = new LiveClusterView(
                 config,
@@ -176,9 +176,10 @@ final class NodeComponents {
                 started,
                 namespace,
                 new PeerStatusClient(vertx, keys),
-                content::compared,
+                content::progress,
                 this::alarms,
                 readers);
+        redundancy = new ContentRedundancy(view);
         surroundings = new ThreadedEnvironment(
                 config.node(), vertx, network.context(), (reason, cause) -> fail(onFailure, reason, cause));
         backups = new NamespaceBackups(vertx, content);
@@ -352,6 +353,7 @@ final class NodeComponents {
         if (config.own().http().isLoopback() && config.own().peer().isLoopback()) {
             admin.allowCuts(severable::cut);
         }
+        content.relieveDisk();
         Replica<RevisionedReply> opened = Replica.open(
                 settings(config),
                 seed,
@@ -373,6 +375,7 @@ final class NodeComponents {
         metrics.watch(NodeVersion.release(), namespace);
         metrics.watch(opened::status, this::alarms);
         metrics.watch(opened::status, surroundings, readers);
+        content.serve(opened, redundancy);
         service.serve(opened);
         view.serve(opened);
         admin.serve(opened);
@@ -381,12 +384,9 @@ final class NodeComponents {
             archiver.serve(opened, registry);
             view.show(archiver::status);
         }
-        ContentRedundancy holders = new ContentRedundancy(view);
-        metrics.watch(holders);
+        metrics.watch(redundancy);
         metrics.watch(content);
-        metrics.watch(content.serve(opened, holders));
-        Housekeeping duty = new Housekeeping(
-                namespace, service, opened, content, config.content().lingerMillis(), readers);
+        Housekeeping duty = new Housekeeping(namespace, service, opened, content, readers);
         housekeeping = duty;
         surroundings.withTicks(HOUSEKEEPING, duty::runIfDue);
         // A new node is not ready before the raise, so that doesn't wait for the next round.
@@ -406,6 +406,7 @@ final class NodeComponents {
 
     private List<String> alarms() {
         List<String> alarms = new ArrayList<>(content.alarms());
+        alarms.addAll(redundancy.alarms());
         alarms.addAll(archiver == null ? List.of() : archiver.alarms());
         StoreMaintenance upkeep = maintenance;
         alarms.addAll(upkeep == null ? List.of() : upkeep.alarms());

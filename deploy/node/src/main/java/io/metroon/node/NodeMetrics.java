@@ -7,13 +7,14 @@ import io.metroon.consensus.epoch.Member;
 import io.metroon.consensus.epoch.StoreId;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.machine.Retained;
-import io.metroon.node.content.ContentMaintenance;
+import io.metroon.node.content.ContentCounts;
 import io.metroon.node.content.ContentRedundancy;
 import io.metroon.node.content.NodeContent;
 import io.metroon.node.namespace.QueryThreads;
 import io.metroon.node.runtime.ThreadExecutor;
 import io.metroon.node.runtime.ThreadedEnvironment;
 import io.metroon.node.status.ClusterStatus;
+import io.metroon.node.status.ContentProgress;
 import io.metroon.node.tls.NodeCertificates;
 import io.metroon.replica.Observer;
 import io.metroon.replica.ReplicaStatus;
@@ -36,6 +37,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -224,6 +226,7 @@ final class NodeMetrics implements Observer {
 
     /** Adds the space, and the work on it. */
     void watch(NodeContent content) {
+        watchMaintenance(content);
         Gauge.builder("metroon.space.live.bytes", content, of -> of.space().liveBytes())
                 .description("sizes of all files outside the trash")
                 .register(registry);
@@ -246,6 +249,10 @@ final class NodeMetrics implements Observer {
 
     /** Adds gauges for the redundancy of content. */
     void watch(ContentRedundancy holders) {
+        Gauge.builder("metroon.disks.may.be.lost", holders, ContentRedundancy::disksMayBeLost)
+                .description(
+                        "disks that can be lost now without the loss of a byte or of the quorum; only on the leader")
+                .register(registry);
         Gauge.builder("metroon.content.holders", holders, ContentRedundancy::holders)
                 .description("voters that have the content of every file; only on the leader")
                 .register(registry);
@@ -256,33 +263,36 @@ final class NodeMetrics implements Observer {
     }
 
     /** Adds gauges for the maintenance of the content store. */
-    void watch(ContentMaintenance content) {
-        Gauge.builder(
-                        "metroon.content.lacking",
-                        content,
-                        maintenance -> maintenance
-                                .compared()
-                                .map(ContentMaintenance.Compared::lacking)
-                                .map(Long::doubleValue)
-                                .orElse(Double.NaN))
-                .description("chunks of files that are not on this node")
-                .register(registry);
-        Gauge.builder("metroon.content.missing", content, ContentMaintenance::missing)
+    private void watchMaintenance(NodeContent content) {
+        ContentCounts counts = content.counts();
+        gauge(
+                "metroon.content.lacking",
+                "chunks of files that are not on this node",
+                content::progress,
+                now -> known(now.chunksLacking()));
+        gauge(
+                "metroon.content.lacking.bytes",
+                "what this node has left to copy",
+                content::progress,
+                now -> known(now.bytesLacking()));
+        gauge(
+                "metroon.content.copy.bytes.per.second",
+                "how fast this node copies that",
+                content::progress,
+                ContentProgress::bytesPerSecond);
+        Gauge.builder("metroon.content.missing", content, NodeContent::missing)
                 .description("chunks of files that are on no node")
                 .register(registry);
-        Gauge.builder(
-                        "metroon.content.damaged",
-                        content,
-                        maintenance -> maintenance.lastScrub().damaged())
+        Gauge.builder("metroon.content.damaged", counts, ContentCounts::damaged)
                 .description("chunks that the last scrub found damaged and could not repair")
                 .register(registry);
-        FunctionCounter.builder("metroon.content.collected", content, ContentMaintenance::collected)
+        FunctionCounter.builder("metroon.content.collected", counts, ContentCounts::collected)
                 .description("chunks deleted because no file had them")
                 .register(registry);
-        FunctionCounter.builder("metroon.content.fetched", content, ContentMaintenance::fetched)
+        FunctionCounter.builder("metroon.content.fetched", counts, ContentCounts::fetched)
                 .description("chunks fetched from other nodes")
                 .register(registry);
-        FunctionCounter.builder("metroon.content.repaired", content, ContentMaintenance::repaired)
+        FunctionCounter.builder("metroon.content.repaired", counts, ContentCounts::repaired)
                 .description("damaged chunks repaired from other nodes")
                 .register(registry);
     }
@@ -293,6 +303,10 @@ final class NodeMetrics implements Observer {
                 .description("time until the first certificate of this node runs out")
                 .baseUnit("seconds")
                 .register(registry);
+    }
+
+    private static double known(@Nullable Long value) {
+        return value == null ? Double.NaN : value.doubleValue();
     }
 
     private static double leads(ReplicaStatus status) {

@@ -387,16 +387,17 @@ final class ChunkUpload {
 
     private Future<Void> stage() {
         Command stage = new Command.StageChunks(upload, List.copyOf(chunks));
-        return here(service.execute(stage, null, STAGE_TIMEOUT)).map(staged -> {
-            requireInTime(staged);
-            if (staged.reply() instanceof Refusal refusal) {
-                throw HttpErrors.refused(refusal, staged.revision(), List.of());
-            }
-            upload = ((Reply.Staged) staged.reply()).upload();
-            space.staged(chunks);
-            chunks.clear();
-            return null;
-        });
+        return space.name(chunks, () -> here(service.execute(stage, null, STAGE_TIMEOUT)))
+                .map(staged -> {
+                    requireInTime(staged);
+                    if (staged.reply() instanceof Refusal refusal) {
+                        throw HttpErrors.refused(refusal, staged.revision(), List.of());
+                    }
+                    upload = ((Reply.Staged) staged.reply()).upload();
+                    space.staged(chunks);
+                    chunks.clear();
+                    return null;
+                });
     }
 
     /** An upload whose chunks expired before it ended changed nothing, and may be retried. The ESTALE of an anchor has a path. */
@@ -414,8 +415,10 @@ final class ChunkUpload {
         try {
             new SizeWait(service, write, space::followsAnother, context)
                     .reached()
-                    .compose(reached -> here(
-                            service.execute(write.step(command), key == null ? null : key.of(keyed), write.timeout())))
+                    .compose(reached -> space.name(
+                            chunks,
+                            () -> here(service.execute(
+                                    write.step(command), key == null ? null : key.of(keyed), write.timeout()))))
                     .map(ChunkUpload::requireInTime)
                     .map(write::ofWriting)
                     .andThen(this::ended)

@@ -1,6 +1,7 @@
 package io.metroon.gateway.content;
 
 import io.metroon.content.Hashes;
+import io.metroon.gateway.http.HttpErrors;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.NamespaceService;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /**
  * The space that the running uploads of this node take in the store. Each asks the namespace before it stores a chunk, so that a write
@@ -67,11 +69,13 @@ final class Uploads {
         private final int salt = ThreadLocalRandom.current().nextInt();
         private final AtomicLong bytes = new AtomicLong();
         /** The puts of chunks that no command has named yet. They must not refer to their bytes. */
-        private final Map<Chunk, Future<Void>> unstaged = new HashMap<>();
+        private final Map<Chunk, Put> unstaged = new HashMap<>();
 
         private boolean ended;
 
-        private record Named(Chunk chunk, long bytesFree) {}
+        private record Named(Chunk chunk, long bytesFree, long generation) {}
+
+        private record Put(Future<Void> stored, long generation) {}
 
         private Upload(NamespaceService service, ContentWrite write, Context context) {
             this.service = service;
@@ -93,19 +97,52 @@ final class Uploads {
                     .executeBlocking(
                             () -> new Named(
                                     config.name(Hashes.of(content), content.length, salt),
-                                    config.bytesFree().getAsLong()),
+                                    config.bytesFree().getAsLong(),
+                                    config.store().generation()),
                             false)
                     .compose(named -> admit(named)
-                            .compose(admitted -> put(named.chunk(), content))
+                            .compose(admitted -> put(named, content))
                             .map(named.chunk()));
         }
 
-        private Future<Void> put(Chunk chunk, byte[] content) {
+        private Future<Void> put(Named named, byte[] content) {
             return ended
                     ? Future.failedFuture("the upload has ended")
                     : unstaged.computeIfAbsent(
-                            chunk,
-                            first -> Future.fromCompletionStage(config.store().put(chunk, content), context));
+                                    named.chunk(),
+                                    chunk -> new Put(
+                                            Future.fromCompletionStage(
+                                                    config.store().put(chunk, content), context),
+                                            named.generation()))
+                            .stored();
+        }
+
+        /** Executes a command that names chunks, between the two calls that {@code ContentStore.confirm} asks for. */
+        Future<RevisionedReply> name(List<Chunk> chunks, Supplier<Future<RevisionedReply>> command) {
+            List<Chunk> stored =
+                    chunks.stream().filter(unstaged::containsKey).distinct().toList();
+            if (stored.isEmpty()) {
+                return command.get();
+            }
+            long oldest =
+                    unstaged.values().stream().mapToLong(Put::generation).min().orElseThrow();
+            return confirm(stored, oldest)
+                    .compose(generation -> command.get().compose(answer -> acknowledge(answer, stored, generation)));
+        }
+
+        private Future<RevisionedReply> acknowledge(RevisionedReply answer, List<Chunk> stored, long generation) {
+            if (answer.replayed() || answer.reply() instanceof Refusal) {
+                return Future.succeededFuture(answer);
+            }
+            return confirm(stored, generation)
+                    .map(answer)
+                    .recover(failure -> Future.failedFuture(HttpErrors.outcomeUnknown(
+                            "the members changed during this write, and its content lacks copies: "
+                                    + failure.getMessage())));
+        }
+
+        private Future<Long> confirm(List<Chunk> stored, long generation) {
+            return Future.fromCompletionStage(config.store().confirm(stored, generation), context);
         }
 
         /** This node's state is enough to let a chunk pass, but not to refuse it. */
@@ -164,7 +201,7 @@ final class Uploads {
         void abandon(Future<Optional<UploadId>> staged) {
             end();
             // A put that ended after the deletion would leave its chunk behind.
-            Future.join(List.copyOf(unstaged.values()))
+            Future.join(unstaged.values().stream().map(Put::stored).toList())
                     .transform(stored -> staged)
                     .onSuccess(upload -> {
                         if (Feature.DEAD_CHUNKS.isIn(system.featureLevel())

@@ -214,6 +214,7 @@ function NodeRow({ node, cluster, onChange }) {
     td(null, [node.release?.version ?? "–", node.release?.commit].filter(Boolean).join("+")),
     td({ class: "number" }, count(node.applied)),
     td({ class: "number" }, count(node.lag)),
+    td({ class: "number" }, bytes(node.contentBytesLacking), node.contentLacking > 0 && ` at ${bytes(node.contentBytesPerSecond)}/s`),
     td({ class: "number" }, bytes(node.diskFree)),
     td({ class: "number" }, log?.when ?? "–"),
     td({ class: "number" }, log?.syncMillis > 0 ? millis(log.syncMillis) : "–"),
@@ -237,12 +238,13 @@ export function Cluster({ cluster, events }) {
   }
   const alarms = cluster.nodes.flatMap((node) => node.alarms.map((alarm) => `Node ${node.id}: ${alarm}`));
   const other = cluster.engine === "raft" ? "paxos" : "raft";
-  const columns = [["Node"], ["Role"], ["Version"], ["Revision", "number"], ["Behind", "number"], ["Disk free", "number"], ["Last sync", "number"], ["Median sync", "number"]];
+  const columns = [["Node"], ["Role"], ["Version"], ["Revision", "number"], ["Behind", "number"], ["Left to copy", "number"], ["Disk free", "number"], ["Last sync", "number"], ["Median sync", "number"]];
   return section(
     null,
     p(
       { class: "summary" },
       `${engineName(cluster.engine)}, epoch ${cluster.epoch}, revision ${count(cluster.revision)}. `,
+      Number.isInteger(cluster.disksMayBeLost) && `Disks that may be lost now: ${cluster.disksMayBeLost}. `,
       cluster.featureLevel > 0 && `Feature level ${cluster.featureLevel}${cluster.upgradeHeld ? ", held" : ""}. `,
       button({ class: "outline secondary small", onClick: () => setChange(switchTo(other)) }, switchTo(other).title),
     ),

@@ -113,11 +113,7 @@ public final class ChunkCache implements AutoCloseable {
             listed = List.copyOf(kept);
         }
         for (Chunk chunk : listed) {
-            try {
-                if (directory.has(chunk)) {
-                    return;
-                }
-            } catch (IOException unreadable) {
+            if (directory.has(chunk)) {
                 return;
             }
             drop(chunk);

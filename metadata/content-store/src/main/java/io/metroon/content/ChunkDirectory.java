@@ -13,8 +13,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -29,7 +31,11 @@ public final class ChunkDirectory {
     private static final ThreadLocal<ByteBuffer> BUFFER = ThreadLocal.withInitial(
             () -> ByteBuffer.allocateDirect((int) ChunkFormat.fileBytes(8 * ChunkFormat.BLOCK_BYTES)));
 
+    /** About 2 MiB of heap. A disk with more damage has raised its alarm already. */
+    private static final int DAMAGED_MAX = 16_384;
+
     private final Path root;
+    private final Set<Chunk> damaged = ConcurrentHashMap.newKeySet();
     private final AtomicLong writes = new AtomicLong();
 
     private ChunkDirectory(Path root) {
@@ -38,22 +44,29 @@ public final class ChunkDirectory {
 
     /** Opens a directory, which is created if it doesn't exist; its parent must exist. */
     public static ChunkDirectory open(Path root) throws IOException {
-        Files.createDirectories(root.resolve(UNFINISHED));
-        for (int firstByte = 0; firstByte < 256; firstByte++) {
-            Files.createDirectories(root.resolve(folder(firstByte)));
-        }
+        createFolders(root);
         try (DirectoryStream<Path> left = Files.newDirectoryStream(root.resolve(UNFINISHED))) {
             for (Path file : left) {
                 Files.delete(file);
             }
         }
-        sync(root);
-        sync(root.resolve("..").toAbsolutePath());
         return new ChunkDirectory(root);
     }
 
+    private static void createFolders(Path root) throws IOException {
+        if (!Files.isDirectory(root)) {
+            Files.createDirectory(root);
+        }
+        Files.createDirectories(root.resolve(UNFINISHED));
+        for (int firstByte = 0; firstByte < 256; firstByte++) {
+            Files.createDirectories(root.resolve(folder(firstByte)));
+        }
+        sync(root);
+        sync(root.resolve("..").toAbsolutePath());
+    }
+
     private static String folder(int firstByte) {
-        return String.format(Locale.ROOT, "%02x", firstByte);
+        return HexFormat.of().toHexDigits((byte) firstByte);
     }
 
     private Path path(Chunk chunk) {
@@ -61,13 +74,15 @@ public final class ChunkDirectory {
         return root.resolve(name.substring(0, 2)).resolve(name);
     }
 
-    /** Whether there is a file of the right length for a chunk. Doesn't read it. */
-    public boolean has(Chunk chunk) throws IOException {
-        try {
-            return Files.size(path(chunk)) == ChunkFormat.fileBytes(chunk.length());
-        } catch (NoSuchFileException e) {
-            return false;
-        }
+    /** Whether a read has found the file of a chunk damaged, and nothing has repaired it since. */
+    public boolean isKnownDamaged(Chunk chunk) {
+        return damaged.contains(chunk);
+    }
+
+    /** Whether a chunk has a file of the right length, without known damage. Doesn't read it. */
+    public boolean has(Chunk chunk) {
+        // Unlike Files.size, this makes no exception for an absent file, of which a new node has millions.
+        return path(chunk).toFile().length() == ChunkFormat.fileBytes(chunk.length()) && !isKnownDamaged(chunk);
     }
 
     /** Whether the file of a chunk was written within a time. */
@@ -83,7 +98,7 @@ public final class ChunkDirectory {
     /** Stores a chunk durably, unless there is a sound copy already. */
     public void write(Chunk chunk, byte[] bytes) throws IOException {
         Path folder = root.resolve(folder(chunk.hash()[0] & 0xFF));
-        if (isSound(chunk)) {
+        if (has(chunk) && isSound(chunk)) {
             // Another thread may have renamed the file and not synced the directory yet, or a crash came in between.
             sync(folder);
             return;
@@ -94,6 +109,7 @@ public final class ChunkDirectory {
             Path path = path(chunk);
             Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             sync(folder);
+            damaged.remove(chunk);
         } catch (IOException e) {
             Files.deleteIfExists(temporary);
             throw e;
@@ -148,8 +164,10 @@ public final class ChunkDirectory {
     public byte[] readWhole(Chunk chunk) throws IOException {
         try (FileChannel channel = FileChannel.open(path(chunk), StandardOpenOption.READ)) {
             long bytes = Math.min(channel.size(), ChunkFormat.fileBytes(Chunk.BYTES_MAX) + 1);
-            return ChunkFormat.decodeWhole(
+            byte[] whole = ChunkFormat.decodeWhole(
                     chunk, read(channel, 0, ByteBuffer.allocate((int) bytes)).array());
+            damaged.remove(chunk);
+            return whole;
         } catch (IOException e) {
             throw unreadable(chunk, e);
         }
@@ -176,7 +194,10 @@ public final class ChunkDirectory {
     }
 
     // A read error counts as damage, since another copy may be sound.
-    private static ContentStoreException unreadable(Chunk chunk, IOException failure) {
+    private ContentStoreException unreadable(Chunk chunk, IOException failure) {
+        if (!(failure instanceof NoSuchFileException) && damaged.size() < DAMAGED_MAX) {
+            damaged.add(chunk);
+        }
         if (failure instanceof ContentStoreException known) {
             return known;
         }
@@ -195,6 +216,7 @@ public final class ChunkDirectory {
 
     /** Deletes a chunk, if it exists. Not synced: a chunk that reappears after a crash is swept again. */
     public boolean delete(Chunk chunk) throws IOException {
+        damaged.remove(chunk);
         return Files.deleteIfExists(path(chunk));
     }
 
@@ -205,6 +227,9 @@ public final class ChunkDirectory {
             for (Path file : files) {
                 addChunk(file, chunks);
             }
+        } catch (NoSuchFileException deleted) {
+            // Somebody has deleted the folder. Its chunks count as absent, and need a place again.
+            createFolders(root);
         }
         return chunks;
     }

@@ -4,6 +4,7 @@ import io.metroon.namespace.model.Chunk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -28,6 +29,22 @@ public interface ContentStore extends AutoCloseable {
      * @param bytes the whole chunk; the caller must not change the array afterwards
      */
     CompletionStage<Void> put(Chunk chunk, byte[] bytes);
+
+    /** A number that changes with the replicas that a put counts, such as the members of the cluster. Blocks. */
+    default long generation() {
+        return 0;
+    }
+
+    /**
+     * Stores chunks again if their replicas have changed. Nothing else keeps up the copies of a chunk that no command has named yet, so a
+     * writer calls this before it sends that command, and again before it reports success.
+     *
+     * @param generation from before the first put of these chunks
+     * @return the generation for which they are durable now
+     */
+    default CompletionStage<Long> confirm(List<Chunk> chunks, long generation) {
+        return CompletableFuture.completedFuture(generation);
+    }
 
     /**
      * Reads bytes of a chunk and verifies them.

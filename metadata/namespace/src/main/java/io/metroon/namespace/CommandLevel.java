@@ -1,6 +1,7 @@
 package io.metroon.namespace;
 
 import io.metroon.namespace.model.Anchor;
+import io.metroon.namespace.model.ContentChange;
 import io.metroon.namespace.model.FilePath;
 
 /** The first {@link FeatureLevel} that knows a command. Replicas refuse by it, so the answers for released commands never change. */
@@ -186,7 +187,9 @@ final class CommandLevel implements Command.Handler<Integer> {
 
     @Override
     public Integer handle(Command.Content command) {
-        return Feature.DEAD_CHUNKS.level();
+        boolean ofMembers =
+                command.change() instanceof ContentChange.EndMove || command.change() instanceof ContentChange.Declare;
+        return (ofMembers ? Feature.AGREED_RETENTION : Feature.DEAD_CHUNKS).level();
     }
 
     @Override

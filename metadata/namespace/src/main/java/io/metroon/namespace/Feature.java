@@ -82,7 +82,9 @@ public enum Feature {
     /** A tree of any size can be delegated, also with hard links and its holder's open files. Stamps cover links and writes in place. */
     WIDE_DELEGATIONS(12),
     /** Clients tell which advisory locks they wait for, and a wait that would be a deadlock is refused. */
-    LOCK_WAITS(12);
+    LOCK_WAITS(12),
+    /** The log has each member's settings of retention, and the end of a move to a bucket. */
+    AGREED_RETENTION(13);
 
     private final int level;
 

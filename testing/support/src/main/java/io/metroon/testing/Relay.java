@@ -3,6 +3,7 @@ package io.metroon.testing;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -32,11 +33,15 @@ public final class Relay implements AutoCloseable {
         inBackground(() -> {
             while (true) {
                 Socket client = listener.accept();
-                Socket server = new Socket(
-                        InetAddress.getLoopbackAddress(), URI.create(node).getPort());
-                sockets.addAll(List.of(client, server));
-                inBackground(() -> pass(client, server, true));
-                inBackground(() -> pass(server, client, false));
+                try {
+                    Socket server = new Socket(
+                            InetAddress.getLoopbackAddress(), URI.create(node).getPort());
+                    sockets.addAll(List.of(client, server));
+                    inBackground(() -> pass(client, server, true));
+                    inBackground(() -> pass(server, client, false));
+                } catch (ConnectException nodeIsDown) {
+                    client.close();
+                }
             }
         });
     }

@@ -8,6 +8,7 @@ import io.metroon.client.Cluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /** Formats the state of a cluster as text and as JSON. */
 final class ClusterText {
@@ -39,6 +40,9 @@ final class ClusterText {
                 "DIGEST",
                 "VERSION"));
         cluster.nodes().forEach(node -> lines.add(line(node)));
+        if (cluster.disksMayBeLost() >= 0) {
+            lines.add(copies(cluster));
+        }
         if (cluster.featureLevel() > 0) {
             lines.add(level(cluster));
         }
@@ -55,6 +59,16 @@ final class ClusterText {
             lines.add(withoutLeader(cluster));
         }
         return lines;
+    }
+
+    private static String copies(Cluster cluster) {
+        return "Disks that may be lost now: " + cluster.disksMayBeLost()
+                + cluster.nodes().stream()
+                        .filter(node -> node.lacking().bytes() > 0)
+                        .map(node -> ". Node " + node.id() + " has "
+                                + ByteSize.text(node.lacking().bytes()) + " left to copy, at "
+                                + ByteSize.text(node.lacking().bytesPerSecond()) + "/s")
+                        .collect(Collectors.joining());
     }
 
     private static String level(Cluster cluster) {
@@ -159,6 +173,7 @@ final class ClusterText {
         if (cluster.featureLevel() > 0) {
             json.put("featureLevel", cluster.featureLevel()).put("upgradeHeld", cluster.upgradeHeld());
         }
+        json.put("disksMayBeLost", cluster.disksMayBeLost() < 0 ? null : cluster.disksMayBeLost());
         Cluster.Retained kept = cluster.retained();
         json.putObject("retained")
                 .put("snapshots", kept.snapshots())
@@ -178,6 +193,10 @@ final class ClusterText {
             one.put("applied", node.applied() < 0 ? null : node.applied());
             one.put("lag", node.lag() < 0 ? null : node.lag());
             one.put("diskFree", node.diskFree() < 0 ? null : node.diskFree());
+            Cluster.Lacking lacking = node.lacking();
+            one.put("contentLacking", lacking.chunks() < 0 ? null : lacking.chunks());
+            one.put("contentBytesLacking", lacking.bytes() < 0 ? null : lacking.bytes());
+            one.put("contentBytesPerSecond", lacking.bytesPerSecond());
             one.put("digest", node.digest());
             node.alarms().forEach(one.putArray("alarms")::add);
             node.release()

@@ -66,10 +66,21 @@ class ClusterTextTest {
                     "",
                     List.of(),
                     Optional.empty(),
-                    Optional.ofNullable(release)));
+                    Optional.ofNullable(release),
+                    Cluster.Lacking.UNKNOWN));
         }
         return new Cluster(
-                "c", 1, "raft", 9, Optional.of("1"), new Cluster.Quorums(2, 2), nodes, Cluster.Retained.NONE, 12, held);
+                "c",
+                1,
+                "raft",
+                9,
+                Optional.of("1"),
+                new Cluster.Quorums(2, 2),
+                nodes,
+                Cluster.Retained.NONE,
+                12,
+                held,
+                -1);
     }
 
     @Test
@@ -83,5 +94,39 @@ class ClusterTextTest {
         assertThat(ClusterText.lines(atLevel12(true, next)))
                 .endsWith("Feature level 12, held until \"metroon upgrade finalize\"");
         assertThat(UpgradeVerb.obstacles(atLevel12(true, next, next))).isEmpty();
+    }
+
+    @Test
+    void aNodeThatRefills_isShownWithWhatIsLeftAndItsRate() {
+        Cluster.Node refilling = new Cluster.Node(
+                "3",
+                "",
+                "",
+                "",
+                new Cluster.Membership("voter", 0, ""),
+                true,
+                9,
+                0,
+                0,
+                "",
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                new Cluster.Lacking(5_000, 20L << 30, 50 << 20));
+        Cluster cluster = new Cluster(
+                "c",
+                1,
+                "raft",
+                9,
+                Optional.of("1"),
+                new Cluster.Quorums(2, 2),
+                List.of(refilling),
+                Cluster.Retained.NONE,
+                13,
+                false,
+                0);
+
+        assertThat(ClusterText.lines(cluster))
+                .contains("Disks that may be lost now: 0. Node 3 has 20G left to copy, at 50M/s");
     }
 }

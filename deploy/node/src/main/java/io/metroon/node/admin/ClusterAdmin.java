@@ -13,6 +13,7 @@ import java.util.EnumSet;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -33,6 +34,14 @@ public class ClusterAdmin {
 
     private volatile @Nullable Replica<RevisionedReply> replica;
     private volatile @Nullable Consumer<Duration> cut;
+
+    /** What must hold before a change. */
+    interface Check {
+        Check NONE = (revision, timeout) -> CompletableFuture.completedFuture(null);
+
+        /** Fails if the change must not happen. The revision has everything that was acknowledged before the request. */
+        CompletionStage<Void> require(long revision, Duration timeout);
+    }
 
     /** Lets requests cut this node off from the others for a while. */
     public void allowCuts(Consumer<Duration> network) {
@@ -73,16 +82,37 @@ public class ClusterAdmin {
      * @param timeout after which the outcome is {@link Verdict#OUTCOME_UNKNOWN}
      * @return the outcome; fails with a {@link ServiceException} when nothing was tried
      */
-    CompletableFuture<AdminOutcome> reconfigure(MembershipChange change, OptionalLong onlyIn, Duration timeout) {
+    CompletableFuture<AdminOutcome> reconfigure(
+            MembershipChange change, Check check, OptionalLong onlyIn, Duration timeout) {
         Replica<RevisionedReply> serving = replica();
-        // After a linearizable read this node is in the newest epoch, so the change is made to that one.
+
         return new Request(
                         onlyIn,
                         timeout,
-                        left -> serving.readIndex(left)
-                                .thenCompose(index -> inEpoch(onlyIn, () -> serving.reconfigure(change, left)))
+                        left -> checked(serving, change, check, onlyIn, left)
                                 .thenCompose(outcome -> visible(serving, outcome)))
                 .send();
+    }
+
+    /** The change is made only to the epoch that was checked: of two members that rely on each other, only one can leave. */
+    private CompletableFuture<AdminOutcome> checked(
+            Replica<RevisionedReply> serving,
+            MembershipChange change,
+            Check check,
+            OptionalLong onlyIn,
+            Duration timeout) {
+        long began = System.nanoTime();
+        // After a linearizable read this node is in the newest epoch.
+        return serving.readIndex(timeout)
+                .thenCompose(index -> inEpoch(onlyIn, () -> {
+                    EpochConfig epoch = serving.epoch();
+                    return check.require(Math.max(index, epoch.startsAfter()), timeout)
+                            .toCompletableFuture()
+                            .thenCompose(passed -> serving.reconfigure(
+                                    change,
+                                    onlyIn.orElse(epoch.epoch()),
+                                    timeout.minusNanos(System.nanoTime() - began)));
+                }));
     }
 
     /** Makes another voter the leader, in the same epoch. Parameters and result as for {@link #reconfigure}. */

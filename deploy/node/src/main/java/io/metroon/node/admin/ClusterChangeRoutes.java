@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Changes of the cluster, below {@code /v1/cluster}. Each request is one change; {@code ?epoch=} lets it happen only while
- * that epoch is in force. A voter leaves only if another has all content, or with {@code ?giveUpContent}.
+ * that epoch is in force. A member leaves or stops voting only if others have all content, or with {@code ?giveUpContent}.
  */
 final class ClusterChangeRoutes {
     private static final String MEMBERS = "/v1/cluster/members";
@@ -92,7 +92,13 @@ final class ClusterChangeRoutes {
             MembershipChange change = body.has("role")
                     ? new MembershipChange.SetRole(node, word(body, "role", Member.Role.class))
                     : new MembershipChange.SetPriority(node, priority(body));
-            return change(call, change, ofMember(node));
+            boolean demotes = change instanceof MembershipChange.SetRole set
+                    && admin.epoch()
+                            .member(node)
+                            .filter(member ->
+                                    member.isVoter() && !member.as(set.role()).isVoter())
+                            .isPresent();
+            return demotes ? leave(call, node, change) : change(call, change, ofMember(node));
         });
     }
 
@@ -103,14 +109,9 @@ final class ClusterChangeRoutes {
 
     private Future<Response> leave(Exchange call, int node, MembershipChange change) {
         QueryParameters parameters = call.parameters().only(Set.of(EPOCH, GIVE_UP_CONTENT));
-        OptionalLong onlyIn = onlyIn(parameters);
-        if (parameters.flag(GIVE_UP_CONTENT, false)) {
-            return change(call, change, onlyIn, ofMember(node));
-        }
-        return call.here(cluster.status()).compose(status -> {
-            ContentElsewhere.require(status, node);
-            return change(call, change, onlyIn, ofMember(node));
-        });
+        ClusterAdmin.Check check =
+                parameters.flag(GIVE_UP_CONTENT, false) ? ClusterAdmin.Check.NONE : new ContentElsewhere(cluster, node);
+        return change(call, change, check, onlyIn(parameters), ofMember(node));
     }
 
     private Future<Response> quorums(Exchange call) {
@@ -164,12 +165,16 @@ final class ClusterChangeRoutes {
 
     private Future<Response> change(
             Exchange call, MembershipChange change, Function<String, ProblemException> ifInvalid) {
-        return change(call, change, onlyIn(call), ifInvalid);
+        return change(call, change, ClusterAdmin.Check.NONE, onlyIn(call), ifInvalid);
     }
 
     private Future<Response> change(
-            Exchange call, MembershipChange change, OptionalLong onlyIn, Function<String, ProblemException> ifInvalid) {
-        return call.here(admin.reconfigure(change, onlyIn, call.timeout()))
+            Exchange call,
+            MembershipChange change,
+            ClusterAdmin.Check check,
+            OptionalLong onlyIn,
+            Function<String, ProblemException> ifInvalid) {
+        return call.here(admin.reconfigure(change, check, onlyIn, call.timeout()))
                 .map(outcome -> response(outcome, onlyIn, ifInvalid));
     }
 

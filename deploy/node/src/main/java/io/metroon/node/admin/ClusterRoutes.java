@@ -11,6 +11,7 @@ import io.metroon.node.status.ArchiveStatus;
 import io.metroon.node.status.ClusterStatus;
 import io.metroon.node.status.ClusterStatus.Node;
 import io.metroon.node.status.ClusterView;
+import io.metroon.node.status.ContentProgress;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import java.io.IOException;
@@ -53,6 +54,7 @@ final class ClusterRoutes {
         write(json, status.retained());
         json.writeNumberField("featureLevel", status.featureLevel());
         json.writeBooleanField("upgradeHeld", status.upgradeHeld());
+        write(json, "disksMayBeLost", status.disksMayBeLost());
         json.writeArrayFieldStart("nodes");
         for (Node node : status.nodes()) {
             write(json, node);
@@ -86,8 +88,14 @@ final class ClusterRoutes {
         write(json, "applied", node.applied());
         write(json, "lag", node.lag());
         write(json, "diskFree", node.diskFree());
-        write(json, "contentRevision", node.contentRevision());
-        write(json, "contentLacking", node.contentLacking());
+        ContentProgress content = node.content();
+        write(
+                json,
+                "contentRevision",
+                content.equals(ContentProgress.UNKNOWN) ? null : Long.valueOf(content.completeUpTo()));
+        write(json, "contentLacking", content.chunksLacking());
+        write(json, "contentBytesLacking", content.bytesLacking());
+        json.writeNumberField("contentBytesPerSecond", content.bytesPerSecond());
         json.writeStringField("digest", node.digest());
         json.writeArrayFieldStart("alarms");
         for (String alarm : node.alarms()) {

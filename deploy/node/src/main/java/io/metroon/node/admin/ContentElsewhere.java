@@ -1,68 +1,47 @@
 package io.metroon.node.admin;
 
 import io.metroon.gateway.http.HttpErrors;
-import io.metroon.node.status.ClusterStatus;
-import io.metroon.node.status.ClusterStatus.Node;
-import java.util.List;
-import java.util.stream.Collectors;
+import io.metroon.node.status.ClusterView;
+import io.metroon.node.status.Copies;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 /**
- * Checks that content survives when a voter leaves. A chunk may be on a bare majority of the voters only, so the leaving node may have
- * one of just two copies. Nodes fetch what they lack from each other, so soon one of the others has everything that they have together.
+ * Lets a member leave or stop voting only when others have the content that was acknowledged before the request: see
+ * {@link Copies#againstLeaving}. What is acknowledged between this check and the change is on a majority of the voters, so one of its copies
+ * stays, and the check of the next change covers it.
  */
-final class ContentElsewhere {
-    private ContentElsewhere() {}
+record ContentElsewhere(ClusterView cluster, int leaving) implements ClusterAdmin.Check {
+    /** Enough to fetch the chunks that a node has just missed. */
+    private static final Duration WAIT_MAX = Duration.ofSeconds(5);
 
-    /**
-     * Requires that a voter other than the leaving node has the content of every file. A learner may leave in any case: nothing counts
-     * on its copies.
-     *
-     * @throws io.metroon.gateway.http.ProblemException if none is known to; a node that has just started must compare first
-     */
-    static void require(ClusterStatus status, int leaving) {
-        String number = Integer.toString(leaving);
-        List<Node> voters =
-                status.nodes().stream().filter(ContentElsewhere::votes).toList();
-        List<Node> others =
-                voters.stream().filter(node -> !node.id().equals(number)).toList();
-        if (others.size() == voters.size()
-                || others.isEmpty()
-                || others.stream().anyMatch(ContentElsewhere::hasAll)) {
-            return;
-        }
-        String why = "without node " + leaving + " no voter is known to have the content of every file: "
-                + others.stream().map(ContentElsewhere::says).collect(Collectors.joining(", "));
-        if (others.stream().anyMatch(ContentElsewhere::compares)) {
-            throw HttpErrors.notReady(why);
-        }
-        throw HttpErrors.busy(why + ". Start the others and wait until one of them has it, or give up what only node "
-                + leaving + " may have (--give-up-content, giveUpContent=true)");
+    private static final Executor POLL_DELAY = CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS);
+
+    @Override
+    public CompletionStage<Void> require(long revision, Duration timeout) {
+        return poll(revision, System.nanoTime() + Math.min(WAIT_MAX.toNanos(), timeout.toNanos() / 2));
     }
 
-    private static boolean votes(Node node) {
-        String role = node.membership().role();
-        return role.equals("voter") || role.equals("witness");
-    }
-
-    private static boolean hasAll(Node node) {
-        Long lacking = node.contentLacking();
-        return lacking != null && lacking == 0;
-    }
-
-    private static boolean compares(Node node) {
-        return node.contentLacking() == null && !isSilent(node);
-    }
-
-    private static boolean isSilent(Node node) {
-        return node.role().equals("unreachable");
-    }
-
-    private static String says(Node node) {
-        String state = isSilent(node)
-                ? " does not answer"
-                : node.contentLacking() == null
-                        ? " has not compared yet"
-                        : " lacks " + node.contentLacking() + " chunks";
-        return "node " + node.id() + state;
+    private CompletionStage<Void> poll(long revision, long deadlineNanos) {
+        return cluster.status().thenCompose(status -> {
+            Copies copies = new Copies(status.nodes());
+            Optional<String> why = copies.againstLeaving(leaving, revision);
+            if (why.isEmpty()) {
+                return CompletableFuture.completedFuture(null);
+            }
+            if (System.nanoTime() - deadlineNanos < 0) {
+                return CompletableFuture.runAsync(() -> {}, POLL_DELAY)
+                        .thenCompose(later -> poll(revision, deadlineNanos));
+            }
+            throw copies.isCounting()
+                    ? HttpErrors.notReady(why.get())
+                    : HttpErrors.busy(
+                            why.get() + ". Start the others and wait until they have it, or give up what only node "
+                                    + leaving + " may have (--give-up-content, giveUpContent=true)");
+        });
     }
 }

@@ -9,12 +9,13 @@ import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.store.StateDigest;
 import io.metroon.node.config.Address;
 import io.metroon.node.config.NodeConfig;
-import io.metroon.node.content.ContentMaintenance;
 import io.metroon.node.peer.Peer;
 import io.metroon.node.status.ArchiveStatus;
 import io.metroon.node.status.ClusterStatus;
 import io.metroon.node.status.ClusterStatus.Membership;
 import io.metroon.node.status.ClusterView;
+import io.metroon.node.status.ContentProgress;
+import io.metroon.node.status.Copies;
 import io.metroon.node.status.PeerStatusClient;
 import io.metroon.replica.Replica;
 import io.metroon.replica.ReplicaStatus;
@@ -27,11 +28,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +44,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LiveClusterView implements ClusterView, NodeInfo {
     private static final Duration READY_WITHIN = Duration.ofMillis(500);
+    private static final int CONTENT_POLLS = 10;
+    private static final long CONTENT_POLL_MILLIS = 20;
 
     private final NodeConfig config;
     private final NodeIdentity identity;
@@ -49,7 +53,7 @@ public final class LiveClusterView implements ClusterView, NodeInfo {
     private final EpochConfig started;
     private final Namespace namespace;
     private final PeerStatusClient peers;
-    private final Supplier<Optional<ContentMaintenance.Compared>> compared;
+    private final Supplier<ContentProgress> content;
     private final Supplier<List<String>> contentAlarms;
     private final Executor readers;
     private volatile @Nullable Replica<RevisionedReply> replica;
@@ -59,7 +63,7 @@ public final class LiveClusterView implements ClusterView, NodeInfo {
      * A view of the cluster of this node.
      *
      * @param started the newest epoch known when the node started, with the configured addresses
-     * @param compared the result of the last sweep of the content store
+     * @param content how much of what it has applied this node has
      * @param contentAlarms alarms of the content store, a sentence each
      * @param readers runs queries, such as for the digest
      */
@@ -70,7 +74,7 @@ public final class LiveClusterView implements ClusterView, NodeInfo {
             EpochConfig started,
             Namespace namespace,
             PeerStatusClient peers,
-            Supplier<Optional<ContentMaintenance.Compared>> compared,
+            Supplier<ContentProgress> content,
             Supplier<List<String>> contentAlarms,
             Executor readers) {
         this.config = config;
@@ -79,7 +83,7 @@ public final class LiveClusterView implements ClusterView, NodeInfo {
         this.started = started;
         this.namespace = namespace;
         this.peers = peers;
-        this.compared = compared;
+        this.content = content;
         this.contentAlarms = contentAlarms;
         this.readers = readers;
     }
@@ -165,8 +169,7 @@ public final class LiveClusterView implements ClusterView, NodeInfo {
                 report.diskFree(),
                 report.digest(),
                 report.alarms(),
-                report.contentRevision(),
-                report.contentLacking(),
+                report.content(),
                 report.archive(),
                 report.release());
     }
@@ -184,8 +187,7 @@ public final class LiveClusterView implements ClusterView, NodeInfo {
                 null,
                 null,
                 List.of(),
-                null,
-                null,
+                ContentProgress.UNKNOWN,
                 null,
                 null);
     }
@@ -197,15 +199,31 @@ public final class LiveClusterView implements ClusterView, NodeInfo {
 
     private CompletableFuture<ClusterStatus.Node> own() {
         Replica<RevisionedReply> serving = replica;
-        CompletableFuture<Boolean> ready = serving == null
-                ? CompletableFuture.completedFuture(false)
-                : serving.readIndex(READY_WITHIN).handle((index, failure) -> failure == null);
-        return ready.thenApplyAsync(isReady -> own(isReady, serving == null ? null : serving.status()), readers);
+        CompletableFuture<OptionalLong> acknowledged = serving == null
+                ? CompletableFuture.completedFuture(OptionalLong.empty())
+                : serving.readIndex(READY_WITHIN)
+                        .thenApply(OptionalLong::of)
+                        .exceptionally(failure -> OptionalLong.empty());
+        return acknowledged.thenComposeAsync(
+                index -> contentUpTo(index.orElse(Long.MAX_VALUE), index.isPresent() ? CONTENT_POLLS : 0)
+                        .thenApplyAsync(
+                                progress -> own(index.isPresent(), progress, serving == null ? null : serving.status()),
+                                readers),
+                readers);
     }
 
-    private ClusterStatus.Node own(boolean ready, @Nullable ReplicaStatus status) {
+    /** Gives the chunks that are on their way a moment, so that a sound node under load doesn't count as lacking them. */
+    private CompletableFuture<ContentProgress> contentUpTo(long revision, int polls) {
+        ContentProgress now = content.get().towards(revision);
+        return polls == 0 || now.lacksNothing() || now.bytesPerSecond() > 0
+                ? CompletableFuture.completedFuture(now)
+                : new CompletableFuture<Integer>()
+                        .completeOnTimeout(polls - 1, CONTENT_POLL_MILLIS, TimeUnit.MILLISECONDS)
+                        .thenComposeAsync(left -> contentUpTo(revision, left), readers);
+    }
+
+    private ClusterStatus.Node own(boolean ready, ContentProgress progress, @Nullable ReplicaStatus status) {
         StateDigest state = namespace.digest();
-        Optional<ContentMaintenance.Compared> content = compared.get();
         Long lag = status == null ? null : Math.max(0, status.view().knownChosenUpTo() - state.revision());
         return new ClusterStatus.Node(
                 nodeId(),
@@ -219,8 +237,7 @@ public final class LiveClusterView implements ClusterView, NodeInfo {
                 bytesFree(),
                 state.digest().toString(),
                 status == null ? List.of() : alarms(status),
-                content.map(ContentMaintenance.Compared::revision).orElse(null),
-                content.map(ContentMaintenance.Compared::lacking).orElse(null),
+                progress,
                 archive == null ? null : archive.get(),
                 release);
     }
@@ -279,16 +296,20 @@ public final class LiveClusterView implements ClusterView, NodeInfo {
     private ClusterStatus status(EpochConfig epoch, List<ClusterStatus.Node> lines) {
         Replica<RevisionedReply> serving = replica;
         int leader = serving == null ? 0 : serving.status().view().leader();
+        ClusterStatus.Quorums quorums = new ClusterStatus.Quorums(epoch.phase1Quorum(), epoch.phase2Quorum());
         return new ClusterStatus(
                 identity.cluster().toString(),
                 epoch.epoch(),
                 epoch.engine().name().toLowerCase(Locale.ROOT),
                 namespace.revision(),
                 leader == 0 ? null : Integer.toString(leader),
-                new ClusterStatus.Quorums(epoch.phase1Quorum(), epoch.phase2Quorum()),
+                quorums,
                 lines,
                 namespace.retained(),
                 namespace.featureLevel(),
-                namespace.isUpgradeHeld());
+                namespace.isUpgradeHeld(),
+                lines.size() == epoch.members().size()
+                        ? new Copies(lines).disksMayBeLost(quorums, epoch.startsAfter())
+                        : null);
     }
 }

@@ -56,11 +56,10 @@ public final class NamespaceBackups implements BackupSource {
         }
         // Before the snapshot, so that none of its chunks is deleted here.
         NodeContent.Hold hold = content.hold();
-        Instant keptUntil =
-                content.promisedMillis() == 0 ? Instant.EPOCH : Instant.now().plusMillis(content.promisedMillis());
+        Instant began = Instant.now();
         return serving.readIndex(TIMEOUT)
                 .thenCompose(index -> snapshots.since(index, serving::takeSnapshot))
-                .<Backup>thenApply(snapshot -> new SnapshotBackup(snapshot, withContent, keptUntil, hold))
+                .<Backup>thenApply(snapshot -> new SnapshotBackup(snapshot, withContent, began, hold))
                 .whenComplete((backup, failure) -> {
                     if (failure != null) {
                         hold.close();
@@ -73,14 +72,14 @@ public final class NamespaceBackups implements BackupSource {
     private final class SnapshotBackup implements Backup {
         private final Snapshot snapshot;
         private final boolean withContent;
-        private final Instant keptUntil;
+        private final Instant began;
         private final NodeContent.Hold hold;
         private final InputStream bytes;
         private final AtomicBoolean closed = new AtomicBoolean();
         private @Nullable ContentWriter chunks;
 
-        SnapshotBackup(Snapshot pinned, boolean withContent, Instant keptUntil, NodeContent.Hold hold) {
-            this.keptUntil = keptUntil;
+        SnapshotBackup(Snapshot pinned, boolean withContent, Instant began, NodeContent.Hold hold) {
+            this.began = began;
             snapshot = pinned;
             this.withContent = withContent;
             this.hold = hold;
@@ -107,13 +106,18 @@ public final class NamespaceBackups implements BackupSource {
                 if (piece.length > 0) {
                     return CompletableFuture.completedFuture(piece);
                 }
-                chunks = withContent ? carried() : ContentWriter.referring(content.store(), keptUntil);
+                chunks = withContent ? carried() : ContentWriter.referring(content.store(), keptUntil());
             }
             try {
                 return chunks.next();
             } catch (UncheckedIOException e) {
                 throw e.getCause();
             }
+        }
+
+        private Instant keptUntil() {
+            long promisedMillis = content.promisedMillis();
+            return promisedMillis == 0 ? Instant.EPOCH : began.plusMillis(promisedMillis);
         }
 
         private ContentWriter carried() throws IOException {

@@ -4,9 +4,12 @@ import io.metroon.content.LackingChunks;
 import io.metroon.content.Transfers;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.RetentionSettings;
 import io.metroon.namespace.store.NamespaceState;
 import io.metroon.node.archive.Lineage.Relation;
 import io.metroon.node.config.ArchiveSettings;
+import io.metroon.node.config.ContentSettings;
+import io.metroon.node.content.AgreedRetention;
 import io.metroon.node.content.NodeContent;
 import io.metroon.node.status.ArchiveStatus;
 import java.io.IOException;
@@ -16,6 +19,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -74,6 +79,7 @@ final class ArchiveWriter {
     private long maintainedMillis;
     private boolean failing;
     private long steppedMillis;
+    private volatile AgreedRetention retention;
     private volatile long copiedRevision;
     private volatile String referred = "";
     private volatile boolean stopped;
@@ -101,6 +107,11 @@ final class ArchiveWriter {
             return Optional.empty();
         }
 
+        /** The settings of the other members, which count where they keep more. */
+        default SortedMap<Integer, RetentionSettings> otherMembers() {
+            return new TreeMap<>();
+        }
+
         /** Keeps the node from deleting chunks. */
         NodeContent.Hold hold();
 
@@ -121,12 +132,15 @@ final class ArchiveWriter {
         this.tail = tail;
         this.source = source;
         this.background = background;
+        retention =
+                new AgreedRetention(AgreedRetention.settings(ContentSettings.DEFAULT, settings), source.otherMembers());
         completeMillis = source.nowMillis();
     }
 
     /** Writes the entries that the archive lacks, and starts what else is due. A failure becomes an alarm until a step succeeds. */
     void step() {
         try {
+            agree();
             long nowMillis = source.nowMillis();
             if (isIdle(nowMillis)) {
                 completeMillis = nowMillis;
@@ -161,6 +175,11 @@ final class ArchiveWriter {
         }
     }
 
+    private AgreedRetention agree() {
+        retention = new AgreedRetention(retention.own(), source.otherMembers());
+        return retention;
+    }
+
     private boolean isInBucket() {
         return settings.location().contains("://");
     }
@@ -175,7 +194,7 @@ final class ArchiveWriter {
                 && Math.abs(nowMillis - steppedMillis) < IDLE_BUCKET_MILLIS;
     }
 
-    /** See {@link NodeContent.Archived}. Another history that was written lately may need any chunk. */
+    /** See {@code ArchiveProgress}. Another history that was written lately may need any chunk. */
     long oldestRevision() {
         List<ArchiveStatus.Range> offered = ranges;
         return offered.isEmpty() || !historyAlarm.isEmpty() ? 0 : offered.get(0).from();
@@ -357,7 +376,7 @@ final class ArchiveWriter {
 
     /** Whether chunks stay in the cluster's bucket instead of being copied. The history then names it. */
     private boolean refers(Archive history) throws IOException {
-        String location = settings.copyBucket() ? "" : source.bucket().orElse("");
+        String location = retention.copiesBucket() ? "" : source.bucket().orElse("");
         if (!location.isEmpty() && !referred.equals(history.history() + location)) {
             history.referTo(location);
             referred = history.history() + location;
@@ -388,14 +407,14 @@ final class ArchiveWriter {
         Base base = known.baseOf(known.newest());
         long logBytes = known.logBytesAfter(base.revision());
         long ageMillis = nowMillis - base.timeMillis();
-        return logBytes > Math.max(base.bytes(), Math.min(LOG_BYTES_PER_BASE_MIN, settings.bytesMax() / 4))
+        return logBytes > Math.max(base.bytes(), Math.min(LOG_BYTES_PER_BASE_MIN, retention.archiveBytesMax() / 4))
                 || (logBytes > 0
                         && ageMillis
                                 >= (isTooLarge() ? MAINTENANCE_MILLIS : TimeUnit.HOURS.toMillis(settings.baseHours())));
     }
 
     private boolean isTooLarge() {
-        return bytes.get() > settings.bytesMax();
+        return bytes.get() > retention.archiveBytesMax();
     }
 
     private void maintain(boolean withBase, long nowMillis) {
@@ -421,7 +440,7 @@ final class ArchiveWriter {
                     needsBase = false;
                 }
             } finally {
-                Retention.Totals left = new Retention(history, settings).run(source.nowMillis());
+                Retention.Totals left = new Retention(history, agree()).run(source.nowMillis());
                 bytes.set(left.bytes());
                 lostChunks.set(left.lostChunks());
             }

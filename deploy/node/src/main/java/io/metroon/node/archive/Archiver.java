@@ -5,7 +5,9 @@ import io.metroon.content.ObjectStore;
 import io.metroon.content.Transfers;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.RetentionSettings;
 import io.metroon.node.config.ArchiveSettings;
+import io.metroon.node.content.ArchiveProgress;
 import io.metroon.node.content.NodeContent;
 import io.metroon.node.namespace.ReplicatedNamespace;
 import io.metroon.node.status.ArchiveStatus;
@@ -17,6 +19,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -34,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * The archiving of one node: it notes each applied entry, and writes the archive while the node leads. Only a node with the section
  * {@code archive} has one. Thread-safe.
  */
-public final class Archiver implements AutoCloseable, NodeContent.Archived {
+public final class Archiver implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
     private static final long TICK_MILLIS = 100;
     private static final long CLOSE_SECONDS = 5;
@@ -65,22 +68,13 @@ public final class Archiver implements AutoCloseable, NodeContent.Archived {
         this.content = content;
         archive = new Archive(ObjectStore.open(settings.location()));
         machine.listen(tail.noting(namespace));
-        content.keepFor(this);
+        content.keepFor(this::progress);
     }
 
-    @Override
-    public long oldestRevision() {
-        return writer().map(ArchiveWriter::oldestRevision).orElse(0L);
-    }
-
-    @Override
-    public long copiedRevision() {
-        return writer().map(ArchiveWriter::copiedRevision).orElse(0L);
-    }
-
-    @Override
-    public long lagMillis() {
-        return writer().map(ArchiveWriter::lagMillis).orElse(0L);
+    private ArchiveProgress progress() {
+        return writer().map(leading ->
+                        new ArchiveProgress(leading.oldestRevision(), leading.copiedRevision(), leading.lagMillis()))
+                .orElse(new ArchiveProgress(0, 0, 0));
     }
 
     /** Starts writing whenever the replica leads, and adds the metrics. */
@@ -187,6 +181,11 @@ public final class Archiver implements AutoCloseable, NodeContent.Archived {
         @Override
         public Optional<String> bucket() {
             return content.completeBucket();
+        }
+
+        @Override
+        public SortedMap<Integer, RetentionSettings> otherMembers() {
+            return content.retention().others();
         }
 
         @Override

@@ -3,12 +3,11 @@ package io.metroon.node.archive;
 import io.metroon.content.ObjectStore;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.model.Chunk;
-import io.metroon.node.config.ArchiveSettings;
+import io.metroon.node.content.AgreedRetention;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -19,7 +18,7 @@ final class Retention {
 
     private final Archive archive;
     private final ObjectStore store;
-    private final ArchiveSettings settings;
+    private final AgreedRetention settings;
 
     /**
      * What is left.
@@ -29,7 +28,7 @@ final class Retention {
      */
     record Totals(long bytes, long lostChunks) {}
 
-    Retention(Archive archive, ArchiveSettings settings) {
+    Retention(Archive archive, AgreedRetention settings) {
         this.archive = archive;
         this.store = archive.store();
         this.settings = settings;
@@ -40,7 +39,7 @@ final class Retention {
         if (bases.isEmpty()) {
             return count();
         }
-        long horizonMillis = nowMillis - TimeUnit.HOURS.toMillis(settings.keepHours());
+        long horizonMillis = nowMillis - settings.archiveKeepMillis();
         int oldest = 0;
         while (oldest + 1 < bases.size() && bases.get(oldest + 1).timeMillis() <= horizonMillis) {
             oldest++;
@@ -49,7 +48,7 @@ final class Retention {
         do {
             deleteBefore(bases.get(oldest++));
             left = count();
-        } while (left.bytes() > settings.bytesMax() && oldest < bases.size());
+        } while (left.bytes() > settings.archiveBytesMax() && oldest < bases.size());
         return left;
     }
 

@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Where a node keeps content that is too large for the namespace, and how it maintains it. The times may differ
- * between nodes.
+ * Where a node keeps content that is too large for the namespace, and how it maintains it. Of {@code lingerMillis} and
+ * {@code keepHours}, the longest time that a member has counts.
  *
  * @param store {@code embedded} for the directory of each node, {@code s3}, or the name of a store that the service
  *     loader finds. Default: {@code embedded}.
@@ -25,12 +25,12 @@ import java.util.concurrent.TimeUnit;
  *     or staged upload. One second to one day. Default: {@code 3600000}.
  * @param lingerMillis how long, by the log clock, replaced or deleted content can still be read to its end. At most 30
  *     days. Default: {@code 600000}.
- * @param sweepMillis the interval between comparisons of the store with the namespace, 100 ms to one day. Default:
+ * @param sweepMillis the interval at which a part of the store is compared with the namespace, 100 ms to one day. Default:
  *     {@code 60000}.
  * @param scrubBytesPerSecond how fast chunks are read back to find damage; 0 for never. A bucket is read back only
  *     if {@code store} is {@code s3} and this is set. Default: {@code 8388608}.
- * @param keepHours how long chunks that nothing uses any more stay for backups without content, at most 8,784. All nodes need
- *     the same. Default: 168 in a bucket, and 0 on disks.
+ * @param keepHours how long chunks that nothing uses any more stay for backups without content, at most 8,784.
+ *     Default: 168 in a bucket, and 0 on disks.
  * @param cacheMib the disk space for copies of a bucket's chunks. Default: {@code 4096}.
  */
 @JsonDeserialize(using = ContentSettings.Reader.class)
@@ -96,6 +96,11 @@ public record ContentSettings(
 
     /** How long unused chunks stay. */
     public long keepMillis(boolean inBucket) {
+        return keepMillis(keepHours, inBucket);
+    }
+
+    /** The same for any value of {@code keepHours}. */
+    public static long keepMillis(long keepHours, boolean inBucket) {
         return TimeUnit.HOURS.toMillis(keepHours != BY_STORE ? keepHours : inBucket ? BUCKET_KEEP_HOURS : 0);
     }
 

@@ -8,18 +8,15 @@ import io.metroon.content.SharedStore;
 import io.metroon.content.Transfers;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.namespace.Feature;
-import io.metroon.namespace.Query;
-import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.model.ContentChange;
-import io.metroon.node.config.NodeConfig;
-import io.metroon.node.config.NodeDirectory;
 import io.metroon.node.content.BucketPeers.Step;
 import io.metroon.node.status.SpaceStatus;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.time.Duration;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -30,17 +27,18 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Begins the use of a bucket, runs its maintenance, and takes the operator's commands. Thread-safe. */
 final class BucketControl implements SpaceAdmin {
     private static final int COMMANDS_MAX = 64;
 
-    private final NodeConfig config;
-    private final String cluster;
+    private final OwnReplica replica;
     private final NodeChunks chunks;
     private final ContentLog log;
     private final BucketPeers peers;
-    private final ContentStore.Holdings holdings;
+    private final NodeHoldings holdings;
+    private final long sweepNanos;
     private final Supplier<CompletionStage<SpaceStatus>> counted;
     private final Mover mover;
     private final BucketSweep sweep;
@@ -55,89 +53,134 @@ final class BucketControl implements SpaceAdmin {
                 throw HttpErrors.notReady("too many commands about space are waiting");
             });
     private volatile String alarm = "";
+    private long nextRoundNanos = System.nanoTime();
+    private long nextUpdateNanos = System.nanoTime();
 
     BucketControl(
-            NodeConfig config,
-            String cluster,
+            OwnReplica replica,
             NodeChunks chunks,
             ContentLog log,
             BucketPeers peers,
-            ContentStore.Holdings holdings,
+            NodeHoldings holdings,
             Mover mover,
+            long sweepMillis,
             Supplier<CompletionStage<SpaceStatus>> counted) {
-        this.config = config;
-        this.cluster = cluster;
+        this.replica = replica;
         this.chunks = chunks;
         this.log = log;
         this.peers = peers;
         this.holdings = holdings;
         this.mover = mover;
         this.counted = counted;
-        sweep = new BucketSweep(config.content().sweepMillis(), System.currentTimeMillis());
+        sweepNanos = TimeUnit.MILLISECONDS.toNanos(sweepMillis);
+        sweep = new BucketSweep(sweepMillis, System.currentTimeMillis());
     }
 
-    /** Whether the chunks are in a bucket, so that {@link #round} takes the place of a sweep. */
-    boolean isActive() {
-        return chunks.isInBucket();
-    }
-
-    boolean isMoving() {
-        return mover.mostLeft() != 0;
-    }
-
-    /** While chunks move, every node counts as lacking them: no disk may be taken away. */
-    Sweep round() throws IOException {
-        if (!chunks.logged().isEmpty()) {
-            mover.round();
-        }
-        Sweep part = Sweep.NONE;
-        try {
-            part = sweep.round(chunks.requireBucket(), holdings, isMoving(), System.currentTimeMillis());
-        } catch (ContentStoreException e) {
-            // The store shows an alarm. No disk matters for it, so members may still be replaced.
-        }
-        return new Sweep(
-                0, part.deleted(), 0, 0, Math.abs(mover.mostLeft()), sweep.missing(), part.nextDeadlineMillis());
-    }
-
-    /** Lets the log name the bucket of this node's settings. Blocks. */
-    void announce() throws IOException {
-        chunks.follow();
-        String own = chunks.bucket()
-                .filter(bucket -> !bucket.isFailing())
-                .map(SharedStore::location)
-                .orElse("");
-        boolean first = chunks.logged().isEmpty();
-        if (log.isOpen()
-                && !own.isEmpty()
-                && !own.equals(chunks.logged())
-                && (first || (chunks.isConfigured() && holdings.leads()))) {
-            try {
-                if (!chunks.isInBucket()) {
-                    peers.require(Step.TRY, own);
-                }
-            } catch (ContentStoreException e) {
-                alarm = "the content stays on the disks until every member can use the bucket: " + e.getMessage();
-                throw e;
+    /** Moves chunks, and sends the requests that are due. For one thread. Blocks. */
+    Optional<Sweep> round() throws IOException {
+        if (!chunks.placement().logged().isEmpty()) {
+            if (mover.isMoving() || System.nanoTime() - nextRoundNanos >= 0) {
+                nextRoundNanos = System.nanoTime() + sweepNanos;
+                mover.round();
             }
-            log.apply(new ContentChange.UseBucket(cluster, own, !first));
-            chunks.follow();
+            endMove();
         }
-        alarm = "";
+        return Optional.of(sweep.round(chunks.requireBucket(), holdings, mover.isMoving(), System.currentTimeMillis()))
+                .filter(found -> !found.equals(Sweep.NONE));
+    }
+
+    private void endMove() throws IOException {
+        boolean moving = chunks.placement().kind() == Placement.Kind.MOVING;
+        if (!log.has(Feature.AGREED_RETENTION)) {
+            if (moving && mover.hasEnded()) {
+                chunks.endMoveUnlogged();
+            }
+        } else if (replica.leads() && !chunks.isMoveLogged() && (!moving || mover.hasEnded())) {
+            log.apply(new ContentChange.EndMove(replica.cluster()));
+        }
+        chunks.follow();
+    }
+
+    /** The chunks in use that sweeps have not found in the bucket. */
+    long missing() {
+        return sweep.missing();
+    }
+
+    /**
+     * Lets the log name the bucket of this node, if the cluster was founded with it or a majority of the voters has it in its settings. For
+     * one thread. Blocks.
+     */
+    void adopt() throws IOException {
+        Placement now = chunks.follow();
+        if (!log.has(Feature.DEAD_CHUNKS) || now.location().equals(now.logged())) {
+            return;
+        }
+        if (now.logged().isEmpty()) {
+            try {
+                adoptFirst(now);
+            } finally {
+                chunks.adoptionTried();
+            }
+        } else {
+            adoptParameters(now.location());
+        }
+    }
+
+    private void adoptFirst(Placement now) throws IOException {
+        String place = SharedStore.place(now.location());
+        if (now.isOnDisks()) {
+            // An earlier release can't be asked, and lets any node's settings count.
+            if (log.has(Feature.AGREED_RETENTION) && !peers.agreeOn(now.location())) {
+                alarm = "node.yaml names the bucket " + place
+                        + ". The content stays on the disks until a majority of the voters names it, or \"metroon space move\" does";
+                return;
+            }
+            try {
+                requireUsableByAll(now.location());
+            } catch (IOException e) {
+                alarm = "the content stays on the disks until every member can use the bucket: " + e.getMessage();
+                throw Transfers.failure(e);
+            }
+        }
+        if (chunks.follow().logged().isEmpty()) {
+            log.apply(new ContentChange.UseBucket(replica.cluster(), now.location(), false));
+        }
+        chunks.follow();
+    }
+
+    /** Later members and restores reach the bucket by the URL in the log. */
+    private void adoptParameters(String location) throws IOException {
+        if (log.has(Feature.AGREED_RETENTION) && replica.leads() && System.nanoTime() - nextUpdateNanos >= 0) {
+            nextUpdateNanos = System.nanoTime() + sweepNanos;
+            if (peers.agreeOn(location)) {
+                requireUsableByAll(location);
+                log.apply(new ContentChange.UseBucket(replica.cluster(), location, true));
+            }
+        }
     }
 
     /** Takes a step for this node or for another. Blocks. */
     void take(Step step, String location) throws IOException {
         switch (step) {
+            case AGREE -> {
+                boolean first = chunks.placement().logged().isEmpty();
+                if (first
+                        ? !Placement.isSamePlace(chunks.configured(), location)
+                        : !chunks.configured().equals(location)) {
+                    throw new IOException("its settings differ");
+                }
+            }
             case TRY -> requireUsable(location);
             case FOLLOW -> {
-                Transfers.await(
-                        log.service().query(new Query.GetUsage(), new ReadMode.Linearizable(), Duration.ofSeconds(5)));
+                if (!replica.catchUp()) {
+                    throw new ContentStoreException(
+                            ContentStoreException.Kind.UNAVAILABLE, "this node can't reach a majority");
+                }
                 chunks.follow();
             }
             case RESUME -> {
-                Files.deleteIfExists(new NodeDirectory(config.data()).keepChunks());
-                if (chunks.isInBucket()) {
+                holdings.deleteRestoreMark();
+                if (chunks.placement().isInBucket()) {
                     chunks.requireBucket().check();
                 }
             }
@@ -145,37 +188,58 @@ final class BucketControl implements SpaceAdmin {
     }
 
     private void requireUsable(String location) throws IOException {
-        String own = chunks.bucket()
-                .map(SharedStore::location)
-                .orElse(chunks.isConfigured() ? "the store " + config.content().store() : chunks.logged());
-        if (!own.isEmpty() && !SharedStore.place(own).equals(SharedStore.place(location))) {
-            throw new IOException("the content is in " + SharedStore.place(own) + ", and can't move from there");
+        Placement now = chunks.follow();
+        if (!now.isOnDisks() && !Placement.isSamePlace(now.location(), location)) {
+            String place = now.isInBucket() ? SharedStore.place(now.location()) : "the store of content.store";
+            throw new IOException("the content is in " + place + ", and can't move from there");
         }
-        if (chunks.isConfigured()) {
-            chunks.requireBucket().check();
-        } else {
-            try (SharedStore tried = SharedStore.open(location, cluster, !own.isEmpty())) {
-                tried.check();
+        String own = Placement.isSamePlace(chunks.configured(), location) ? chunks.configured() : location;
+        try (SharedStore tried =
+                SharedStore.open(own, replica.cluster(), !now.logged().isEmpty())) {
+            tried.check();
+        }
+    }
+
+    private void requireUsableByAll(String location) throws IOException {
+        requireUsable(location);
+        peers.require(Step.TRY, location);
+        String logged = chunks.placement().logged();
+        // Another endpoint may have a part of a copy.
+        if (!logged.isEmpty() && !endpoint(logged).equals(endpoint(location))) {
+            if (mover.isMoving()) {
+                throw new IOException("the endpoint can't change while chunks move");
+            }
+            try (SharedStore other = SharedStore.open(location, replica.cluster(), true)) {
+                long lacking = holdings.lackingIn(other);
+                if (lacking > 0) {
+                    throw new IOException("the bucket at that endpoint lacks " + lacking + " chunks of files");
+                }
             }
         }
+    }
+
+    private static List<String> endpoint(String location) {
+        return Stream.of(location.split("[?&]", -1))
+                .filter(parameter -> parameter.startsWith("endpoint="))
+                .map(parameter -> URLDecoder.decode(parameter, StandardCharsets.UTF_8))
+                .toList();
     }
 
     @Override
     public CompletionStage<Void> move(String location) {
         return command(() -> {
             take(Step.FOLLOW, "");
-            if (!log.isOpen()) {
+            if (!log.has(Feature.DEAD_CHUNKS)) {
                 throw HttpErrors.invalid(
                         "a move needs feature level " + Feature.DEAD_CHUNKS.level() + ": upgrade all nodes");
             }
-            boolean replaces = !chunks.logged().isEmpty();
+            boolean replaces = !chunks.placement().logged().isEmpty();
             try {
-                take(Step.TRY, location);
-                peers.require(Step.TRY, location);
+                requireUsableByAll(location);
             } catch (IOException e) {
                 throw HttpErrors.invalid("nothing was moved: " + e.getMessage());
             }
-            log.apply(new ContentChange.UseBucket(cluster, location, replaces));
+            log.apply(new ContentChange.UseBucket(replica.cluster(), location, replaces));
             chunks.follow();
             try {
                 peers.require(Step.FOLLOW, "");
@@ -189,7 +253,7 @@ final class BucketControl implements SpaceAdmin {
     @Override
     public CompletionStage<Void> takeOver() {
         return command(() -> {
-            if (chunks.isInBucket()) {
+            if (chunks.placement().isInBucket()) {
                 chunks.requireBucket().takeOver();
             }
             take(Step.RESUME, "");
@@ -205,14 +269,14 @@ final class BucketControl implements SpaceAdmin {
     @Override
     public CompletionStage<Sweep> sweep(int part) {
         return command(() -> {
-            if (isMoving()) {
+            if (mover.isMoving()) {
                 throw HttpErrors.busy("chunks are still moving to the bucket");
             }
-            if (part == 0 && log.isOpen()) {
+            if (part == 0 && log.has(Feature.DEAD_CHUNKS)) {
                 // Deadlines pass only with log entries.
                 log.apply(new ContentChange.Collect(List.of()));
             }
-            return isActive()
+            return chunks.placement().isInBucket()
                     ? sweep.compare(chunks.requireBucket(), part, new AsLeader(holdings))
                     : chunks.sweep(part, new AsLeader(holdings));
         });
@@ -255,11 +319,15 @@ final class BucketControl implements SpaceAdmin {
 
     @Override
     public CompletionStage<SpaceStatus> status() {
-        if (chunks.logged().isEmpty()) {
+        if (chunks.placement().logged().isEmpty()) {
             return counted.get();
         }
         return counted.get().thenCombine(peers.left(), (status, all) -> {
-            all.put(config.node(), mover.left());
+            all.put(replica.node(), mover.left());
+            // Empty disks are not the end yet.
+            if (mover.isMoving() && all.values().stream().allMatch(left -> left.chunks() == 0)) {
+                all.put(replica.node(), BucketPeers.Left.UNKNOWN);
+            }
             SortedMap<Integer, Long> bytes = new TreeMap<>();
             all.forEach((node, left) -> bytes.put(node, left.chunks() < 0 ? -1 : left.bytes()));
             return status.with(bytes);
@@ -267,7 +335,10 @@ final class BucketControl implements SpaceAdmin {
     }
 
     List<String> alarms() {
-        return alarm.isEmpty() ? mover.alarms() : List.of(alarm);
+        Placement now = chunks.placement();
+        return Stream.concat(Stream.of(now.isOnDisks() ? alarm : now.disagreement()), mover.alarms().stream())
+                .filter(sentence -> !sentence.isEmpty())
+                .toList();
     }
 
     void close() {

@@ -38,6 +38,8 @@ final class BucketPeers {
 
     /** What a node is asked to do. */
     enum Step {
+        /** Succeeds if its settings name the place of a location; for the place in use, with the same parameters. */
+        AGREE,
         /** Checks that it can use a location. */
         TRY,
         /** Uses the bucket that the log names. */
@@ -97,16 +99,30 @@ final class BucketPeers {
 
     /** Has all other members take a step, and fails with the reason of one that didn't. Blocks. */
     void require(Step step, String location) throws ContentStoreException {
+        Transfers.await(Future.join(members.get().others().stream()
+                        .map(peer -> request(peer, step, location))
+                        .toList())
+                .toCompletionStage());
+    }
+
+    /** Whether a majority of the voters has the location in its settings, as this node has. Blocks. */
+    boolean agreeOn(String location) throws ContentStoreException {
+        Members now = members.get();
+        List<Future<Void>> answers = now.voters().stream()
+                .map(peer -> request(peer, Step.AGREE, location))
+                .toList();
+        Transfers.await(Future.join(answers).otherwiseEmpty().toCompletionStage());
+        return answers.stream().filter(Future::succeeded).count() + (now.votes() ? 1 : 0) >= now.needed();
+    }
+
+    private Future<Void> request(Peer peer, Step step, String location) {
         // In the path, which the proof of the request covers.
         String tail = step + "-" + HexFormat.of().formatHex(location.getBytes(StandardCharsets.UTF_8));
-        List<Future<Void>> answers = members.get().others().stream()
-                .map(peer -> ask(peer, HttpMethod.POST, tail)
-                        .otherwise(silent -> "it doesn't answer")
-                        .<Void>compose(reason -> reason.isEmpty()
-                                ? Future.succeededFuture()
-                                : Future.failedFuture("node " + peer.node() + ": " + reason)))
-                .toList();
-        Transfers.await(Future.join(answers).toCompletionStage());
+        return ask(peer, HttpMethod.POST, tail)
+                .otherwise(silent -> "it doesn't answer")
+                .compose(reason -> reason.isEmpty()
+                        ? Future.succeededFuture()
+                        : Future.failedFuture("node " + peer.node() + ": " + reason));
     }
 
     /** What each other member has left. One that doesn't answer counts as stuck. */

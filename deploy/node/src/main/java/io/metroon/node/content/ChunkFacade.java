@@ -1,6 +1,5 @@
 package io.metroon.node.content;
 
-import io.metroon.content.ChunkDirectory;
 import io.metroon.content.ContentStoreException;
 import io.metroon.content.ContentStoreException.Kind;
 import io.metroon.content.Hashes;
@@ -16,7 +15,6 @@ import io.metroon.namespace.model.Chunk;
 import io.metroon.node.peer.PeerGuard;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
-import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -30,15 +28,18 @@ final class ChunkFacade implements Facade {
     /** Spares the receiver the SHA-256, which takes most of its time on a processor without instructions for it. */
     static final String CHECKSUM = "metroon-chunk-checksum";
 
+    /** Present if the chunk comes from packing. */
+    static final String PACKED = "metroon-chunk-packed";
+
     private static final String MEDIA_TYPE = "application/octet-stream";
 
-    private final ChunkDirectory directory;
+    private final OwnDisk disk;
     private final PeerGuard guard;
     private final HeapBudget budget;
 
     /** {@code guard} lets in the other nodes. */
-    ChunkFacade(ChunkDirectory directory, PeerGuard guard, HeapBudget budget) {
-        this.directory = directory;
+    ChunkFacade(OwnDisk disk, PeerGuard guard, HeapBudget budget) {
+        this.disk = disk;
         this.guard = guard;
         this.budget = budget;
     }
@@ -67,18 +68,22 @@ final class ChunkFacade implements Facade {
     private Future<Response> get(Exchange call) {
         Chunk chunk = chunk(call);
         reserve(chunk);
-        return call.onWorker(() -> directory.readWhole(chunk))
-                .onComplete(read -> budget.release(chunk.length()))
-                .map(bytes -> Response.whole(Response.OK, MEDIA_TYPE, Buffers.wrap(bytes)));
+        return call.onWorker(() -> {
+                    byte[] bytes = disk.read(chunk, 0, chunk.length());
+                    return Response.whole(Response.OK, MEDIA_TYPE, Buffers.wrap(bytes))
+                            .with(CHECKSUM, Hashes.checksum(chunk, bytes));
+                })
+                .onComplete(read -> budget.release(chunk.length()));
     }
 
     private Future<Response> put(Exchange call) {
         Chunk chunk = chunk(call);
         reserve(chunk);
         String checksum = call.headers().get(CHECKSUM);
+        DiskRoom.Purpose purpose = call.headers().contains(PACKED) ? DiskRoom.Purpose.PACKING : DiskRoom.Purpose.UPLOAD;
         return body(call, chunk)
                 .compose(body -> call.onWorker(() -> {
-                    keep(chunk, body, checksum);
+                    disk.write(chunk, intact(chunk, body, checksum), purpose);
                     return Response.empty(Response.NO_CONTENT);
                 }))
                 .onComplete(done -> budget.release(chunk.length()));
@@ -92,15 +97,12 @@ final class ChunkFacade implements Facade {
         }
     }
 
-    private void keep(Chunk chunk, byte[] bytes, @Nullable String checksum) throws IOException {
+    /** Checks bytes that another node has sent. */
+    static byte[] intact(Chunk chunk, byte[] bytes, @Nullable String checksum) throws ContentStoreException {
         if (checksum == null ? !Hashes.match(chunk, bytes) : !checksum.equals(Hashes.checksum(chunk, bytes))) {
             throw new ContentStoreException(Kind.DAMAGED, "chunk " + chunk + " arrived damaged");
         }
-        try {
-            directory.write(chunk, bytes);
-        } catch (IOException e) {
-            throw EmbeddedContentStore.diskFailure(e);
-        }
+        return bytes;
     }
 
     private void reserve(Chunk chunk) {

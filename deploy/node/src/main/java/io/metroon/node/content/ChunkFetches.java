@@ -5,77 +5,166 @@ import io.metroon.content.ContentStoreException.Kind;
 import io.metroon.gateway.admission.HeapBudget;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.node.peer.Peer;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches chunks from other members, asking one after the other until one has an intact copy. Concurrent requests for
- * the same chunk share one fetch. Limits the bytes in flight. Thread-safe.
+ * Fetches chunks from other members, within a bound of bytes. Concurrent requests for the same chunk share one fetch.
+ *
+ * <p>A fetch first asks the member that last sent a chunk. It asks the next one when that one has no intact copy, or has answered no request
+ * at all for a while. So a member that hangs costs that time once, and a slow link doesn't carry each chunk twice. Thread-safe.
  */
 final class ChunkFetches {
-    // Per fetch: the body of the response, and the chunk copied from it.
-    private static final long HEAP_BYTES = 2L * Chunk.BYTES_MAX;
-
     private final Vertx vertx;
-    private final PeerChunks peerChunks;
+    private final BiFunction<Peer, Chunk, Future<byte[]>> get;
     private final HeapBudget budget;
-    private final Map<String, Future<byte[]>> underWay = new ConcurrentHashMap<>();
+    private final Mode mode;
+    private final Map<Chunk, Future<byte[]>> underWay = new ConcurrentHashMap<>();
+    private final Map<Peer, Source> sources = new ConcurrentHashMap<>();
+    private volatile @Nullable Peer lastSender;
 
-    ChunkFetches(Vertx vertx, PeerChunks peerChunks, long heapBytes) {
+    /** Who waits for the fetches. */
+    enum Mode {
+        /** A client: every member gets its whole timeout. */
+        READ(1_000),
+        /** The repair, which comes back later: a member whose last request went unanswered gets one at a time, and is not waited for long. */
+        REPAIR(5_000);
+
+        private final long silenceMillis;
+
+        Mode(long silenceMillis) {
+            this.silenceMillis = silenceMillis;
+        }
+    }
+
+    /** What is known of a member. */
+    private static final class Source {
+        final AtomicInteger requests = new AtomicInteger();
+        final AtomicLong answers = new AtomicLong();
+        volatile boolean isDown;
+    }
+
+    ChunkFetches(Vertx vertx, BiFunction<Peer, Chunk, Future<byte[]>> get, long heapBytes, Mode mode) {
         this.vertx = vertx;
-        this.peerChunks = peerChunks;
-        budget = new HeapBudget(Math.max(HEAP_BYTES, heapBytes));
+        this.get = get;
+        this.mode = mode;
+        budget = new HeapBudget(Math.max(2L * Chunk.BYTES_MAX, heapBytes));
     }
 
     /**
      * Fetches a chunk. Fails as MISSING only when every member said that it has no intact copy, and as UNAVAILABLE when
      * one that may have it did not answer.
      *
-     * @param kept stores the bytes before the fetch completes, and returns them
+     * @param store stores the bytes before the fetch completes, and returns them
      */
-    Future<byte[]> fetch(Chunk chunk, List<Peer> from, Function<byte[], Future<byte[]>> kept) {
+    Future<byte[]> fetch(Chunk chunk, List<Peer> from, Function<byte[], Future<byte[]>> store) {
         Promise<byte[]> promise = Promise.promise();
-        Future<byte[]> running = underWay.putIfAbsent(chunk.name(), promise.future());
+        Future<byte[]> running = underWay.putIfAbsent(chunk, promise.future());
         if (running != null) {
             return running;
         }
-        budgeted(() -> from(new ArrayList<>(from), chunk, 0).compose(kept))
-                .onComplete(done -> underWay.remove(chunk.name()))
+        // The body of the response, and the chunk copied from it.
+        long heapBytes = 2L * chunk.length();
+        budget.reserve(heapBytes, vertx.getOrCreateContext())
+                .recover(full -> Future.failedFuture(
+                        new ContentStoreException(Kind.UNAVAILABLE, "too many chunks are being fetched already", full)))
+                .compose(granted ->
+                        new Fetch(chunk, from).start().compose(store).onComplete(done -> budget.release(heapBytes)))
+                .onComplete(done -> underWay.remove(chunk))
                 .onComplete(promise);
         return promise.future();
     }
 
-    private Future<byte[]> budgeted(Supplier<Future<byte[]>> fetch) {
-        return budget.reserve(HEAP_BYTES, vertx.getOrCreateContext())
-                .recover(full -> Future.failedFuture(
-                        new ContentStoreException(Kind.UNAVAILABLE, "too many chunks are being fetched already", full)))
-                .compose(granted -> fetch.get().onComplete(done -> budget.release(HEAP_BYTES)));
+    private final class Fetch {
+        private final Chunk chunk;
+        private final Deque<Peer> unasked;
+        private final AtomicInteger undecided;
+        private final AtomicInteger silent = new AtomicInteger();
+        private final Promise<byte[]> result = Promise.promise();
+
+        Fetch(Chunk chunk, List<Peer> from) {
+            this.chunk = chunk;
+            unasked = new ConcurrentLinkedDeque<>(from);
+            undecided = new AtomicInteger(from.size());
+            Peer first = lastSender;
+            if (first != null && unasked.remove(first)) {
+                unasked.addFirst(first);
+            }
+        }
+
+        Future<byte[]> start() {
+            askNext();
+            return result.future();
+        }
+
+        private void askNext() {
+            Peer peer = unasked.poll();
+            if (peer != null && !result.future().isComplete()) {
+                ask(peer).onSuccess(result::tryComplete).onFailure(failure -> {
+                    silent.addAndGet(hasNone(failure) ? 0 : 1);
+                    undecided.decrementAndGet();
+                    askNext();
+                });
+            } else if (undecided.get() == 0) {
+                result.tryFail(failure());
+            }
+        }
+
+        private Future<byte[]> ask(Peer peer) {
+            Source source = sources.computeIfAbsent(peer, first -> new Source());
+            boolean isProbe = mode == Mode.REPAIR && source.isDown;
+            if (isProbe && source.requests.get() > 0) {
+                return Future.failedFuture(peer + " is down");
+            }
+            source.requests.incrementAndGet();
+            Future<byte[]> answer = get.apply(peer, chunk).andThen(done -> note(peer, source, done));
+            if (isProbe) {
+                return answer.timeout(mode.silenceMillis, TimeUnit.MILLISECONDS);
+            }
+            AtomicLong seen = new AtomicLong(source.answers.get());
+            long timer = vertx.setPeriodic(mode.silenceMillis, id -> {
+                if (seen.getAndSet(source.answers.get()) == seen.get()) {
+                    vertx.cancelTimer(id);
+                    askNext();
+                }
+            });
+            return answer.onComplete(done -> vertx.cancelTimer(timer));
+        }
+
+        private ContentStoreException failure() {
+            return silent.get() == 0
+                    ? new ContentStoreException(Kind.MISSING, "chunk " + chunk + " has no intact copy on any node")
+                    : new ContentStoreException(
+                            Kind.UNAVAILABLE,
+                            "chunk " + chunk + " is not on this node, and " + silent
+                                    + " of the nodes that may have it did not answer");
+        }
     }
 
-    private Future<byte[]> from(List<Peer> peers, Chunk chunk, int silent) {
-        if (peers.isEmpty()) {
-            return Future.failedFuture(
-                    silent == 0
-                            ? new ContentStoreException(
-                                    Kind.MISSING, "chunk " + chunk + " has no intact copy on any node")
-                            : new ContentStoreException(
-                                    Kind.UNAVAILABLE,
-                                    "chunk " + chunk + " is not on this node, and " + silent + " of the nodes that"
-                                            + " may have it did not answer"));
+    private void note(Peer peer, Source source, AsyncResult<byte[]> answer) {
+        boolean answered = answer.succeeded() || hasNone(answer.cause());
+        source.isDown = !answered;
+        source.answers.addAndGet(answered ? 1 : 0);
+        source.requests.decrementAndGet();
+        if (answer.succeeded()) {
+            lastSender = peer;
         }
-        Peer peer = peers.remove(0);
-        return peerChunks.get(peer, chunk).recover(failure -> from(peers, chunk, silent + (hasNone(failure) ? 0 : 1)));
     }
 
     private static boolean hasNone(Throwable failure) {
-        return failure instanceof ContentStoreException said
-                && (said.kind() == Kind.MISSING || said.kind() == Kind.DAMAGED);
+        return failure instanceof ContentStoreException said && said.isLoss();
     }
 }

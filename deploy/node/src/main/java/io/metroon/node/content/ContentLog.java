@@ -13,9 +13,9 @@ import java.time.Duration;
 record ContentLog(NamespaceService service) {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /** Whether the feature level allows them. */
-    boolean isOpen() {
-        return Feature.DEAD_CHUNKS.isIn(service.featureLevel());
+    /** Whether the feature level in force has a feature. */
+    boolean has(Feature feature) {
+        return feature.isIn(service.featureLevel());
     }
 
     /** Returns when this node has applied the change. Each can be repeated after a failure. */

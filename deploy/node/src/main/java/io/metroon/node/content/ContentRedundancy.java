@@ -2,91 +2,105 @@ package io.metroon.node.content;
 
 import io.metroon.node.status.ClusterStatus;
 import io.metroon.node.status.ClusterView;
+import io.metroon.node.status.Copies;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts, on the leader, the voters that have the content of every file. With fewer than a majority, losing a minority
- * of the disks may lose content. Thread-safe.
+ * Asks the members, on the leader, what they have, for the metrics and an alarm. A sound cluster is asked once a sweep, and again as soon as
+ * its members or those that answer change. Thread-safe.
  */
 public final class ContentRedundancy {
     private static final Logger LOG = LoggerFactory.getLogger(ContentRedundancy.class);
     private static final long TIMEOUT_SECONDS = 5;
+    private static final long DEGRADED_MILLIS = 3_000;
 
     private final ClusterView view;
-    private volatile double holders = Double.NaN;
-    private volatile boolean few;
-    private volatile boolean alarmed;
+    private volatile Count count = Count.UNKNOWN;
+    private List<?> circumstances = List.of();
+    private long nextNanos;
+
+    /**
+     * The result of a poll.
+     *
+     * @param alarm empty for none
+     */
+    private record Count(double holders, double disksMayBeLost, boolean sound, boolean atRisk, String alarm) {
+        static final Count UNKNOWN = new Count(Double.NaN, Double.NaN, false, false, "");
+    }
 
     public ContentRedundancy(ClusterView view) {
         this.view = view;
     }
 
+    /** Polls if that is due. For one thread. */
+    void round(OwnReplica replica, long sweepMillis) throws InterruptedException {
+        List<?> now = List.of(replica.leads(), replica.epoch(), replica.heard());
+        if (!replica.leads()) {
+            count = Count.UNKNOWN;
+        } else if (!now.equals(circumstances) || System.nanoTime() - nextNanos >= 0) {
+            poll(replica.epochStart());
+            nextNanos = System.nanoTime()
+                    + TimeUnit.MILLISECONDS.toNanos(count.sound ? sweepMillis : Math.min(sweepMillis, DEGRADED_MILLIS));
+        }
+        circumstances = now;
+    }
+
     /** Asks every member; blocks for at most a few seconds. */
-    void look() throws InterruptedException {
+    void poll(long epochStart) throws InterruptedException {
         try {
-            judge(view.status().toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS).nodes().stream()
-                    .filter(node -> !node.membership().role().equals("learner"))
-                    .toList());
+            judge(view.status().toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS), epochStart);
         } catch (ExecutionException | TimeoutException e) {
-            lookAway();
+            count = Count.UNKNOWN;
         }
     }
 
-    private void judge(List<ClusterStatus.Node> voters) {
-        long all = voters.stream().filter(ContentRedundancy::holdsAll).count();
-        boolean fewNow = all < voters.size() / 2 + 1;
-        holders = all;
-        // Only two in a row count: a node that has just started has not swept yet.
-        if (few && fewNow && !alarmed) {
+    private void judge(ClusterStatus status, long epochStart) {
+        Copies copies = new Copies(status.nodes());
+        boolean atRisk = copies.least(epochStart) < copies.majority();
+        // Only two in a row count: a node may have just started.
+        boolean alarmed = atRisk && count.atRisk && !copies.isCounting();
+        if (alarmed && count.alarm.isEmpty()) {
             LOG.error(
-                    "only {} of {} voters have the content of every file: don't remove or stop another node until a"
-                            + " majority has it; {}",
-                    all,
-                    voters.size(),
-                    voters.stream().map(ContentRedundancy::says).toList());
-        } else if (alarmed && !fewNow) {
+                    "only {} of {} voters have the content of every file: don't remove or stop another node until a majority has it; {}",
+                    copies.holders(),
+                    copies.voters().size(),
+                    copies.describe());
+        } else if (!atRisk && !count.alarm.isEmpty()) {
             LOG.info("a majority of the voters has the content of every file again");
         }
-        alarmed = fewNow && (few || alarmed);
-        few = fewNow;
-    }
-
-    private static boolean holdsAll(ClusterStatus.Node node) {
-        Long lacking = node.contentLacking();
-        return lacking != null && lacking == 0;
-    }
-
-    private static String says(ClusterStatus.Node node) {
-        Long lacking = node.contentLacking();
-        return "node " + node.id() + (lacking == null ? " does not answer" : " lacks " + lacking + " chunks");
-    }
-
-    /** Forgets the count, since this node does not lead. */
-    void lookAway() {
-        holders = Double.NaN;
-        few = false;
-        alarmed = false;
+        count = new Count(
+                (double) copies.holders(),
+                (double) copies.disksMayBeLost(status.quorums(), epochStart),
+                copies.holders() == copies.voters().size(),
+                atRisk,
+                alarmed
+                        ? "only " + copies.holders() + " voters have the content of every file, which is not a majority"
+                        : "");
     }
 
     /** Voters that have everything; NaN on a node that does not lead. */
     public double holders() {
-        return holders;
+        return count.holders;
+    }
+
+    /** See {@link Copies#disksMayBeLost}; NaN on a node that does not lead. */
+    public double disksMayBeLost() {
+        return count.disksMayBeLost;
     }
 
     /** Alarms for the operator, a sentence each. */
-    List<String> alarms() {
-        return few && alarmed
-                ? List.of("only " + (long) holders + " voters have the content of every file, which is not a majority")
-                : List.of();
+    public List<String> alarms() {
+        return Stream.of(count.alarm).filter(alarm -> !alarm.isEmpty()).toList();
     }
 
-    /** 1 when fewer than a majority of the voters have everything. */
+    /** 1 when some content may be on fewer than a majority of the voters. */
     public double atRisk() {
-        return few ? 1 : 0;
+        return count.atRisk ? 1 : 0;
     }
 }

@@ -2,9 +2,8 @@ package io.metroon.node.content;
 
 import io.metroon.content.ChunkDirectory;
 import io.metroon.content.ContentStore;
-import io.metroon.content.ContentStoreException;
-import io.metroon.content.ContentStoreException.Kind;
 import io.metroon.content.HeldChunks;
+import io.metroon.content.Transfers;
 import io.metroon.gateway.admission.HeapBudget;
 import io.metroon.gateway.facade.Facade;
 import io.metroon.namespace.model.Chunk;
@@ -12,192 +11,210 @@ import io.metroon.node.peer.Peer;
 import io.metroon.node.peer.PeerClient;
 import io.metroon.node.peer.PeerGuard;
 import io.metroon.node.peer.PeerKeys;
-import io.metroon.replica.disk.NoSpaceException;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores chunks in a directory of each node. A put completes when a majority of the voters has the chunk on disk. The
- * other members get it too, and fetch what they missed when they sweep. A read of a chunk that is missing or damaged
+ * other members get it too, and fetch what they missed: see {@link ChunkRepair}. A read of a chunk that is missing or damaged
  * here fetches it from another node and stores it. Thread-safe.
  */
-public final class EmbeddedContentStore implements ContentStore {
+final class EmbeddedContentStore implements ContentStore {
+    /** Chunks that are fetched for repairs at a time. */
+    static final int REPAIRS_MAX = 8;
+
     private static final int DISK_THREADS = 4;
     /** While chunks are being written the scrub is so many times slower, but it never stops. */
     private static final int SCRUB_TURNS_MAX = 8;
 
-    private static final long FETCH_SECONDS = 120;
     private static final int CONNECTIONS_MAX = 8;
     // Long enough for all chunks in flight on a slow disk, and less than a client waits. A majority of faster nodes
     // does not wait for it.
     private static final long TIMEOUT_MILLIS = TimeUnit.SECONDS.toMillis(55);
 
+    private final OwnDisk disk;
     private final ChunkDirectory directory;
     private final PeerChunks peerChunks;
     private final Supplier<Members> members;
-    private final WorkerExecutor disk;
+    private final WorkerExecutor clientThreads;
+    private final WorkerExecutor repairThreads;
     private final ChunkFacade facade;
-    private final ChunkFetches fetches;
-    private final Holder own;
-    private final Map<Peer, Holder> holders = new ConcurrentHashMap<>();
+    private final ChunkFetches reads;
+    private final ChunkFetches repairs;
+    private final Map<Target, Holder> holders = new ConcurrentHashMap<>();
 
-    private EmbeddedContentStore(
-            Vertx vertx,
-            ChunkDirectory directory,
-            PeerKeys keys,
-            PeerGuard guard,
-            Supplier<Members> members,
-            long heapBytes) {
-        this.directory = directory;
-        this.members = members;
-        peerChunks = new PeerChunks(vertx, new PeerClient(vertx, keys, CONNECTIONS_MAX, TIMEOUT_MILLIS));
-        disk = vertx.createSharedWorkerExecutor(
-                "metroon-" + keys.node() + "-content", DISK_THREADS, 1, TimeUnit.MINUTES);
-        facade = new ChunkFacade(directory, guard, new HeapBudget(heapBytes));
-        fetches = new ChunkFetches(vertx, peerChunks, heapBytes);
-        own = new Holder((chunk, bytes) -> write(chunk, bytes).mapEmpty());
-    }
+    /** Another member, or this one. */
+    private record Target(@Nullable Peer peer, DiskRoom.Purpose purpose) {}
 
     /**
-     * Opens the store of a node.
+     * The store of a node. Repairs have their own connections, threads and memory, so that no client waits behind them.
      *
-     * @param content its directory, created if missing
      * @param keys what it shows other nodes
      * @param guard checks what they show
      * @param members supplies the current members
-     * @param heapBytes limit for chunks on the heap that are exchanged with other nodes
+     * @param heapBytes limit for chunks on the heap that other nodes send or ask for, and the same for those that this node fetches
      */
-    public static EmbeddedContentStore open(
-            Vertx vertx, Path content, PeerKeys keys, PeerGuard guard, Supplier<Members> members, long heapBytes)
-            throws IOException {
-        return new EmbeddedContentStore(vertx, ChunkDirectory.open(content), keys, guard, members, heapBytes);
+    EmbeddedContentStore(
+            Vertx vertx, OwnDisk disk, PeerKeys keys, PeerGuard guard, Supplier<Members> members, long heapBytes) {
+        this.disk = disk;
+        this.members = members;
+        directory = disk.directory();
+        peerChunks = new PeerChunks(vertx, new PeerClient(vertx, keys, CONNECTIONS_MAX, TIMEOUT_MILLIS));
+        PeerChunks forRepairs = new PeerChunks(vertx, new PeerClient(vertx, keys, REPAIRS_MAX, TIMEOUT_MILLIS));
+        String name = "metroon-" + keys.node();
+        clientThreads = vertx.createSharedWorkerExecutor(name + "-content", DISK_THREADS, 1, TimeUnit.MINUTES);
+        repairThreads = vertx.createSharedWorkerExecutor(name + "-repair", REPAIRS_MAX, 1, TimeUnit.MINUTES);
+        facade = new ChunkFacade(disk, guard, new HeapBudget(heapBytes));
+        reads = new ChunkFetches(vertx, peerChunks::get, heapBytes / 2, ChunkFetches.Mode.READ);
+        repairs = new ChunkFetches(vertx, forRepairs::get, heapBytes / 2, ChunkFetches.Mode.REPAIR);
     }
 
     ChunkDirectory directory() {
         return directory;
     }
 
-    /** Reads from this node's disk alone. */
-    CompletionStage<byte[]> readHere(Chunk chunk, int offset, int length) {
-        return onDisk(() -> directory.read(chunk, offset, length)).toCompletionStage();
-    }
-
     /** The routes for other nodes. */
-    public Facade facade() {
+    Facade facade() {
         return facade;
     }
 
     @Override
     public CompletionStage<Void> put(Chunk chunk, byte[] bytes) {
+        return put(chunk, bytes, DiskRoom.Purpose.UPLOAD);
+    }
+
+    CompletionStage<Void> put(Chunk chunk, byte[] bytes, DiskRoom.Purpose purpose) {
         Members now = members.get();
-        List<Holder> voters = holders(now.voters());
-        List<Holder> learners = holders(now.learners());
+        List<Holder> voters = holders(now.voters(), purpose);
+        List<Holder> learners = holders(now.learners(), purpose);
         // This node first: its copy serves the next read here.
-        (now.votes() ? voters : learners).add(0, own);
+        (now.votes() ? voters : learners).add(0, holder(null, purpose));
         return MajorityPut.start(chunk, bytes, voters, now.needed(), learners).toCompletionStage();
     }
 
-    private List<Holder> holders(List<Peer> peers) {
-        List<Holder> found = new ArrayList<>();
-        peers.forEach(peer -> found.add(holders.computeIfAbsent(
-                peer, made -> new Holder((chunk, bytes) -> peerChunks.put(made, chunk, bytes)))));
-        return found;
+    private List<Holder> holders(List<Peer> peers, DiskRoom.Purpose purpose) {
+        return peers.stream().map(peer -> holder(peer, purpose)).collect(Collectors.toCollection(ArrayList::new));
     }
 
-    private Future<byte[]> write(Chunk chunk, byte[] bytes) {
-        return onDisk(() -> {
-            directory.write(chunk, bytes);
-            return bytes;
-        });
+    private Holder holder(@Nullable Peer peer, DiskRoom.Purpose purpose) {
+        return holders.computeIfAbsent(
+                new Target(peer, purpose),
+                target -> new Holder((chunk, bytes) -> peer == null
+                        ? write(clientThreads, chunk, bytes, purpose).mapEmpty()
+                        : peerChunks.put(peer, chunk, bytes, purpose)));
     }
 
-    private <T> Future<T> onDisk(Callable<T> task) {
-        return disk.executeBlocking(
+    private Future<byte[]> write(WorkerExecutor threads, Chunk chunk, byte[] bytes, DiskRoom.Purpose purpose) {
+        return threads.executeBlocking(
                 () -> {
-                    try {
-                        return task.call();
-                    } catch (IOException e) {
-                        throw diskFailure(e);
-                    }
+                    disk.write(chunk, bytes, purpose);
+                    return bytes;
                 },
                 false);
     }
 
-    /** Distinguishes a full disk from a failed one, for the sender of the chunk. */
-    static ContentStoreException diskFailure(IOException e) {
-        if (e instanceof ContentStoreException known) {
-            return known;
-        }
-        Kind kind = NoSpaceException.isCauseOf(e) ? Kind.NO_SPACE : Kind.UNAVAILABLE;
-        return new ContentStoreException(kind, "the disk of this node failed: " + e.getMessage(), e);
+    /** Reads from this node's disk alone. */
+    Future<byte[]> readHere(Chunk chunk, int offset, int length) {
+        return clientThreads.executeBlocking(() -> disk.read(chunk, offset, length), false);
     }
 
     @Override
     public CompletionStage<byte[]> read(Chunk chunk, int offset, int length) {
-        return onDisk(() -> directory.read(chunk, offset, length))
+        return readHere(chunk, offset, length)
                 .recover(lost -> fetch(chunk).map(whole -> Arrays.copyOfRange(whole, offset, offset + length)))
                 .toCompletionStage();
     }
 
     private Future<byte[]> fetch(Chunk chunk) {
         // A chunk that can't be stored here can still be read.
-        return fetches.fetch(
-                chunk, members.get().others(), bytes -> write(chunk, bytes).otherwise(bytes));
+        return reads.fetch(
+                chunk,
+                members.get().others(),
+                bytes -> write(clientThreads, chunk, bytes, DiskRoom.Purpose.REPAIR)
+                        .otherwise(bytes));
+    }
+
+    /** Blocks. */
+    boolean hasRoomForRepairs() {
+        return disk.room().allows(DiskRoom.Purpose.REPAIR);
+    }
+
+    /** Gives this node a sound copy of a chunk. Blocks on its disk, but not on other nodes. */
+    Future<Void> repair(Chunk chunk) throws IOException {
+        boolean hasFile = directory.isKnownDamaged(chunk);
+        if (hasFile && directory.isSound(chunk)) {
+            // The error of the read has passed.
+            return Future.succeededFuture();
+        } else if (!hasFile && !hasRoomForRepairs()) {
+            return Future.failedFuture(DiskRoom.full());
+        }
+        return repairs.fetch(
+                        chunk,
+                        members.get().others(),
+                        bytes -> write(repairThreads, chunk, bytes, DiskRoom.Purpose.REPAIR))
+                .mapEmpty();
+    }
+
+    static Sweep outcome(AsyncResult<Void> repair) {
+        if (repair.succeeded()) {
+            return Sweep.FETCHED;
+        }
+        return Transfers.failure(repair.cause()).isLoss() ? Sweep.MISSING : Sweep.LACKING;
+    }
+
+    private Sweep repairIfUnsound(Chunk chunk) throws IOException {
+        return disk.isSound(chunk)
+                ? Sweep.KEPT
+                : Transfers.await(repair(chunk)
+                        .transform(done -> Future.succeededFuture(outcome(done)))
+                        .toCompletionStage());
     }
 
     @Override
     public Sweep sweep(int firstByte, Holdings holdings) throws IOException {
+        return compare(firstByte, holdings, this::repairIfUnsound);
+    }
+
+    /** Deals with a chunk in use that had no good file when its folder was listed. */
+    interface Absent {
+        Sweep found(Chunk chunk) throws IOException;
+    }
+
+    /** Compares a folder with the chunks in use, and deletes its garbage. */
+    Sweep compare(int firstByte, Holdings holdings, Absent absent) throws IOException {
+        Set<Chunk> files = new HashSet<>(directory.list(firstByte));
         Sweep sweep = Sweep.NONE;
-        for (Chunk chunk : directory.list(firstByte)) {
-            sweep = sweep.plus(collect(chunk, holdings));
-        }
         HeldChunks held = new HeldChunks(firstByte, holdings);
         for (Chunk chunk = held.next(); chunk != null; chunk = held.next()) {
-            sweep = sweep.plus(fetchIfMissing(chunk));
+            sweep = sweep.plus(
+                    files.remove(chunk) && !directory.isKnownDamaged(chunk) ? Sweep.KEPT : absent.found(chunk));
+        }
+        for (Chunk chunk : files) {
+            sweep = sweep.plus(collect(chunk, holdings));
         }
         return sweep;
     }
 
     private Sweep collect(Chunk chunk, Holdings holdings) throws IOException {
-        if (holdings.holds(chunk)) {
-            return Sweep.KEPT;
+        if (holdings.isGarbage(chunk)) {
+            return directory.delete(chunk) ? Sweep.DELETED : Sweep.NONE;
         }
-        if (!holdings.isGarbage(chunk)) {
-            return Sweep.waiting(chunk);
-        }
-        return directory.delete(chunk) ? Sweep.DELETED : Sweep.NONE;
-    }
-
-    private Sweep fetchIfMissing(Chunk chunk) throws IOException {
-        if (directory.has(chunk)) {
-            return Sweep.NONE;
-        }
-        try {
-            fetch(chunk).toCompletionStage().toCompletableFuture().get(FETCH_SECONDS, TimeUnit.SECONDS);
-            return directory.has(chunk) ? Sweep.FETCHED : Sweep.LACKING;
-        } catch (ExecutionException e) {
-            boolean nowhere = e.getCause() instanceof ContentStoreException known && known.kind() == Kind.MISSING;
-            return nowhere ? Sweep.MISSING : Sweep.LACKING;
-        } catch (TimeoutException e) {
-            return Sweep.LACKING;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return Sweep.LACKING;
-        }
+        return holdings.holds(chunk) ? Sweep.NONE : Sweep.waiting(chunk);
     }
 
     @Override
@@ -219,31 +236,16 @@ public final class EmbeddedContentStore implements ContentStore {
                 Thread.currentThread().interrupt();
                 return scrub;
             }
-            scrub = scrub.plus(check(chunk));
+            Sweep found = holdings.holds(chunk) ? repairIfUnsound(chunk) : Sweep.NONE;
+            scrub = scrub.plus(
+                    new Scrub(found.kept(), found.fetched(), directory.isKnownDamaged(chunk) ? 1 : found.missing()));
         }
         return scrub;
     }
 
-    private Scrub check(Chunk chunk) throws IOException {
-        if (directory.isSound(chunk)) {
-            return new Scrub(1, 0, 0);
-        }
-        repair(chunk);
-        return directory.isSound(chunk) ? new Scrub(0, 1, 0) : new Scrub(0, 0, 1);
-    }
-
-    private void repair(Chunk chunk) {
-        try {
-            fetch(chunk).toCompletionStage().toCompletableFuture().get(FETCH_SECONDS, TimeUnit.SECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            // It stays damaged, and is counted.
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
     @Override
     public void close() {
-        disk.close();
+        clientThreads.close();
+        repairThreads.close();
     }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends one chunk to all members, and completes when a majority of the voters has it or can no longer get it. A lagging
  * voter gets it only if the majority needs it, so that a voter that hangs can't fill the heap. It fetches what it
- * missed when it sweeps. Thread-safe.
+ * missed when the log names the chunk. Thread-safe.
  */
 final class MajorityPut {
     private final Chunk chunk;

@@ -5,7 +5,9 @@ import io.metroon.content.SharedStore;
 import io.metroon.content.Transfers;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.node.content.BucketPeers.Left;
+import io.metroon.node.status.ContentProgress;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Objects;
@@ -13,7 +15,7 @@ import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,35 +27,77 @@ final class Mover {
     private final int node;
     private final NodeChunks chunks;
     private final BucketPeers peers;
-    private final Predicate<Chunk> isGarbage;
+    private final NodeHoldings holdings;
     private final long pauseNanos;
     private final AtomicReference<Left> left = new AtomicReference<>(Left.UNKNOWN);
+    private final CopyRate rate = new CopyRate();
     private volatile long damaged;
+    private volatile long stranded;
+    private volatile List<Left> othersLeft = List.of();
     private long nextNanos = System.nanoTime();
-    private volatile long mostLeft = -1;
+    private long nextListingNanos;
 
-    Mover(int node, NodeChunks chunks, BucketPeers peers, Predicate<Chunk> isGarbage, long sweepMillis) {
+    Mover(int node, NodeChunks chunks, BucketPeers peers, NodeHoldings holdings, long sweepMillis) {
         this.node = node;
         this.chunks = chunks;
         this.peers = peers;
-        this.isGarbage = isGarbage;
+        this.holdings = holdings;
         pauseNanos = TimeUnit.MILLISECONDS.toNanos(sweepMillis);
+        nextListingNanos = System.nanoTime() + pauseNanos;
     }
 
     Left left() {
         return Objects.requireNonNull(left.get());
     }
 
-    /** The chunks of the member that has the most; negative while one that answers hasn't counted. */
-    long mostLeft() {
-        return chunks.logged().isEmpty() ? 0 : mostLeft;
+    private Stream<Left> allLeft() {
+        return Stream.concat(Stream.of(left()), othersLeft.stream());
+    }
+
+    /** Whether chunks may be only on disks. */
+    boolean isMoving() {
+        return chunks.placement().kind() == Placement.Kind.MOVING || allLeft().anyMatch(some -> some.chunks() > 0);
+    }
+
+    /** While chunks move, every node counts as lacking those of the fullest disk: no disk may be taken away. */
+    ContentProgress progress() {
+        Left most = allLeft().max(Comparator.comparingLong(Left::chunks)).orElseThrow();
+        return most.chunks() > 0
+                ? new ContentProgress(0, most.chunks(), most.bytes(), rate.bytesPerSecond())
+                : ContentProgress.UNKNOWN;
     }
 
     List<String> alarms() {
-        return damaged == 0
-                ? List.of()
-                : List.of(damaged
-                        + " chunks on this node are damaged and not in the bucket; they stay in the directory content");
+        if (damaged > 0) {
+            return List.of(damaged
+                    + " chunks on this node are damaged and not in the bucket; they stay in the directory content");
+        } else if (left().chunks() > 0) {
+            return List.of(left().chunks() + " chunks on this node have not moved to the bucket yet");
+        }
+        return stranded > 0 && isMoving()
+                ? List.of("the move can't end: " + stranded
+                        + " chunks are not in the bucket, and a member that may have them doesn't deliver them")
+                : List.of();
+    }
+
+    /**
+     * Whether the bucket has all that the disks had. If a member can't tell or can't go on, that takes a listing of the bucket. Call it after
+     * a round.
+     */
+    boolean hasEnded() throws IOException {
+        if (allLeft().allMatch(some -> some.chunks() == 0)) {
+            return true;
+        }
+        long began = System.nanoTime();
+        if (began - nextListingNanos < 0 || !allLeft().allMatch(some -> some.chunks() == 0 || some.stuck())) {
+            return false;
+        }
+        try {
+            stranded = holdings.lackingIn(chunks.requireBucket());
+            return stranded == 0;
+        } finally {
+            nextListingNanos = System.nanoTime() + Math.max(pauseNanos, 10 * (System.nanoTime() - began));
+        }
     }
 
     void round() throws IOException {
@@ -63,10 +107,7 @@ final class Mover {
         }
         SortedMap<Integer, Left> all = Transfers.await(peers.left());
         boolean ownTurn = all.headMap(node).values().stream().allMatch(other -> other.chunks() == 0 || other.stuck());
-        all.put(node, left());
-        mostLeft = all.values().stream().anyMatch(Left.UNKNOWN::equals)
-                ? -1
-                : all.values().stream().mapToLong(Left::chunks).max().orElseThrow();
+        othersLeft = List.copyOf(all.values());
         if (left().chunks() > 0 && ownTurn && System.nanoTime() - nextNanos >= 0) {
             moveAll();
         }
@@ -102,7 +143,7 @@ final class Mover {
     }
 
     private boolean move(Chunk chunk, SharedStore bucket) throws IOException {
-        if (!isGarbage.test(chunk)) {
+        if (!holdings.isGarbageOnDisk(chunk)) {
             byte[] bytes = soundBytes(chunk);
             if (!bucket.isSound(chunk, bytes)) {
                 if (bytes == null) {
@@ -110,12 +151,13 @@ final class Mover {
                 }
                 Transfers.await(bucket.put(chunk, bytes));
                 // The leader may have deleted it just before.
-                if (isGarbage.test(chunk)) {
+                if (holdings.isGarbageOnDisk(chunk)) {
                     bucket.delete(List.of(chunk));
                 }
             }
         }
         chunks.directory().delete(chunk);
+        rate.add(chunk.length());
         left.updateAndGet(before ->
                 new Left(Math.max(1, before.chunks() - 1), Math.max(1, before.bytes() - chunk.length()), false));
         return true;

@@ -13,6 +13,7 @@ import io.metroon.namespace.extent.ChunkSpace;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.model.ContentChange;
+import io.metroon.namespace.store.NamespaceState;
 import io.metroon.node.config.ContentSettings;
 import io.metroon.node.config.NodeConfig;
 import io.metroon.node.config.NodeDirectory;
@@ -21,166 +22,217 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The chunks of a node: on the disks of the cluster, in a bucket behind a cache, or on their way from one to the other.
+ * The chunks of a node, wherever its {@link Placement} has them.
  *
- * <p>The log names the bucket. A node's settings, or a restore, may name it first: a node without chunks on its disk then uses it at once,
- * and any other when the log does. Chunks leave a disk only after they have reached the bucket, so a read that finds one neither in the
- * bucket nor on a disk asks the bucket once more. Thread-safe.
+ * <p>Chunks leave a disk only after they have reached the bucket, so a read that finds one neither in the bucket nor on a disk asks the
+ * bucket once more. Thread-safe.
  */
 final class NodeChunks implements ContentStore {
+    /** How long the first writes wait to learn whether the cluster takes up the bucket of this node's settings. */
+    private static final long ADOPTION_SECONDS = 5;
+
     private final NodeConfig config;
-    private final String cluster;
+    private final OwnReplica replica;
     private final Namespace namespace;
     private final EmbeddedContentStore disks;
+    private final DiskRoom room;
     private final Executor blocking;
-    /** The disks, or a store of a third party. */
+    private final Placement.Local local;
+    /** The disks, or the store of a third party. */
     private final ContentStore plain;
+    /** One thread, so that the chunks that are stored again take the heap of one. */
+    private final ExecutorService confirmations = Executors.newSingleThreadExecutor(Transfers.threads("confirm"));
 
-    private final boolean configured;
-    private final boolean beganEmpty;
-    private volatile @Nullable SharedStore bucket;
+    private final CountDownLatch adoptionTried = new CountDownLatch(1);
+    private volatile Opened opened;
     private volatile @Nullable ChunkCache cache;
-    private volatile String logged = "";
     private volatile boolean diskMayHaveChunks;
-    private volatile String alarm = "";
-    private String opened = "";
-    private boolean closed;
+    private volatile boolean movedUnlogged;
 
-    NodeChunks(NodeConfig config, String cluster, Namespace namespace, EmbeddedContentStore disks, Executor blocking)
+    /**
+     * A placement with its bucket.
+     *
+     * @param bucket absent if the placement has none, or if it can't be opened
+     * @param failure why it can't
+     * @param switches how often the target of puts has changed
+     */
+    private record Opened(Placement placement, @Nullable SharedStore bucket, String failure, long switches) {
+        ContentStoreException unusable() {
+            return new ContentStoreException(Kind.UNAVAILABLE, failure);
+        }
+    }
+
+    /**
+     * Opens the stores.
+     *
+     * @param founder whether the members have never changed. Any other node may be new, and then touches no bucket before it has the log
+     */
+    NodeChunks(
+            NodeConfig config,
+            OwnReplica replica,
+            boolean founder,
+            Namespace namespace,
+            EmbeddedContentStore disks,
+            DiskRoom room,
+            Executor blocking)
             throws IOException {
         this.config = config;
-        this.cluster = cluster;
+        this.replica = replica;
         this.namespace = namespace;
         this.disks = disks;
+        this.room = room;
         this.blocking = blocking;
-        for (int firstByte = 0; firstByte < 256 && !diskMayHaveChunks; firstByte++) {
+        for (int firstByte = 0; firstByte < Backlog.PARTS && !diskMayHaveChunks; firstByte++) {
             diskMayHaveChunks = !disks.directory().list(firstByte).isEmpty();
         }
-        beganEmpty = !diskMayHaveChunks;
-        configured = !config.content().store().equals(ContentSettings.EMBEDDED);
-        ContentStore named = configured
-                ? openConfigured(
-                        config.content(),
-                        cluster,
-                        !locationIn(namespace, cluster).isEmpty())
-                : disks;
-        plain = named instanceof SharedStore ? disks : named;
-        Path restored = new NodeDirectory(config.data()).firstBucket();
-        if (named instanceof SharedStore shared) {
-            use(shared);
-        } else if (!configured
-                && Files.exists(restored)
-                && locationIn(namespace, cluster).isEmpty()) {
-            SharedStore first = SharedStore.open(Files.readString(restored).strip(), cluster, true);
-            opened = first.location();
-            use(first);
+        local = local();
+        plain = local.external() ? provider().open(settings()) : disks;
+        Placement first = decide();
+        SharedStore checked = null;
+        if (!local.configured().isEmpty()
+                && first.disagreement().isEmpty()
+                && (founder || !first.logged().isEmpty())) {
+            // A refusal of the bucket ends the start.
+            checked = (SharedStore)
+                    (first.logged().isEmpty()
+                            ? provider().open(settings())
+                            : provider().reopen(settings()));
         }
-        follow();
+        opened = open(first, checked, 0);
     }
 
-    private static ContentStore openConfigured(ContentSettings content, String cluster, boolean inUse)
-            throws IOException {
-        Map<String, String> settings = new TreeMap<>(content.settings());
-        settings.put(ContentStoreProvider.CLUSTER, cluster);
-        ContentStoreProvider provider = ContentStoreProvider.named(content.store());
-        return inUse ? provider.reopen(settings) : provider.open(settings);
+    private Placement.Local local() throws IOException {
+        Path file = new NodeDirectory(config.data()).firstBucket();
+        String founded = Files.exists(file) ? Files.readString(file).strip() : "";
+        if (config.content().store().equals(ContentSettings.EMBEDDED)) {
+            return new Placement.Local("", founded, false);
+        }
+        Optional<String> bucket = provider().location(settings());
+        return new Placement.Local(bucket.orElse(""), founded, bucket.isEmpty());
     }
 
-    private static String locationIn(Namespace namespace, String cluster) {
-        return new ChunkSpace(namespace.state().view())
+    private ContentStoreProvider provider() throws IOException {
+        return ContentStoreProvider.named(config.content().store());
+    }
+
+    private Map<String, String> settings() {
+        Map<String, String> settings = new TreeMap<>(config.content().settings());
+        settings.put(ContentStoreProvider.CLUSTER, replica.cluster());
+        return settings;
+    }
+
+    private Placement decide() {
+        NamespaceState state = namespace.state();
+        String logged = new ChunkSpace(state.view())
                 .bucket()
-                .filter(named -> named.cluster().equals(cluster))
+                .filter(named -> named.cluster().equals(replica.cluster()))
                 .map(ContentChange.UseBucket::location)
                 .orElse("");
+        boolean moved = !logged.isEmpty() && (movedUnlogged || isMoveLogged());
+        return Placement.of(
+                local,
+                logged,
+                moved,
+                Feature.DEAD_CHUNKS.isIn(state.head().counters().level()));
     }
 
-    /** Opens the bucket that the log names, unless the settings say how to reach it. Blocks. */
-    synchronized void follow() {
-        String location = closed ? "" : locationIn(namespace, cluster);
-        if (location.isEmpty()) {
-            return;
+    boolean isMoveLogged() {
+        return new ChunkSpace(namespace.state().view()).hasMoved(replica.cluster());
+    }
+
+    /** Ends the move for this node, at a feature level at which the log can't. */
+    void endMoveUnlogged() {
+        movedUnlogged = true;
+    }
+
+    /** Takes up the placement of the current state, and returns it. Blocks. */
+    synchronized Placement follow() {
+        Opened old = opened;
+        Placement next = confirmations.isShutdown() ? old.placement : decide();
+        if (!next.equals(old.placement) || !old.failure.isEmpty()) {
+            boolean sameBucket = next.location().equals(old.placement.location());
+            boolean switched = !sameBucket || next.isInBucket() != old.placement.isInBucket();
+            if (switched) {
+                diskMayHaveChunks = true;
+            }
+            opened = open(next, sameBucket ? old.bucket : null, old.switches + (switched ? 1 : 0));
+            if (!sameBucket && old.bucket != null) {
+                old.bucket.close();
+            }
+        }
+        return next;
+    }
+
+    private Opened open(Placement placement, @Nullable SharedStore open, long switches) {
+        if (placement.location().isEmpty()) {
+            return new Opened(placement, null, "", switches);
         }
         try {
-            if (!configured && !location.equals(opened)) {
-                diskMayHaveChunks = true;
-                use(SharedStore.open(location, cluster, true));
-                opened = location;
+            if (cache == null) {
+                // It yields long before the log lacks room.
+                cache = new ChunkCache(
+                        () -> bucket().orElseThrow(),
+                        new NodeDirectory(config.data()).cache(),
+                        config.content().cacheMib() << 20,
+                        () -> room.bytesFree() - config.diskHeadroomBytes());
             }
-            alarm = "";
+            return new Opened(
+                    placement,
+                    open == null ? SharedStore.open(placement.location(), replica.cluster(), true) : open,
+                    "",
+                    switches);
         } catch (IOException e) {
-            alarm = "this node can't use the cluster's bucket " + SharedStore.place(location) + ": " + e.getMessage();
-        }
-        logged = location;
-    }
-
-    private void use(SharedStore next) throws IOException {
-        SharedStore old = bucket;
-        bucket = next;
-        if (old != null) {
-            old.close();
-        }
-        if (cache == null) {
-            // It yields long before the log lacks room.
-            cache = new ChunkCache(
-                    () -> Objects.requireNonNull(bucket),
-                    new NodeDirectory(config.data()).cache(),
-                    config.content().cacheMib() << 20,
-                    () -> diskBytesFree() - config.diskHeadroomBytes());
+            return new Opened(
+                    placement,
+                    open,
+                    "this node can't use the bucket " + SharedStore.place(placement.location()) + ": " + e.getMessage(),
+                    switches);
         }
     }
 
-    /** The space above the headroom. Blocks. */
-    long diskBytesFree() {
-        return config.data().toFile().getUsableSpace() - config.diskHeadroomBytes();
+    /** As of the last {@link #follow}. */
+    Placement placement() {
+        return opened.placement;
     }
 
-    /** Whether new chunks go to a bucket. Without the feature, the log can't tell the other nodes, which have the same settings. */
-    boolean isInBucket() {
-        return !logged.isEmpty()
-                || (cache != null && (beganEmpty || !Feature.DEAD_CHUNKS.isIn(namespace.featureLevel())));
+    /** The bucket of this node's settings; empty for none. */
+    String configured() {
+        return local.configured();
     }
 
-    boolean isOnDisks() {
-        return plain == disks && !isInBucket();
-    }
-
-    /** The bucket that the log names; empty for none. */
-    String logged() {
-        return logged;
+    void adoptionTried() {
+        adoptionTried.countDown();
     }
 
     /** The bucket that this node has opened, whether or not it is in use yet. */
     Optional<SharedStore> bucket() {
-        return Optional.ofNullable(bucket);
+        return Optional.ofNullable(opened.bucket);
     }
 
     SharedStore requireBucket() throws ContentStoreException {
-        return bucket().orElseThrow(this::unusable);
+        return bucket().orElseThrow(opened::unusable);
     }
 
-    private ContentStoreException unusable() {
-        return new ContentStoreException(Kind.UNAVAILABLE, alarm);
-    }
-
+    /** Empty while no bucket is open. */
     Optional<ChunkCache> cache() {
-        return Optional.ofNullable(cache);
+        return bucket().map(open -> cache);
     }
 
     ChunkDirectory directory() {
         return disks.directory();
-    }
-
-    boolean isConfigured() {
-        return configured;
     }
 
     boolean diskMayHaveChunks() {
@@ -192,37 +244,87 @@ final class NodeChunks implements ContentStore {
     }
 
     @Override
+    public long generation() {
+        Placement now = follow();
+        try {
+            if (now.isOnDisks()
+                    && !now.location().isEmpty()
+                    && !adoptionTried.await(ADOPTION_SECONDS, TimeUnit.SECONDS)) {
+                adoptionTried();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        // Members don't matter to a bucket.
+        Opened current = opened;
+        return (current.switches << Integer.SIZE) + (current.placement.isOnDisks() ? replica.epoch() : 0);
+    }
+
+    @Override
+    public CompletionStage<Long> confirm(List<Chunk> chunks, long generation) {
+        return unwrapped(CompletableFuture.supplyAsync(this::generation, blocking)
+                .thenCompose(now -> now == generation
+                        ? CompletableFuture.completedFuture(now)
+                        : CompletableFuture.runAsync(() -> chunks.forEach(this::storeAgain), confirmations)
+                                .thenCompose(stored -> confirm(chunks, now))));
+    }
+
+    private void storeAgain(Chunk chunk) {
+        try {
+            if (!namespace.isGarbage(chunk)) {
+                Transfers.await(put(chunk, readWhole(chunk)));
+            }
+        } catch (ContentStoreException e) {
+            // No file is damaged: the writer has the bytes, and can send them again.
+            throw new CompletionException(
+                    e.isLoss()
+                            ? new ContentStoreException(
+                                    Kind.UNAVAILABLE,
+                                    "the members that had stored chunk " + chunk + " are gone; start again",
+                                    e)
+                            : e);
+        }
+    }
+
+    @Override
     public CompletionStage<Void> put(Chunk chunk, byte[] bytes) {
-        if (!isInBucket()) {
+        if (!placement().isInBucket()) {
             return plain.put(chunk, bytes);
         }
-        ChunkCache far = cache;
-        return far == null ? CompletableFuture.failedFuture(unusable()) : unwrapped(far.put(chunk, bytes));
+        return cache().map(cached -> unwrapped(cached.put(chunk, bytes)))
+                .orElseGet(() -> CompletableFuture.failedFuture(opened.unusable()));
+    }
+
+    /** The same for a chunk that packing has made. */
+    CompletionStage<Void> putPacked(Chunk chunk, byte[] bytes) {
+        return placement().isOnDisks() ? disks.put(chunk, bytes, DiskRoom.Purpose.PACKING) : put(chunk, bytes);
     }
 
     @Override
     public CompletionStage<byte[]> read(Chunk chunk, int offset, int length) {
-        ChunkCache far = cache;
-        if (far == null) {
+        ChunkCache cached = cache().orElse(null);
+        if (cached == null || !placement().isInBucket()) {
             return unwrapped(readDisksFirst(chunk, offset, length));
         }
-        CompletionStage<byte[]> near = diskMayHaveChunks
-                ? disks.readHere(chunk, offset, length).exceptionallyCompose(absent -> far.read(chunk, offset, length))
-                : far.read(chunk, offset, length);
-        return unwrapped(near.exceptionallyCompose(
-                failure -> Transfers.failure(failure).isLoss() ? readDisksFirst(chunk, offset, length) : near));
+        CompletionStage<byte[]> first = diskMayHaveChunks
+                ? disks.readHere(chunk, offset, length)
+                        .toCompletionStage()
+                        .exceptionallyCompose(absent -> cached.read(chunk, offset, length))
+                : cached.read(chunk, offset, length);
+        return unwrapped(first.exceptionallyCompose(
+                failure -> Transfers.failure(failure).isLoss() ? readDisksFirst(chunk, offset, length) : first));
     }
 
     private CompletionStage<byte[]> readDisksFirst(Chunk chunk, int offset, int length) {
         CompletionStage<byte[]> onDisks = plain.read(chunk, offset, length);
         return onDisks.exceptionallyComposeAsync(
                 failure -> {
-                    follow();
-                    ChunkCache far = cache;
-                    if (far == null) {
-                        return logged.isEmpty() ? onDisks : CompletableFuture.failedFuture(unusable());
+                    boolean inBucket = follow().isInBucket();
+                    ChunkCache cached = cache().orElse(null);
+                    if (cached == null) {
+                        return inBucket ? CompletableFuture.failedFuture(opened.unusable()) : onDisks;
                     }
-                    CompletionStage<byte[]> moved = far.read(chunk, offset, length);
+                    CompletionStage<byte[]> moved = cached.read(chunk, offset, length);
                     return Transfers.failure(failure).isLoss() ? moved : moved.exceptionallyCompose(absent -> onDisks);
                 },
                 blocking);
@@ -237,40 +339,42 @@ final class NodeChunks implements ContentStore {
 
     @Override
     public void readAhead(List<Chunk> chunks) {
-        if (!diskMayHaveChunks) {
-            cache().ifPresent(far -> far.readAhead(chunks));
+        if (placement().isInBucket() && !diskMayHaveChunks) {
+            cache().ifPresent(cached -> cached.readAhead(chunks));
         }
     }
 
     @Override
     public boolean isCached(Chunk chunk) {
-        return cache().filter(far -> far.isCached(chunk)).isPresent();
+        return cache().filter(cached -> cached.isCached(chunk)).isPresent();
     }
 
     @Override
     public Sweep sweep(int firstByte, Holdings holdings) throws IOException {
-        return (isInBucket() ? requireBucket() : plain).sweep(firstByte, holdings);
+        return (placement().isInBucket() ? requireBucket() : plain).sweep(firstByte, holdings);
     }
 
     @Override
     public Scrub scrub(int firstByte, Holdings holdings, Pace pace) throws IOException {
-        if (!isInBucket()) {
-            return plain.scrub(firstByte, holdings, pace);
-        }
-        return configured && !diskMayHaveChunks ? requireBucket().scrub(firstByte, holdings, pace) : Scrub.NONE;
+        return switch (placement().kind()) {
+            case DISKS, EXTERNAL -> plain.scrub(firstByte, holdings, pace);
+            case MOVING -> Scrub.NONE;
+            case BUCKET -> configured().isEmpty() ? Scrub.NONE : requireBucket().scrub(firstByte, holdings, pace);
+        };
     }
 
     @Override
     public List<String> alarms() {
-        return alarm.isEmpty() ? bucket().map(ContentStore::alarms).orElseGet(plain::alarms) : List.of(alarm);
+        String failure = opened.failure;
+        return failure.isEmpty() ? bucket().map(ContentStore::alarms).orElseGet(plain::alarms) : List.of(failure);
     }
 
     @Override
     public synchronized void close() {
-        closed = true;
+        confirmations.shutdown();
         bucket().ifPresent(ContentStore::close);
-        cache().ifPresent(ChunkCache::close);
-        if (plain != disks) {
+        Optional.ofNullable(cache).ifPresent(ChunkCache::close);
+        if (local.external()) {
             plain.close();
         }
         disks.close();

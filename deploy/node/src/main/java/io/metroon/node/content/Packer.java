@@ -32,6 +32,7 @@ final class Packer {
 
     private final Namespace namespace;
     private final ContentConfig config;
+    private final NodeChunks store;
     private final ContentLog log;
     private final BooleanSupplier mayRun;
     private final AtomicLong packedBytes = new AtomicLong();
@@ -41,9 +42,10 @@ final class Packer {
 
     private long quietRevision;
 
-    Packer(Namespace namespace, ContentConfig config, ContentLog log, BooleanSupplier mayRun) {
+    Packer(Namespace namespace, ContentConfig config, NodeChunks store, ContentLog log, BooleanSupplier mayRun) {
         this.namespace = namespace;
         this.config = config;
+        this.store = store;
         this.log = log;
         this.mayRun = mayRun;
     }
@@ -108,10 +110,10 @@ final class Packer {
     private void store(PackPlan plan, List<ContentChange.Run> runs, long content, long revision) throws IOException {
         byte[] bytes;
         try {
-            bytes = plan.bytes(runs, config.store()::readWhole);
+            bytes = plan.bytes(runs, store::readWhole);
         } catch (ContentStoreException e) {
             // One unreadable chunk must not end the packing of all others.
-            if (!e.isLoss() && !config.store().alarms().isEmpty()) {
+            if (!e.isLoss() && !store.alarms().isEmpty()) {
                 throw e;
             }
             LOG.warn("a part of content {} can't be packed now: {}", content, e.getMessage());
@@ -120,8 +122,14 @@ final class Packer {
         Chunk chunk = config.name(
                 Hashes.of(bytes), bytes.length, ThreadLocalRandom.current().nextInt());
         try {
-            Transfers.await(config.store().put(chunk, bytes));
+            long generation = store.generation();
+            Transfers.await(store.putPacked(chunk, bytes));
+            generation = Transfers.await(store.confirm(List.of(chunk), generation));
             log.apply(new ContentChange.Pack(content, revision, runs, chunk));
+            if (store.generation() != generation) {
+                // From these bytes: nobody else could send them again.
+                Transfers.await(store.putPacked(chunk, bytes));
+            }
         } catch (ContentStoreException e) {
             log.apply(new ContentChange.Abandon(null, List.of(chunk)));
             throw e;

@@ -9,8 +9,8 @@ import io.metroon.node.peer.Peer;
 import io.metroon.node.peer.PeerClient;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
@@ -38,14 +38,19 @@ final class PeerChunks {
     }
 
     /** Stores a chunk at a peer; completes when it is durable there. Retries while the peer is busy. */
-    Future<Void> put(Peer peer, Chunk chunk, byte[] bytes) {
-        return put(peer, chunk, bytes, RETRIES);
+    Future<Void> put(Peer peer, Chunk chunk, byte[] bytes, DiskRoom.Purpose purpose) {
+        Map<String, String> headers = new HashMap<>(length(chunk));
+        headers.put(ChunkFacade.CHECKSUM, Hashes.checksum(chunk, bytes));
+        if (purpose == DiskRoom.Purpose.PACKING) {
+            headers.put(ChunkFacade.PACKED, "true");
+        }
+        return put(peer, chunk, headers, bytes, RETRIES);
     }
 
-    private Future<Void> put(Peer peer, Chunk chunk, byte[] bytes, int retries) {
-        return exchange(HttpMethod.PUT, peer, chunk, bytes).compose(response -> {
+    private Future<Void> put(Peer peer, Chunk chunk, Map<String, String> headers, byte[] bytes, int retries) {
+        return exchange(HttpMethod.PUT, peer, chunk, headers, bytes).compose(response -> {
             if (response.statusCode() == BUSY && retries > 0) {
-                return pause(retries).compose(later -> put(peer, chunk, bytes, retries - 1));
+                return pause(retries).compose(later -> put(peer, chunk, headers, bytes, retries - 1));
             }
             return response.statusCode() == NO_CONTENT
                     ? Future.succeededFuture()
@@ -59,12 +64,17 @@ final class PeerChunks {
     }
 
     private Future<byte[]> get(Peer peer, Chunk chunk, int retries) {
-        return exchange(HttpMethod.GET, peer, chunk, new byte[0]).compose(response -> {
+        return exchange(HttpMethod.GET, peer, chunk, length(chunk), new byte[0]).compose(response -> {
             if (response.statusCode() == BUSY && retries > 0) {
                 return pause(retries).compose(later -> get(peer, chunk, retries - 1));
             }
             return response.statusCode() == OK
-                    ? vertx.executeBlocking(() -> checked(peer, chunk, response.body()), false)
+                    ? vertx.executeBlocking(
+                            () -> ChunkFacade.intact(
+                                    chunk,
+                                    response.body().getBytes(),
+                                    response.headers().get(ChunkFacade.CHECKSUM)),
+                            false)
                     : Future.failedFuture(refusal(peer, chunk, response));
         });
     }
@@ -73,20 +83,12 @@ final class PeerChunks {
         return vertx.timer(RETRY_MILLIS * (1 + RETRIES - retriesLeft), TimeUnit.MILLISECONDS);
     }
 
-    private static byte[] checked(Peer peer, Chunk chunk, Buffer body) throws ContentStoreException {
-        byte[] bytes = body.getBytes();
-        if (!Hashes.match(chunk, bytes)) {
-            throw new ContentStoreException(Kind.DAMAGED, "chunk " + chunk + " arrived damaged from " + peer);
-        }
-        return bytes;
+    private static Map<String, String> length(Chunk chunk) {
+        return Map.of(ChunkFacade.LENGTH, Integer.toString(chunk.length()));
     }
 
-    private Future<PeerClient.Reply> exchange(HttpMethod method, Peer peer, Chunk chunk, byte[] body) {
-        Map<String, String> headers = Map.of(
-                ChunkFacade.LENGTH,
-                Integer.toString(chunk.length()),
-                ChunkFacade.CHECKSUM,
-                Hashes.checksum(chunk, body));
+    private Future<PeerClient.Reply> exchange(
+            HttpMethod method, Peer peer, Chunk chunk, Map<String, String> headers, byte[] body) {
         return client.send(peer, method, ChunkFacade.PATH + '/' + chunk.name(), headers, Buffers.wrap(body))
                 .recover(failure -> Future.failedFuture(new ContentStoreException(
                         Kind.UNAVAILABLE, "no answer from " + peer + " about chunk " + chunk, failure)));

@@ -1,5 +1,13 @@
 /**
- * The embedded content store: each node stores chunks in its own directory and fetches missing ones from the other nodes.
+ * The chunks of a node. {@code NodeContent} assembles these parts:
+ *
+ * <ul>
+ *   <li>Where chunks are: {@code Placement} decides, and {@code NodeChunks} reads and writes there.
+ *   <li>When they go: {@code ChunkRetention} decides, from the facts of {@code NodeHoldings} and the {@code AgreedRetention} of all members.
+ *   <li>On disks: {@code EmbeddedContentStore} stores them on a majority. {@code Backlog} knows what this disk lacks, and {@code ChunkRepair}
+ *       fetches that.
+ *   <li>In a bucket: {@code BucketControl} begins its use, and {@code Mover} empties the disk into it.
+ * </ul>
  */
 @NullMarked
 package io.metroon.node.content;

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * Commands that the leader itself proposes, as ordinary log entries: {@link Command.Reclaim} while there is something
  * to reclaim, and {@link Command.RaiseLevel} once every member supports a higher feature level and no operator holds
  * the upgrade. One at a time, so that
- * a large delete never crowds out requests. Any node whose disk is low has the trash emptied, since such a node stops leading.
+ * a large delete never crowds out requests. A node whose disk is low has the trash emptied, but only while
+ * the cluster takes no writes: one node's disk or headroom must not cost everybody's trash.
  *
  * <p>Writing restores and freeing take turns. If a step of one is refused, that one pauses and raises an alarm, and the other goes on.
  */
@@ -39,7 +40,7 @@ public final class Housekeeping implements Runnable {
     private final ReplicatedNamespace service;
     private final Replica<RevisionedReply> replica;
     private final NodeContent content;
-    private final long retentionMillis;
+
     private final Executor executor;
     private final HousekeepingPace pace = new HousekeepingPace(System.nanoTime());
     private final Duty restoring = new Duty("a large restore can't be written");
@@ -48,6 +49,11 @@ public final class Housekeeping implements Runnable {
     private long steps;
     /** When this node was last seen to follow, or to have room. */
     private volatile long lastWellNanos = System.nanoTime();
+
+    /** When this node was last seen to have room, or the cluster to take writes. */
+    private volatile long lastWritableNanos = System.nanoTime();
+
+    private volatile boolean writesStopped;
 
     /** Also during the pause: a periodic call would otherwise begin a second series of commands. */
     private boolean underWay;
@@ -77,18 +83,19 @@ public final class Housekeeping implements Runnable {
             ReplicatedNamespace service,
             Replica<RevisionedReply> replica,
             NodeContent content,
-            long retentionMillis,
             Executor executor) {
         this.namespace = namespace;
         this.service = service;
         this.replica = replica;
         this.content = content;
-        this.retentionMillis = retentionMillis;
+
         this.executor = executor;
     }
 
     /** Has the executor run this if anything may be due. Mostly not on a follower, whose threads can then sleep. Never blocks. */
     public void runIfDue() {
+        CompletableFuture<?> unused = (needsRoom() ? replica.admitsGrowth() : CompletableFuture.completedFuture(true))
+                .thenAccept(this::noteWritable);
         if (!leads() || !needsRoom()) {
             lastWellNanos = System.nanoTime();
         }
@@ -99,6 +106,13 @@ public final class Housekeeping implements Runnable {
                 // The next periodic call goes on.
             }
         }
+    }
+
+    private void noteWritable(boolean writable) {
+        if (writable) {
+            lastWritableNanos = System.nanoTime();
+        }
+        writesStopped = System.nanoTime() - lastWritableNanos >= HANDOVER.toNanos();
     }
 
     private boolean needsRoom() {
@@ -127,14 +141,14 @@ public final class Housekeeping implements Runnable {
         } else if (service.isInDoubt()) {
             // It changes nothing, but brings the next slot closer at which states are compared.
             propose(new Command.RaiseLevel(namespace.featureLevel()), false, reply -> {});
-        } else if (needsRoom() && namespace.retained().trashItems() > 0) {
+        } else if (writesStopped && namespace.retained().trashItems() > 0) {
             propose(new Command.Trash(new TrashChange.MakeRoom()), false, reply -> {});
         } else if ((restoredLast || !restores) && hasReclaimable(leads)) {
             restoredLast = false;
             propose(new Command.Reclaim(entries, retention(), false), restores, freeing::answered);
         } else if (restores) {
             restoredLast = true;
-            propose(new Command.Reclaim(entries, retentionMillis, true), true, restoring::answered);
+            propose(new Command.Reclaim(entries, content.retention().lingerMillis(), true), true, restoring::answered);
         }
     }
 
@@ -159,7 +173,9 @@ public final class Housekeeping implements Runnable {
 
     /** A leader stays on a low disk only if no other member can take over, so then the cluster takes no writes. */
     private long retention() {
-        return content.freesAtOnce() && System.nanoTime() - lastWellNanos >= HANDOVER.toNanos() ? 0 : retentionMillis;
+        return content.freesAtOnce() && System.nanoTime() - lastWellNanos >= HANDOVER.toNanos()
+                ? 0
+                : content.retention().lingerMillis();
     }
 
     private boolean hasReclaimable(boolean leads) {

@@ -3,6 +3,7 @@ package io.metroon.node.peer;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.node.runtime.Responses;
 import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.ClientResolverConfig;
@@ -43,7 +44,7 @@ public final class PeerClient {
     private record Nonce(String text, long heardNanos) {}
 
     /** A complete response. */
-    public record Reply(int statusCode, Buffer body) {}
+    public record Reply(int statusCode, MultiMap headers, Buffer body) {}
 
     /**
      * A client.
@@ -133,8 +134,8 @@ public final class PeerClient {
 
     private static Future<Reply> exchange(HttpClientRequest request, Buffer body, int replyBytesMax) {
         return send(request, body)
-                .compose(response ->
-                        Responses.body(response, replyBytesMax).map(whole -> new Reply(response.statusCode(), whole)));
+                .compose(response -> Responses.body(response, replyBytesMax)
+                        .map(whole -> new Reply(response.statusCode(), response.headers(), whole)));
     }
 
     private static Future<HttpClientResponse> send(HttpClientRequest request, Buffer body) {

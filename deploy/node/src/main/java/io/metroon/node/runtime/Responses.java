@@ -14,7 +14,7 @@ public final class Responses {
      * response, before the body can arrive.
      */
     public static Future<Buffer> body(HttpClientResponse response, int bytesMax) {
-        Buffer body = Buffer.buffer();
+        Buffer body = Buffer.buffer(Math.min(bytesMax, announced(response)));
         Promise<Buffer> whole = Promise.promise();
         response.exceptionHandler(whole::tryFail)
                 .endHandler(end -> whole.tryComplete(body))
@@ -26,5 +26,13 @@ public final class Responses {
                     }
                 });
         return whole.future();
+    }
+
+    private static int announced(HttpClientResponse response) {
+        try {
+            return Math.max(0, Integer.parseInt(response.getHeader("Content-Length")));
+        } catch (NumberFormatException none) {
+            return 0;
+        }
     }
 }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param retained what the answering node keeps of the past
  * @param featureLevel the one in force at the answering node
  * @param upgradeHeld whether an operator keeps that level from rising
+ * @param disksMayBeLost see {@link Copies#disksMayBeLost}; absent in the status of one node
  */
 public record ClusterStatus(
         String id,
@@ -28,7 +29,8 @@ public record ClusterStatus(
         List<Node> nodes,
         Retained retained,
         int featureLevel,
-        boolean upgradeHeld) {
+        boolean upgradeHeld,
+        @Nullable Long disksMayBeLost) {
     /**
      * The software of a node.
      *
@@ -73,9 +75,7 @@ public record ClusterStatus(
      * @param diskFree free disk space, bytes
      * @param digest of the namespace at {@code applied}
      * @param alarms for the operator, a sentence each
-     * @param contentRevision at which the node last compared its content store with the namespace; absent until it has
-     *     caught up
-     * @param contentLacking chunks that it still lacked at the end of that; 0 when it has the content of every file
+     * @param content how much it has of what was acknowledged when it was asked
      * @param archive absent if the node has none
      * @param release absent if the node is unreachable
      */
@@ -91,8 +91,15 @@ public record ClusterStatus(
             @Nullable Long diskFree,
             @Nullable String digest,
             List<String> alarms,
-            @Nullable Long contentRevision,
-            @Nullable Long contentLacking,
+            ContentProgress content,
             @Nullable ArchiveStatus archive,
-            @Nullable Release release) {}
+            @Nullable Release release) {
+        boolean votes() {
+            return membership.role.equals("voter") || membership.role.equals("witness");
+        }
+
+        boolean answers() {
+            return !role.equals("unreachable");
+        }
+    }
 }

@@ -56,29 +56,43 @@ public final class PeerStatusClient {
 
     private static ClusterStatus.Node parse(Buffer body) {
         try {
-            JsonNode node = JSON.readTree(body.getBytes()).path("nodes").path(0);
-            return new ClusterStatus.Node(
-                    node.path("id").asText(),
-                    node.path("http").asText(),
-                    node.path("peer").asText(),
-                    node.path("role").asText(),
-                    new Membership(
-                            node.path("member").asText(),
-                            node.path("priority").asInt(),
-                            node.path("store").asText()),
-                    node.path("ready").asBoolean(),
-                    number(node.path("applied")),
-                    number(node.path("lag")),
-                    number(node.path("diskFree")),
-                    node.path("digest").asText(null),
-                    alarms(node),
-                    number(node.path("contentRevision")),
-                    number(node.path("contentLacking")),
-                    node.has("archive") ? archive(node.path("archive")) : null,
-                    release(node.path("release")));
+            return node(JSON.readTree(body.getBytes()).path("nodes").path(0));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Reads a member in the document of {@code /v1/cluster}. */
+    public static ClusterStatus.Node node(JsonNode node) {
+        return new ClusterStatus.Node(
+                node.path("id").asText(),
+                node.path("http").asText(),
+                node.path("peer").asText(),
+                node.path("role").asText(),
+                new Membership(
+                        node.path("member").asText(),
+                        node.path("priority").asInt(),
+                        node.path("store").asText()),
+                node.path("ready").asBoolean(),
+                number(node.path("applied")),
+                number(node.path("lag")),
+                number(node.path("diskFree")),
+                node.path("digest").asText(null),
+                alarms(node),
+                content(node),
+                node.has("archive") ? archive(node.path("archive")) : null,
+                release(node.path("release")));
+    }
+
+    private static ContentProgress content(JsonNode node) {
+        Long lacking = number(node.path("contentLacking"));
+        // Version 0.1.0 tells the revision of its last sweep, also if that has left chunks lacking.
+        boolean proves = node.has("contentBytesLacking") || Long.valueOf(0).equals(lacking);
+        return new ContentProgress(
+                proves ? node.path("contentRevision").asLong() : 0,
+                lacking,
+                number(node.path("contentBytesLacking")),
+                node.path("contentBytesPerSecond").asLong());
     }
 
     private static ClusterStatus.Release release(JsonNode release) {

@@ -11,6 +11,7 @@ import io.metroon.namespace.machine.Retained;
 import io.metroon.node.status.ClusterStatus;
 import io.metroon.node.status.ClusterStatus.Membership;
 import io.metroon.node.status.ClusterView;
+import io.metroon.node.status.ContentProgress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -40,8 +41,7 @@ final class TwoNodes extends ClusterAdmin implements ClusterView {
                 1L << 30,
                 "00ff",
                 List.of("the disk is full: 1 MiB are free, 64 MiB should be"),
-                40L,
-                3L,
+                new ContentProgress(40, 3L, 9_000_000L, 1_000_000),
                 null,
                 new ClusterStatus.Release("0.2.0", "0123abcd", 13));
         ClusterStatus.Node gone = new ClusterStatus.Node(
@@ -56,8 +56,7 @@ final class TwoNodes extends ClusterAdmin implements ClusterView {
                 null,
                 null,
                 List.of(),
-                null,
-                null,
+                ContentProgress.UNKNOWN,
                 null,
                 null);
         return CompletableFuture.completedFuture(new ClusterStatus(
@@ -70,7 +69,8 @@ final class TwoNodes extends ClusterAdmin implements ClusterView {
                 List.of(here, gone),
                 new Retained(1, 2, 3, 4, 5, 6, 7),
                 12,
-                true));
+                true,
+                0L));
     }
 
     @Override
@@ -81,7 +81,8 @@ final class TwoNodes extends ClusterAdmin implements ClusterView {
     }
 
     @Override
-    CompletableFuture<AdminOutcome> reconfigure(MembershipChange change, OptionalLong epoch, Duration waits) {
+    CompletableFuture<AdminOutcome> reconfigure(
+            MembershipChange change, Check check, OptionalLong epoch, Duration waits) {
         return outcome((Record) change, epoch, waits);
     }
 

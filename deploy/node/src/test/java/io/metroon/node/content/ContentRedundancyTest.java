@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.namespace.machine.Retained;
 import io.metroon.node.status.ClusterStatus;
+import io.metroon.node.status.ContentProgress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +32,8 @@ class ContentRedundancyTest {
                         List.copyOf(nodes),
                         Retained.NONE,
                         12,
-                        false))
+                        false,
+                        null))
                 : CompletableFuture.failedFuture(new IllegalStateException("no answer"));
     }
 
@@ -44,22 +46,23 @@ class ContentRedundancyTest {
                     "127.0.0.1:2",
                     "follower",
                     new ClusterStatus.Membership(role, 0, ""),
-                    true,
+                    chunks != null,
                     1L,
                     0L,
                     0L,
                     "",
                     List.of(),
-                    1L,
-                    chunks,
+                    chunks == null
+                            ? ContentProgress.UNKNOWN
+                            : new ContentProgress(chunks == ALL ? 1 : 0, chunks, chunks, 0),
                     null,
                     null));
         }
     }
 
     private void lookTwice() throws InterruptedException {
-        holders.look();
-        holders.look();
+        holders.poll(0);
+        holders.poll(0);
     }
 
     @Test
@@ -74,18 +77,18 @@ class ContentRedundancyTest {
     @Test
     void tooFewCopies_raiseAnAlarm_fromTheSecondCheckOn_untilThereAreEnough() throws Exception {
         nodes("voter", ALL, SOME_LACKING, null);
-        holders.look();
+        holders.poll(0);
         assertThat(holders.alarms())
                 .as("a node that has just started has not swept yet")
                 .isEmpty();
-        holders.look();
+        holders.poll(0);
         assertThat(holders.alarms())
                 .containsExactly("only 1 voters have the content of every file, which is not a majority");
         assertThat(holders.atRisk()).isEqualTo(1);
 
         nodes.clear();
         nodes("voter", ALL, ALL, null);
-        holders.look();
+        holders.poll(0);
         assertThat(holders.alarms()).isEmpty();
     }
 
@@ -103,7 +106,7 @@ class ContentRedundancyTest {
         nodes("voter", ALL, SOME_LACKING, SOME_LACKING);
         lookTwice();
         answers = false;
-        holders.look();
+        holders.poll(0);
         assertThat(holders.alarms()).isEmpty();
         assertThat(holders.holders()).isNaN();
     }

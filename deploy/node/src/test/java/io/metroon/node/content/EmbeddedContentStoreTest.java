@@ -2,6 +2,7 @@ package io.metroon.node.content;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.metroon.content.ChunkDirectory;
 import io.metroon.content.ContentStore;
 import io.metroon.content.ContentStoreContract;
 import io.metroon.namespace.model.Chunk;
@@ -35,9 +36,13 @@ class EmbeddedContentStoreTest extends ContentStoreContract {
     @BeforeEach
     void open(Vertx vertx) throws IOException {
         PeerKeys keys = new PeerKeys(1, "c1", PeerSecret.NONE, null);
-        store = EmbeddedContentStore.open(
+        store = new EmbeddedContentStore(
                 vertx,
-                temporary.resolve("content"),
+                new OwnDisk(
+                        ChunkDirectory.open(temporary.resolve("content")),
+                        new DiskRoom(temporary.toFile()::getUsableSpace, 0),
+                        stored -> {},
+                        unreadable -> {}),
                 keys,
                 new PeerGuard(keys, System::nanoTime),
                 () -> new Members(List.of(), List.of(), true),

@@ -4,7 +4,9 @@ import io.metroon.namespace.Command;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.model.ContentChange;
 import io.metroon.namespace.model.ContentChange.Run;
+import io.metroon.namespace.model.RetentionSettings;
 import io.metroon.namespace.wire.ContentChangeMessage;
+import io.metroon.namespace.wire.DeclareMessage;
 import io.metroon.namespace.wire.PackMessage;
 import io.metroon.namespace.wire.PackedMessage;
 import io.metroon.namespace.wire.RunMessage;
@@ -31,6 +33,10 @@ final class ContentMessages {
         } else if (change instanceof ContentChange.Packed packed) {
             return message.setPacked(
                     PackedMessage.newBuilder().addAllContents(packed.contents()).setRevision(packed.revision()));
+        } else if (change instanceof ContentChange.EndMove end) {
+            return message.setEndMove(end.cluster());
+        } else if (change instanceof ContentChange.Declare declare) {
+            return message.setDeclare(declare(declare));
         }
         ContentChange.UseBucket use = (ContentChange.UseBucket) change;
         return message.setUseBucket(UseBucketMessage.newBuilder()
@@ -63,8 +69,36 @@ final class ContentMessages {
                 UseBucketMessage use = message.getUseBucket();
                 yield new ContentChange.UseBucket(use.getCluster(), use.getLocation(), use.getReplaces());
             }
+            case END_MOVE -> new ContentChange.EndMove(message.getEndMove());
+            case DECLARE -> declare(message.getDeclare());
             case CHANGE_NOT_SET -> throw new IllegalArgumentException("unknown change of content");
         };
+    }
+
+    private static DeclareMessage.Builder declare(ContentChange.Declare declare) {
+        RetentionSettings settings = declare.settings();
+        return DeclareMessage.newBuilder()
+                .setCluster(declare.cluster())
+                .setNode(declare.node())
+                .setLingerMillis(settings.lingerMillis())
+                .setKeepHours(settings.keepHours())
+                .setArchive(settings.archive())
+                .setArchiveKeepHours(settings.archiveKeepHours())
+                .setArchiveBytesMax(settings.archiveBytesMax())
+                .setCopyBucket(settings.copyBucket());
+    }
+
+    private static ContentChange declare(DeclareMessage message) {
+        return new ContentChange.Declare(
+                message.getCluster(),
+                message.getNode(),
+                new RetentionSettings(
+                        message.getLingerMillis(),
+                        message.getKeepHours(),
+                        message.getArchive(),
+                        message.getArchiveKeepHours(),
+                        message.getArchiveBytesMax(),
+                        message.getCopyBucket()));
     }
 
     private static RunMessage run(Run run) {

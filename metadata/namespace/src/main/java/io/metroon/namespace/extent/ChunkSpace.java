@@ -6,8 +6,10 @@ import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.model.ContentChange;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.RefusedException;
+import io.metroon.namespace.model.RetentionSettings;
 import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.RowFormat;
+import io.metroon.namespace.store.RowKey;
 import io.metroon.namespace.store.Rows;
 import io.metroon.namespace.store.Table;
 import io.metroon.namespace.store.View;
@@ -53,6 +55,45 @@ public record ChunkSpace(View view) {
                         .string(next.cluster())
                         .string(next.location())
                         .toBytes());
+    }
+
+    /** Whether the bucket of a cluster is known to have every chunk that its disks had. */
+    public boolean hasMoved(String cluster) {
+        return ofCluster(new ExtentKey.Moved(), cluster).isPresent();
+    }
+
+    public static void endMove(Rows rows, ContentChange.EndMove end) {
+        rows.putPayload(
+                new ExtentKey.Moved(), new ByteWriter(40).string(end.cluster()).toBytes());
+    }
+
+    /** What a member of a cluster has declared. */
+    public Optional<RetentionSettings> declared(String cluster, int node) {
+        return ofCluster(new ExtentKey.Declared(node), cluster)
+                .map(in -> new RetentionSettings(
+                        in.int64(), in.int64(), in.string(), in.int32(), in.int64(), in.int8() != 0));
+    }
+
+    public static void declare(Rows rows, ContentChange.Declare declare) {
+        RetentionSettings settings = declare.settings();
+        rows.putPayload(
+                new ExtentKey.Declared(declare.node()),
+                new ByteWriter(128)
+                        .string(declare.cluster())
+                        .int64(settings.lingerMillis())
+                        .int64(settings.keepHours())
+                        .string(settings.archive())
+                        .int32(settings.archiveKeepHours())
+                        .int64(settings.archiveBytesMax())
+                        .int8(settings.copyBucket() ? 1 : 0)
+                        .toBytes());
+    }
+
+    /** The rest of a row that begins with this cluster. A restored cluster also has the rows of its origin. */
+    private Optional<ByteReader> ofCluster(RowKey key, String cluster) {
+        return Optional.ofNullable(view.get(key))
+                .map(RowFormat::payload)
+                .filter(in -> in.string().equals(cluster));
     }
 
     /** The chunks in use. */

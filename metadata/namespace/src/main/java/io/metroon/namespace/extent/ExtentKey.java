@@ -98,6 +98,22 @@ public interface ExtentKey {
         }
     }
 
+    /** The cluster whose move to a bucket has ended. */
+    record Moved() implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.SPACE.tagged('M');
+        }
+    }
+
+    /** A member → its cluster, and its settings of retention. */
+    record Declared(int node) implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.SPACE.tagged('S', node);
+        }
+    }
+
     /** The size of an unfinished upload. */
     record Upload(UploadId id) implements RowKey {
         @Override

@@ -29,9 +29,14 @@ public final class Extents {
     private final Rows rows;
     private long clockMillis;
     private long stampMillis;
+    private ChunkListener listener = ChunkListener.NONE;
 
     public Extents(Rows rows) {
         this.rows = rows;
+    }
+
+    public void listen(ChunkListener next) {
+        listener = next;
     }
 
     /** Starts a log entry at a time of the log clock. The entry's stamp may be later. */
@@ -144,6 +149,12 @@ public final class Extents {
         new Packing(rows, this, pack).apply();
     }
 
+    /** Makes garbage of those chunks that wait. */
+    public void collect(List<Chunk> chunks) {
+        DeadChunks.collect(rows, chunks, clockMillis);
+        chunks.forEach(chunk -> listener.collected(rows.revision(), chunk));
+    }
+
     /** Ends an upload, if it still exists. Those of the chunks that nothing uses are dead. */
     public void abandon(@Nullable UploadId upload, List<Chunk> chunks) {
         if (upload != null && rows.remove(new ExtentKey.Upload(upload)) != null) {
@@ -221,6 +232,7 @@ public final class Extents {
         if (value == null) {
             requireInTime(chunk);
             count(chunk, references);
+            listener.named(rows.revision(), chunk);
             if (rows.has(Feature.DEAD_CHUNKS)) {
                 rows.add(new ExtentKey.HeldGrowth(), chunk.length());
             }

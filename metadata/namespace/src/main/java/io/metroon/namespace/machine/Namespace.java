@@ -14,6 +14,7 @@ import io.metroon.namespace.delegation.DelegationHandler;
 import io.metroon.namespace.dump.DamagedSnapshotException;
 import io.metroon.namespace.dump.SnapshotReader;
 import io.metroon.namespace.dump.SnapshotWriter;
+import io.metroon.namespace.extent.ChunkListener;
 import io.metroon.namespace.extent.ChunkSpace;
 import io.metroon.namespace.extent.DeadChunks;
 import io.metroon.namespace.extent.ExtentKey;
@@ -101,6 +102,7 @@ public final class Namespace implements AutoCloseable {
     private final Queries reads;
     private final ChangeFeed changes;
     private volatile NamespaceState state;
+    private ChunkListener chunks = ChunkListener.NONE;
 
     /** A namespace on an empty or sealed store, with the machine's monotonic clock. */
     public Namespace(NamespaceStore store, Limits limits) {
@@ -241,6 +243,7 @@ public final class Namespace implements AutoCloseable {
         // First the changes: a reader of the new state may ask for all changes up to its revision.
         changes.add(rows.revision());
         state = store.publish(new StateHeader(rows.revision(), tree.clockMillis(), rows.counters(), rows.digest()));
+        chunks.applied(state.revision());
         changes.published();
     }
 
@@ -443,6 +446,13 @@ public final class Namespace implements AutoCloseable {
         return Restores.of(state.view()).isPending();
     }
 
+    /** Sets who is told of chunks. Call it before the first entry is applied. */
+    public void listen(ChunkListener listener) {
+        chunks = listener;
+        tree.extents().listen(listener);
+        listener.replaced(revision());
+    }
+
     /** Whether a file, retained content or an upload uses a chunk in the current state. */
     public boolean holds(Chunk chunk) {
         return state.view().contains(new ExtentKey.References(chunk));
@@ -531,6 +541,7 @@ public final class Namespace implements AutoCloseable {
                 state = store.publish(format());
             }
             changes.reset(state.revision());
+            chunks.replaced(state.revision());
         }
     }
 
@@ -575,6 +586,7 @@ public final class Namespace implements AutoCloseable {
         reads.clear();
         state = store.publish(resume(head));
         changes.reset(state.revision());
+        chunks.replaced(state.revision());
     }
 
     /** Checks a snapshot and writes it beside the state, which stays in use; on any thread. The result is installed or discarded. */

@@ -46,4 +46,10 @@ public sealed interface ContentChange {
      * @param replaces whether this is a new address of the same objects. Otherwise a cluster that has another bucket refuses: EEXIST
      */
     record UseBucket(String cluster, String location, boolean replaces) implements ContentChange {}
+
+    /** The bucket of a cluster has every chunk that its disks had. */
+    record EndMove(String cluster) implements ContentChange {}
+
+    /** Records the settings of a member, so that they count also while it is down. */
+    record Declare(String cluster, int node, RetentionSettings settings) implements ContentChange {}
 }

@@ -4,7 +4,6 @@ import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.extent.ChunkSpace;
-import io.metroon.namespace.extent.DeadChunks;
 import io.metroon.namespace.extent.Extents;
 import io.metroon.namespace.extent.Unpacked;
 import io.metroon.namespace.lock.LockRules;
@@ -75,13 +74,17 @@ public record ContentHandler(Tree tree, LockRules locks) {
             tree.extents().abandon(abandon.upload(), abandon.chunks());
         } else if (change instanceof ContentChange.Collect collect) {
             requireItems(collect.chunks());
-            DeadChunks.collect(tree.rows(), collect.chunks(), tree.clockMillis());
+            tree.extents().collect(collect.chunks());
         } else if (change instanceof ContentChange.Pack pack) {
             requireRuns(pack);
             tree.extents().pack(pack);
         } else if (change instanceof ContentChange.Packed packed) {
             requireItems(packed.contents());
             Unpacked.remove(tree.rows(), packed);
+        } else if (change instanceof ContentChange.EndMove end) {
+            ChunkSpace.endMove(tree.rows(), end);
+        } else if (change instanceof ContentChange.Declare declare) {
+            ChunkSpace.declare(tree.rows(), declare);
         } else {
             ChunkSpace.use(tree.rows(), (ContentChange.UseBucket) change);
         }

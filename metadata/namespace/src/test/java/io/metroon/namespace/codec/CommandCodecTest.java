@@ -31,6 +31,7 @@ import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.RangeLock;
+import io.metroon.namespace.model.RetentionSettings;
 import io.metroon.namespace.model.TrashLimits;
 import io.metroon.namespace.model.UploadId;
 import io.metroon.namespace.store.Digest;
@@ -122,6 +123,8 @@ class CommandCodecTest {
                         chunk)),
                 new Command.Content(new ContentChange.Packed(List.of(3L), 4)),
                 new Command.Content(new ContentChange.UseBucket("c", "s3://b", true)),
+                new Command.Content(new ContentChange.EndMove("c")),
+                new Command.Content(new ContentChange.Declare("c", 2, new RetentionSettings(3, -1, "/a", 4, 5, true))),
                 new Command.StageChunks(upload, List.of(chunk, chunk)),
                 new Command.PutChunks(path("/a"), null, List.of(chunk), ATTRIBUTES, CONDITION),
                 new Command.PutChunks(path("/a"), upload, List.of(), ATTRIBUTES, CONDITION),

@@ -1,0 +1,273 @@
+package io.metroon.node.content;
+
+import io.metroon.content.ContentStore.Sweep;
+import io.metroon.namespace.model.Chunk;
+import io.metroon.node.status.ContentProgress;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Works off the {@link Backlog} of this node's disk, on two threads. One runs {@link #follow} and touches only the disk, so a peer that hangs
+ * can't delay what the node knows of itself. The other runs {@link #repair}: it counts, fetches several chunks at a time, and sweeps.
+ *
+ * <p>The sweep finds what the log can't tell: files that have vanished, and chunks of uploads that died with their node. It takes the same
+ * number of chunks in each interval, so an idle node's work doesn't grow with its disk.
+ */
+final class ChunkRepair {
+    private static final Logger LOG = LoggerFactory.getLogger(ChunkRepair.class);
+
+    /** At the default interval, 20 TB of whole chunks take two days. */
+    private static final int CHUNKS_PER_SWEEP = 2_000;
+
+    /** The writer's own copy of a chunk is mostly on its way when the log names the chunk. */
+    private static final Duration PUT_DELAY = Duration.ofSeconds(1);
+
+    private static final Duration ALARM_AFTER = Duration.ofSeconds(5);
+    private static final Duration RETRY_MAX = Duration.ofMinutes(1);
+
+    private final EmbeddedContentStore store;
+    private final Backlog backlog;
+    private final NodeHoldings holdings;
+    private final ContentCounts counts;
+    private final long sweepNanos;
+    private final CopyRate rate = new CopyRate();
+    private final Semaphore fetches = new Semaphore(EmbeddedContentStore.REPAIRS_MAX);
+    private volatile String lastFailure = "";
+    private long retryAtNanos = System.nanoTime();
+    private long sweepAtNanos;
+    private long sweepCredit;
+    private int sweepPart;
+
+    ChunkRepair(
+            EmbeddedContentStore store,
+            Backlog backlog,
+            NodeHoldings holdings,
+            ContentCounts counts,
+            long sweepMillis) {
+        this.store = store;
+        this.backlog = backlog;
+        this.holdings = holdings;
+        this.counts = counts;
+        sweepNanos = TimeUnit.MILLISECONDS.toNanos(sweepMillis);
+        sweepAtNanos = System.nanoTime() + sweepNanos;
+    }
+
+    ContentProgress progress() {
+        return backlog.progress(rate.bytesPerSecond());
+    }
+
+    /**
+     * Alarms for the operator. A chunk of the last seconds is none, unless the members have changed since: it is on a majority of the voters.
+     *
+     * @param epochStart the revision of the last change of members
+     */
+    List<String> alarms(long epochStart) {
+        ContentProgress now = progress();
+        if (now.chunksLacking() == null) {
+            return List.of("this node is counting its chunks, and may lack some");
+        }
+        if (now.lacksNothing() || (now.completeUpTo() > epochStart && !backlog.isOlderThan(ALARM_AFTER))) {
+            return List.of();
+        }
+        String obstacle = lastFailure;
+        return List.of("this node " + now.describe() + (obstacle.isEmpty() ? "" : "; " + obstacle));
+    }
+
+    /** Checks some of the chunks that the log has named, and deletes some of those that it has collected. */
+    void follow() throws IOException {
+        for (Backlog.Queued queued : backlog.toCheck()) {
+            backlog.checked(queued, lacks(queued.chunk()));
+        }
+        for (Chunk chunk : backlog.takeGarbage()) {
+            if (!holdings.isGarbageOnDisk(chunk)) {
+                backlog.postponeGarbage(chunk.hash()[0] & 0xFF);
+            } else if (store.directory().delete(chunk)) {
+                counts.deleted(1);
+            }
+        }
+    }
+
+    private boolean lacks(Chunk chunk) {
+        return holdings.usesDisks() && !store.directory().has(chunk) && holdings.holds(chunk);
+    }
+
+    /** Somebody could not read a chunk from this disk. Blocks. */
+    void unreadable(Chunk chunk) {
+        if (store.directory().isKnownDamaged(chunk)) {
+            backlog.damaged(chunk);
+        } else if (holdings.usesDisks() && holdings.holds(chunk) && backlog.expects(chunk) && lacks(chunk)) {
+            LOG.warn("the file of chunk {} has vanished from this node; all chunks are counted again", chunk);
+            backlog.vanished(chunk);
+        }
+    }
+
+    /** Does what is due. */
+    void repair() throws IOException {
+        try {
+            for (int part : backlog.uncounted()) {
+                scan(part, false);
+            }
+            fetchQueued();
+            for (int part : backlog.withGarbage()) {
+                if (holdings.mayDelete()) {
+                    scan(part, false);
+                }
+            }
+            if (System.nanoTime() - sweepAtNanos >= 0) {
+                sweep();
+                sweepAtNanos = System.nanoTime() + sweepNanos;
+            }
+            if (System.nanoTime() - retryAtNanos >= 0) {
+                closeGaps();
+            }
+        } finally {
+            awaitFetches();
+        }
+    }
+
+    private void fetchQueued() throws IOException {
+        List<Backlog.Queued> due = backlog.toFetch(PUT_DELAY);
+        for (Backlog.Queued queued : due) {
+            if (lacks(queued.chunk())) {
+                fetch(queued.chunk(), result -> backlog.fetched(queued, result.lacking() > 0));
+            } else {
+                backlog.fetched(queued, false);
+            }
+        }
+        if (!due.isEmpty()) {
+            awaitFetches();
+        }
+    }
+
+    private void sweep() throws IOException {
+        sweepCredit = Math.min(sweepCredit, 0) + CHUNKS_PER_SWEEP;
+        for (int swept = 0; swept < Backlog.PARTS && sweepCredit > 0; swept++) {
+            sweepCredit -= scan(sweepPart, false);
+            sweepPart = (sweepPart + 1) % Backlog.PARTS;
+        }
+    }
+
+    private void closeGaps() throws IOException {
+        long began = System.nanoTime();
+        long fetchedBefore = counts.fetched();
+        for (int part : backlog.withGaps()) {
+            if (!store.hasRoomForRepairs()) {
+                lastFailure = String.valueOf(DiskRoom.full().getMessage());
+                return;
+            } else if (!backlog.isCounted() || !holdings.usesDisks()) {
+                return;
+            }
+            scan(part, true);
+            fetchQueued();
+        }
+        awaitFetches();
+        long fetched = counts.fetched() - fetchedBefore;
+        if (backlog.withGaps().length == 0) {
+            lastFailure = "";
+        } else if (fetched == 0) {
+            // Attempts in vain take a tenth of the time.
+            retryAtNanos = System.nanoTime() + Math.min(RETRY_MAX.toNanos(), 10 * (System.nanoTime() - began));
+        }
+        if (fetched > 0) {
+            LOG.info("fetched {} chunks from other nodes", fetched);
+        }
+    }
+
+    /** Compares a part of the disk with the namespace, and returns how many chunks that took. Its fetches may end later. */
+    private long scan(int part, boolean fetching) throws IOException {
+        Scan scan = new Scan(part, fetching);
+        if (!holdings.mayDelete()) {
+            backlog.postponeGarbage(part);
+        }
+        Sweep found = store.compare(part, holdings, scan::absent);
+        counts.swept(part, found);
+        scan.finishOne();
+        return found.kept() + found.waiting() + found.lacking();
+    }
+
+    /** A scan of one part. It ends when the comparison and each of its fetches have finished. */
+    private final class Scan {
+        private final int part;
+        private final boolean fetching;
+        private final long number;
+        private final AtomicInteger unfinished = new AtomicInteger(1);
+        private Backlog.Gap left = Backlog.Gap.NONE;
+        private long missing;
+
+        Scan(int part, boolean fetching) {
+            this.part = part;
+            this.fetching = fetching;
+            number = backlog.beginScan(part);
+        }
+
+        Sweep absent(Chunk chunk) throws IOException {
+            if (backlog.isQueued(chunk) || !lacks(chunk)) {
+                return Sweep.KEPT;
+            }
+            if (backlog.expects(chunk)) {
+                unreadable(chunk);
+            }
+            unfinished.incrementAndGet();
+            if (fetching) {
+                fetch(chunk, result -> finish(chunk, result));
+            } else {
+                finish(chunk, Sweep.LACKING);
+            }
+            return Sweep.LACKING;
+        }
+
+        private synchronized void finish(Chunk chunk, Sweep result) {
+            if (result.lacking() == 0) {
+                backlog.narrowGap(chunk);
+            } else {
+                left = left.plus(Backlog.Gap.of(chunk));
+                missing += result.missing();
+            }
+            finishOne();
+        }
+
+        synchronized void finishOne() {
+            if (unfinished.decrementAndGet() == 0) {
+                if (fetching || left.chunks() == 0) {
+                    counts.missing(part, missing);
+                }
+                backlog.endScan(part, number, left);
+            }
+        }
+    }
+
+    private void fetch(Chunk chunk, Consumer<Sweep> onResult) throws IOException {
+        acquire(1);
+        store.repair(chunk).onComplete(done -> {
+            if (done.succeeded()) {
+                counts.fetched(1);
+                rate.add(chunk.length());
+            }
+            lastFailure = done.succeeded() ? "" : String.valueOf(done.cause().getMessage());
+            onResult.accept(EmbeddedContentStore.outcome(done));
+            fetches.release();
+        });
+    }
+
+    private void awaitFetches() throws IOException {
+        acquire(EmbeddedContentStore.REPAIRS_MAX);
+        fetches.release(EmbeddedContentStore.REPAIRS_MAX);
+    }
+
+    private void acquire(int permits) throws InterruptedIOException {
+        try {
+            fetches.acquire(permits);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the node is closing");
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package io.metroon.node.content;
+
+import io.metroon.content.ChunkDirectory;
+import io.metroon.content.ContentStore;
+import io.metroon.gateway.auth.Access;
+import io.metroon.gateway.facade.Facade;
+import io.metroon.gateway.facade.Resource;
+import io.metroon.gateway.http.HttpErrors;
+import io.metroon.gateway.http.Response;
+import io.metroon.namespace.bytes.ByteReader;
+import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.node.peer.Peer;
+import io.metroon.node.peer.PeerClient;
+import io.metroon.node.peer.PeerGuard;
+import io.metroon.node.peer.PeerKeys;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/** {@code /peer/v1/survey}: a node asks another what it knows of some chunks. Internal, as {@link ChunkFacade} is. Thread-safe. */
+final class ChunkSurvey {
+    static final int CHUNKS_MAX = 1_024;
+
+    private static final String PATH = "/peer/v1/survey";
+    private static final String MEDIA_TYPE = "application/octet-stream";
+    private static final int CONNECTIONS_MAX = 2;
+    private static final long TIMEOUT_MILLIS = 10_000;
+
+    private final PeerClient client;
+    private final ChunkDirectory directory;
+    private final ContentStore.Holdings holdings;
+
+    /** What a node says of a chunk. An answer has the first letter for each chunk. */
+    enum State {
+        /** Its disk has a file without known damage. */
+        PRESENT,
+        ABSENT,
+        /** No state from the node's on uses it. */
+        GARBAGE;
+
+        private byte letter() {
+            return (byte) name().charAt(0);
+        }
+
+        private static State of(byte letter) {
+            return Arrays.stream(values())
+                    .filter(state -> state.letter() == letter)
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    ChunkSurvey(Vertx vertx, PeerKeys keys, ChunkDirectory directory, ContentStore.Holdings holdings) {
+        this.directory = directory;
+        this.holdings = holdings;
+        client = new PeerClient(vertx, keys, CONNECTIONS_MAX, TIMEOUT_MILLIS);
+    }
+
+    /** This node's answer. Blocks. */
+    State own(Chunk chunk) {
+        if (holdings.isGarbage(chunk)) {
+            return State.GARBAGE;
+        }
+        return directory.has(chunk) ? State.PRESENT : State.ABSENT;
+    }
+
+    Facade facade(PeerGuard guard) {
+        return () -> List.of(Resource.at(Access.PEER, PATH).changes(HttpMethod.POST, MEDIA_TYPE, call -> {
+            guard.require(call);
+            return call.body(Chunk.entryBytes(CHUNKS_MAX), ErrorCode.E2BIG)
+                    .compose(body -> call.onWorker(() -> answer(body)));
+        }));
+    }
+
+    private Response answer(Buffer body) {
+        if (body.length() % Chunk.entryBytes(1) != 0) {
+            throw HttpErrors.invalid("the body is no list of chunks");
+        }
+        Buffer letters = Buffer.buffer();
+        for (ByteReader in = new ByteReader(body.getBytes(), 0); !in.atEnd(); ) {
+            letters.appendByte(own(Chunk.read(in)).letter());
+        }
+        return Response.whole(Response.OK, MEDIA_TYPE, letters);
+    }
+
+    /** Asks for up to {@link #CHUNKS_MAX} chunks. Fails if the node doesn't answer, or is of a release without this route. */
+    Future<List<State>> ask(Peer peer, List<Chunk> chunks) {
+        ByteWriter body = new ByteWriter(Chunk.entryBytes(chunks.size()));
+        chunks.forEach(chunk -> chunk.write(body));
+        return client.send(peer, HttpMethod.POST, PATH, Map.of(), Buffer.buffer(body.toBytes()))
+                .expecting(reply ->
+                        reply.statusCode() == Response.OK && reply.body().length() == chunks.size())
+                .map(reply -> IntStream.range(0, chunks.size())
+                        .mapToObj(index -> State.of(reply.body().getByte(index)))
+                        .toList());
+    }
+}

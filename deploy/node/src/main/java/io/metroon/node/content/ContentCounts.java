@@ -1,0 +1,82 @@
+package io.metroon.node.content;
+
+import io.metroon.content.ContentStore;
+import io.metroon.content.ContentStore.Sweep;
+import java.util.Arrays;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What the maintenance of a node's content has done and found. Thread-safe. */
+public final class ContentCounts {
+    private static final Logger LOG = LoggerFactory.getLogger(ContentCounts.class);
+
+    private final long[] missingOnce = new long[Backlog.PARTS];
+    private final long[] missingTwice = new long[Backlog.PARTS];
+    private final long[] deadlinesMillis = new long[Backlog.PARTS];
+    private long collected;
+    private long fetched;
+    private long repaired;
+    private long damaged;
+
+    ContentCounts() {
+        Arrays.fill(deadlinesMillis, Long.MAX_VALUE);
+    }
+
+    synchronized void deleted(long chunks) {
+        collected += chunks;
+    }
+
+    synchronized void swept(int part, Sweep found) {
+        collected += found.deleted();
+        fetched += found.fetched();
+        deadlinesMillis[part] = found.nextDeadlineMillis();
+    }
+
+    synchronized void scrubbed(ContentStore.Scrub round) {
+        repaired += round.repaired();
+        damaged = round.damaged();
+    }
+
+    /** Whether a sweep has seen an unused chunk whose deadline is in this span of the log clock. */
+    synchronized boolean hasDeadline(long fromMillis, long beforeMillis) {
+        return Arrays.stream(deadlinesMillis).anyMatch(deadline -> fromMillis <= deadline && deadline < beforeMillis);
+    }
+
+    /** Only two attempts in a row count: another node may have applied a deletion that this one has not. */
+    synchronized void missing(int part, long chunks) {
+        long twice = Math.min(chunks, missingOnce[part]);
+        if (twice > 0 && missing() == 0) {
+            LOG.error("chunks of files are on no node; \"metroon fsck\" names the files");
+        }
+        missingTwice[part] = twice;
+        missingOnce[part] = chunks;
+    }
+
+    synchronized long missing() {
+        return Arrays.stream(missingTwice).sum();
+    }
+
+    /** Chunks deleted since the start because no file had them. */
+    public synchronized long collected() {
+        return collected;
+    }
+
+    synchronized void fetched(long chunks) {
+        fetched += chunks;
+    }
+
+    /** Chunks fetched from other nodes since the start. */
+    public synchronized long fetched() {
+        return fetched;
+    }
+
+    /** Damaged chunks that scrubs have repaired since the start. */
+    public synchronized long repaired() {
+        return repaired;
+    }
+
+    /** Chunks that the last whole scrub could not repair. */
+    public synchronized long damaged() {
+        return damaged;
+    }
+}

@@ -1,0 +1,164 @@
+package io.metroon.node.content;
+
+import io.metroon.content.ContentStore;
+import io.metroon.content.SharedStore;
+import io.metroon.namespace.Feature;
+import io.metroon.namespace.extent.ChunkSpace;
+import io.metroon.namespace.extent.DeadChunks;
+import io.metroon.namespace.machine.Namespace;
+import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.model.ContentChange;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/** The chunks that the namespace uses, and which of the others this node may delete. Gathers the facts for {@link ChunkRetention}. Thread-safe. */
+final class NodeHoldings implements ContentStore.Holdings {
+    private final Namespace namespace;
+    private final OwnReplica replica;
+    private final DeclaredSettings settings;
+    private final Supplier<Placement> placement;
+    private final LongSupplier clockMillis;
+    private final Path restoreMark;
+    private final AtomicInteger holds = new AtomicInteger();
+    private volatile boolean restored;
+    private volatile Supplier<Optional<ArchiveProgress>> archive = Optional::empty;
+
+    /**
+     * The holdings of a node.
+     *
+     * @param clockMillis the log clock
+     * @param restoreMark the file by which a restore without content forbids deletions
+     */
+    NodeHoldings(
+            Namespace namespace,
+            OwnReplica replica,
+            DeclaredSettings settings,
+            Supplier<Placement> placement,
+            LongSupplier clockMillis,
+            Path restoreMark) {
+        this.namespace = namespace;
+        this.replica = replica;
+        this.settings = settings;
+        this.placement = placement;
+        this.clockMillis = clockMillis;
+        this.restoreMark = restoreMark;
+        readRestoreMark();
+    }
+
+    void readRestoreMark() {
+        restored = Files.exists(restoreMark);
+    }
+
+    void deleteRestoreMark() throws IOException {
+        Files.deleteIfExists(restoreMark);
+        readRestoreMark();
+    }
+
+    List<String> alarms() {
+        return restored
+                ? List.of("no chunk is deleted since the restore; \"metroon space take-over\" allows it")
+                : List.of();
+    }
+
+    void keepFor(Supplier<ArchiveProgress> progress) {
+        archive = () -> Optional.of(progress.get());
+    }
+
+    NodeContent.Hold hold() {
+        holds.incrementAndGet();
+        AtomicBoolean closed = new AtomicBoolean();
+        return () -> {
+            if (closed.compareAndSet(false, true)) {
+                holds.decrementAndGet();
+            }
+        };
+    }
+
+    /** Whether something on this node needs all its chunks, garbage included. */
+    boolean keepsAll() {
+        return holds.get() > 0 || restored;
+    }
+
+    boolean mayDelete() {
+        return !keepsAll() && replica.isTrusted();
+    }
+
+    boolean usesDisks() {
+        return placement.get().isOnDisks();
+    }
+
+    /** Whether the disk is so low that deleted content must go now. Chunks in another store take no room here. */
+    boolean freesAtOnce() {
+        return replica.isDiskLow() && usesDisks() && Feature.DEAD_CHUNKS.isIn(namespace.featureLevel());
+    }
+
+    /** The rule as it stands now. Reads a few rows. */
+    ChunkRetention retention() {
+        return retention(placement.get().isInBucket());
+    }
+
+    private ChunkRetention retention(boolean inBucket) {
+        AgreedRetention agreed = settings.agreed();
+        return new ChunkRetention(
+                !mayDelete(),
+                inBucket,
+                Feature.DEAD_CHUNKS.isIn(namespace.featureLevel()),
+                agreed.keepMillis(inBucket),
+                clockMillis.getAsLong(),
+                agreed.hasOtherArchive()
+                        ? ArchiveProgress.UNKNOWN
+                        : archive.get().orElse(null),
+                freesAtOnce());
+    }
+
+    /** The next dead chunks that may be collected. */
+    List<Chunk> collectable() {
+        return DeadChunks.waiting(namespace.state().view())
+                .limit(ContentChange.ITEMS_MAX)
+                .takeWhile(retention()::mayCollect)
+                .map(DeadChunks.Waiting::chunk)
+                .toList();
+    }
+
+    @Override
+    public boolean holds(Chunk chunk) {
+        return namespace.holds(chunk);
+    }
+
+    @Override
+    public List<Chunk> held(Chunk after, int chunksMax) {
+        return namespace.held(after, chunksMax);
+    }
+
+    /** How many chunks in use a bucket lacks. Lists all of it. */
+    long lackingIn(SharedStore bucket) throws IOException {
+        AtomicLong lacking = new AtomicLong();
+        bucket.findLacking(
+                new ChunkSpace(namespace.state().view()).held().iterator(),
+                chunk -> lacking.addAndGet(holds(chunk) ? 1 : 0));
+        return lacking.get();
+    }
+
+    /** As {@link #isGarbage}, for a file on this node's disk, wherever new chunks go. */
+    boolean isGarbageOnDisk(Chunk chunk) {
+        return namespace.isGarbage(chunk) && retention(false).mayDelete(chunk, namespace.knows(chunk));
+    }
+
+    @Override
+    public boolean isGarbage(Chunk chunk) {
+        return namespace.isGarbage(chunk) && retention().mayDelete(chunk, namespace.knows(chunk));
+    }
+
+    @Override
+    public boolean leads() {
+        return replica.leads();
+    }
+}

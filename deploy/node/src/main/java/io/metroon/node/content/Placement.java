@@ -1,0 +1,71 @@
+package io.metroon.node.content;
+
+import io.metroon.content.SharedStore;
+
+/**
+ * Where a node stores chunks. The log names the place. A node's settings say how to reach it, and never override it.
+ *
+ * @param location the URL by which this node reaches the bucket; empty for none. With {@link Kind#DISKS}, a bucket that only its settings name
+ * @param logged the URL in the log; empty for none
+ * @param disagreement how this node's settings contradict the log; empty if they don't
+ */
+record Placement(Kind kind, String location, String logged, String disagreement) {
+    enum Kind {
+        /** On each member's disk. */
+        DISKS,
+        /** New chunks go to the bucket, and old ones may be only on disks. */
+        MOVING,
+        BUCKET,
+        /** In the store of a third party, which the log doesn't record. */
+        EXTERNAL
+    }
+
+    /**
+     * What a node's own files say.
+     *
+     * @param configured the bucket of {@code node.yaml}; empty for none
+     * @param founded the bucket that {@code up --bucket} or a restore gave to all first members; empty for none
+     * @param external whether {@code node.yaml} names the store of a third party
+     */
+    record Local(String configured, String founded, boolean external) {}
+
+    /**
+     * Decides.
+     *
+     * @param moved whether the logged bucket is known to have every chunk of the disks
+     * @param logsBuckets whether the feature level lets the log name a bucket. If not, the settings are all there is
+     */
+    static Placement of(Local local, String logged, boolean moved, boolean logsBuckets) {
+        String agreed = logged.isEmpty() ? local.founded : logged;
+        if (agreed.isEmpty()) {
+            Kind kind = logsBuckets || local.configured.isEmpty() ? Kind.DISKS : Kind.BUCKET;
+            return new Placement(local.external ? Kind.EXTERNAL : kind, local.configured, "", "");
+        }
+        Kind kind = moved || !local.founded.isEmpty() ? Kind.BUCKET : Kind.MOVING;
+        if (isSamePlace(local.configured, agreed)) {
+            return new Placement(kind, local.configured, logged, "");
+        }
+        String own = local.external ? "another store" : SharedStore.place(local.configured);
+        return new Placement(
+                kind,
+                agreed,
+                logged,
+                own.isEmpty()
+                        ? ""
+                        : "node.yaml names " + own + ", but the cluster's content is in " + SharedStore.place(agreed)
+                                + ". This node uses the latter; correct its section content");
+    }
+
+    static boolean isSamePlace(String one, String other) {
+        return SharedStore.place(one).equals(SharedStore.place(other));
+    }
+
+    boolean isOnDisks() {
+        return kind == Kind.DISKS;
+    }
+
+    /** Whether new chunks go to a bucket. */
+    boolean isInBucket() {
+        return kind == Kind.MOVING || kind == Kind.BUCKET;
+    }
+}

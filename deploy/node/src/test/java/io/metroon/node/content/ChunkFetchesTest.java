@@ -1,0 +1,81 @@
+package io.metroon.node.content;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.metroon.content.ContentStoreException;
+import io.metroon.content.ContentStoreException.Kind;
+import io.metroon.content.Hashes;
+import io.metroon.content.Transfers;
+import io.metroon.namespace.model.Chunk;
+import io.metroon.node.config.Address;
+import io.metroon.node.peer.Peer;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxExtension;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+@ExtendWith(VertxExtension.class)
+class ChunkFetchesTest {
+    private static final byte[] BYTES = {1};
+    private static final Peer FIRST = new Peer(1, Address.loopback(1));
+    private static final Peer SECOND = new Peer(2, Address.loopback(2));
+
+    private final List<Promise<byte[]>> unanswered = new CopyOnWriteArrayList<>();
+    private volatile Future<byte[]> ofSecond = Future.succeededFuture(BYTES);
+    private int chunks;
+
+    private Future<byte[]> get(Peer peer, Chunk chunk) {
+        if (peer.equals(SECOND)) {
+            return ofSecond;
+        }
+        Promise<byte[]> answer = Promise.promise();
+        unanswered.add(answer);
+        return answer.future();
+    }
+
+    private Future<byte[]> fetch(ChunkFetches fetches) {
+        return fetches.fetch(new Chunk(Hashes.of(BYTES), 1, ++chunks), List.of(FIRST, SECOND), Future::succeededFuture);
+    }
+
+    private static ContentStoreException none() {
+        return new ContentStoreException(Kind.MISSING, "not here");
+    }
+
+    private static Kind kind(Future<byte[]> failed) {
+        return Transfers.failure(failed.cause()).kind();
+    }
+
+    @Test
+    void aMemberThatHangs_isWaitedForOnce(Vertx vertx) {
+        ChunkFetches fetches = new ChunkFetches(vertx, this::get, 0, ChunkFetches.Mode.READ);
+
+        for (int chunk = 0; chunk < 100; chunk++) {
+            assertThat(fetch(fetches).await()).isEqualTo(BYTES);
+        }
+
+        assertThat(unanswered).hasSize(1);
+    }
+
+    @Test
+    void aChunkIsMissing_onlyIfEveryMemberSaysSo_andARepairSendsOneRequestAtATimeToOneThatIsDown(Vertx vertx) {
+        ChunkFetches fetches = new ChunkFetches(vertx, this::get, 0, ChunkFetches.Mode.REPAIR);
+        ofSecond = Future.failedFuture(none());
+
+        Future<byte[]> nowhere = fetch(fetches);
+        unanswered.remove(0).fail(none());
+        Future<byte[]> unknown = fetch(fetches);
+        unanswered.remove(0).fail("timed out");
+        Future<byte[]> probe = fetch(fetches);
+
+        assertThat(kind(nowhere)).isEqualTo(Kind.MISSING);
+        assertThat(kind(unknown)).isEqualTo(Kind.UNAVAILABLE);
+        assertThat(kind(fetch(fetches))).isEqualTo(Kind.UNAVAILABLE);
+        assertThat(unanswered).hasSize(1);
+        unanswered.get(0).complete(BYTES);
+        assertThat(probe.await()).isEqualTo(BYTES);
+    }
+}
