@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Real nodes with their chunks in SeaweedFS, behind a link that counts, narrows and fails. */
 @Tag("full")
+@Order(1)
 class BucketTest {
     private static final int MIB = 1 << 20;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

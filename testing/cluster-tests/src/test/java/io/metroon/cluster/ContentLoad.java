@@ -2,6 +2,7 @@ package io.metroon.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.metroon.testing.Effort;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -27,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * some are killed; small files once each, with retries. Remembers the possible versions of each file.
  */
 final class ContentLoad {
-    private static final int LARGE_FILES = 8;
+    static final int LARGE_FILES = Effort.of(4, 8);
+
     private static final int ROUNDS = 3;
     private static final int SMALL_WRITERS = 2;
     private static final int SMALL_BYTES_MAX = 200 << 10;
@@ -57,7 +59,7 @@ final class ContentLoad {
         this.seed = seed;
         this.files = files;
         // Odd, so that the last chunk is a short one.
-        largeBytes = (int) (((long) mebibytes << 20) / (LARGE_FILES * ROUNDS)) + 12_345;
+        largeBytes = (int) (((long) mebibytes << 20) / LARGE_FILES / ROUNDS) + 12_345;
     }
 
     void start() {

@@ -2,6 +2,7 @@ package io.metroon.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.metroon.testing.Effort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,19 +13,22 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Large content on real nodes of 512 MiB: written while nodes and clients are killed, damaged on disk, moved to a new
  * disk. The properties {@code content.mebibytes} and {@code content.files} set the size.
  */
 @Tag("full")
-@Isolated
+@Order(1)
 class ContentTest {
-    private static final int MEBIBYTES = Integer.getInteger("content.mebibytes", 96);
-    private static final int FILES = Integer.getInteger("content.files", 600);
+    private static final int MEBIBYTES = Integer.getInteger("content.mebibytes", 12 * ContentLoad.LARGE_FILES);
+    private static final int FILES = Integer.getInteger("content.files", Effort.of(150, 600));
+    /** On average half as many writes pass between two kills. */
+    private static final int WRITES_BETWEEN_KILLS_MAX = FILES / Effort.of(2, 6);
+
     private static final Duration SETTLE = Duration.ofSeconds(120 + MEBIBYTES / 2);
     private static final String EAGER = String.join(
             System.lineSeparator(),
@@ -32,7 +36,8 @@ class ContentTest {
             "  chunkLifeMillis: " + (10_000 + 50 * MEBIBYTES),
             "  lingerMillis: 1000",
             "  sweepMillis: 1000",
-            "  scrubBytesPerSecond: 268435456",
+            // A pass in about four seconds. Without a limit, the scrubbers would fill the processors.
+            "  scrubBytesPerSecond: " + ((long) MEBIBYTES << 20) / 12,
             "");
 
     @Test
@@ -64,7 +69,7 @@ class ContentTest {
     private static int killWhile(ContentLoad load, TestCluster cluster, Random random) throws Exception {
         int kills = 0;
         load.start();
-        while (!load.awaitProgress(1 + random.nextInt(FILES / 6), SETTLE)) {
+        while (!load.awaitProgress(1 + random.nextInt(WRITES_BETWEEN_KILLS_MAX), SETTLE)) {
             load.awaitSome(random.nextInt(300));
             if (random.nextInt(4) == 0) {
                 cluster.killAll();

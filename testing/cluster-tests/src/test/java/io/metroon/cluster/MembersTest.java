@@ -3,6 +3,7 @@ package io.metroon.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.metroon.testing.Effort;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,15 +12,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Five nodes under constant load, while an operator replaces each node, loses a disk, adds a learner, transfers
+ * A cluster under constant load, while an operator replaces nodes, loses a disk, adds a learner, transfers
  * leadership and switches the engine twice, all with {@code metroon}.
  */
 @Tag("full")
 class MembersTest {
-    private static final int NODES = 5;
+    private static final int NODES = Effort.of(3, 5);
+    private static final int REPLACED = Effort.of(1, NODES);
     private static final int CLIENTS = 4;
     /** Processes start all the time and need processor time, which the clients would take otherwise. */
-    private static final Duration THINK_TIME = Duration.ofMillis(10);
+    private static final Duration THINK_TIME = Duration.ofMillis(1_000 / Effort.of(10, 100));
 
     private static final int WIPED = 3;
     private static final int LEARNER = NODES + 1;
@@ -34,8 +36,9 @@ class MembersTest {
         long seed = Long.getLong("metroon.seed", System.nanoTime());
         try (TestCluster cluster = TestCluster.start(NODES);
                 Load load = Load.startThinking(cluster, CLIENTS, seed, THINK_TIME)) {
-            for (int node : cluster.nodes()) {
-                run(cluster, "members", "replace", "" + node);
+            int leader = cluster.awaitLeader();
+            for (int i = 0; i < REPLACED; i++) {
+                run(cluster, "members", "replace", "" + ((leader - 1 + i) % NODES + 1));
             }
             wipe(cluster);
             run(cluster, "members", "replace", "" + WIPED);
@@ -53,7 +56,7 @@ class MembersTest {
             HistoryCheck.requireSame(model, cluster, 1);
             HistoryCheck.requireSame(model, cluster, WIPED);
             HistoryCheck.requireSame(model, cluster, LEARNER);
-            assertThat(history.size()).as("the load ran all the time").isGreaterThan(500);
+            assertThat(history.size()).as("the load ran all the time").isGreaterThan(Effort.of(50, 500));
 
             cluster.down();
             cluster.run("up", "--http-port", "" + cluster.port(), "--nodes", "" + LEARNER, "--engine", "paxos");
@@ -86,7 +89,7 @@ class MembersTest {
                 cluster.http().send("GET", cluster.url(1) + "/v1/cluster").json();
         assertThat(status.path("engine").asText()).isEqualTo("paxos");
         assertThat(status.path("nodes").findValuesAsText("member"))
-                .containsExactly("voter", "voter", "voter", "voter", "voter", "learner");
+                .containsExactly(("voter ".repeat(NODES) + "learner").split(" ", -1));
     }
 
     private void report(List<Observed> history, long seed) {
