@@ -35,11 +35,11 @@ record Gateway(int port, String authorization) {
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-    /** The first of two free ports for clients. Those that {@code up} derives from them for peers are free too. */
+    /** The first of two free ports for clients. Those that {@code up} derives from them for peers are free too, and those for S3. */
     static int freePorts() {
         for (; ; ) {
             int port = ThreadLocalRandom.current().nextInt(15_000, 31_000);
-            if (IntStream.of(0, 1, 100, 101).allMatch(offset -> isFree(port + offset))) {
+            if (IntStream.of(0, 1, 100, 101, 200, 201).allMatch(offset -> isFree(port + offset))) {
                 return port;
             }
         }
@@ -51,6 +51,10 @@ record Gateway(int port, String authorization) {
         } catch (IOException taken) {
             return false;
         }
+    }
+
+    int s3Port() {
+        return port + 200;
     }
 
     Gateway as(String otherAuthorization) {
@@ -110,7 +114,7 @@ record Gateway(int port, String authorization) {
         return answer;
     }
 
-    private static String sha256(byte[] bytes) {
+    static String sha256(byte[] bytes) {
         try {
             return new BigInteger(1, MessageDigest.getInstance("SHA-256").digest(bytes)).toString(16);
         } catch (NoSuchAlgorithmException e) {

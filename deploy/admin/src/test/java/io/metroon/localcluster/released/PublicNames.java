@@ -18,11 +18,14 @@ import java.util.stream.Stream;
 
 /**
  * The names that scripts and configurations depend on, one a line: commands, flags, members of {@code --json}, settings of nodes and
- * plugins, options of {@code /etc/fstab}, routes and metrics. They are taken from what a release does, with a cluster of one node.
+ * plugins, options of {@code /etc/fstab}, routes, metrics, values of the chart, and how the image is run.
+ * They are taken from what a release does, with a cluster of one node.
  */
 final class PublicNames {
     private static final Pattern COMPLETION = Pattern.compile(
             "function _picocli_metroon(\\S*)\\(\\) \\{.*?flag_opts=\"(.*?)\".*?arg_opts=\"(.*?)\"", Pattern.DOTALL);
+    private static final Pattern IMAGE_COMMAND = Pattern.compile("(ENTRYPOINT|CMD) \\[.*]");
+    private static final Pattern IMAGE_LIST = Pattern.compile("(?m)^(ENV|USER|VOLUME|EXPOSE) (.*)");
     private static final Pattern QUOTED = Pattern.compile("`([\\w.]+)`");
     private static final Pattern SERVED_METRIC = Pattern.compile("^# TYPE (metroon_\\w+) (\\w+)$", Pattern.MULTILINE);
     private static final Pattern DOCUMENTED_METRIC = Pattern.compile("\\| `(metroon_\\w+)` \\| (\\w+) \\|");
@@ -71,6 +74,9 @@ final class PublicNames {
             "quota list --owners",
             "quota remove /d",
             "clients list",
+            "space sweep",
+            "upgrade hold",
+            "upgrade finalize",
             "backup @/backup",
             "status",
             "members list",
@@ -82,6 +88,7 @@ final class PublicNames {
             "group add staff root",
             "group list",
             "token create --path /d --ttl 1h --label l",
+            "s3 key create",
             "token list");
 
     private static final List<String> WITHOUT_CLUSTER = List.of(
@@ -112,6 +119,12 @@ final class PublicNames {
         found.addPluginSettings(checkout, "nio", "| Setting |");
         found.addPluginSettings(checkout, "hadoop", "| Key |");
         found.addMountOptions(checkout.resolve("deploy/distribution/mount.metroon"));
+        found.addMembers(
+                "chart value ",
+                new YAMLMapper()
+                        .readTree(checkout.resolve("deploy/helm/metroon/values.yaml")
+                                .toFile()));
+        found.addImage(Files.readString(checkout.resolve("deploy/container/Dockerfile")));
         found.addThoseOfACluster();
         return found.names;
     }
@@ -164,6 +177,15 @@ final class PublicNames {
                 .forEach(option -> names.add("fstab option " + option));
     }
 
+    private void addImage(String dockerfile) {
+        IMAGE_COMMAND.matcher(dockerfile).results().forEach(command -> names.add("image " + command.group()));
+        for (Matcher list = IMAGE_LIST.matcher(dockerfile); list.find(); ) {
+            for (String item : list.group(2).split(" +", -1)) {
+                names.add("image " + list.group(1) + " " + item);
+            }
+        }
+    }
+
     private void addMetrics(Pattern pattern, String text) {
         pattern.matcher(text).results().forEach(row -> names.add("metric " + row.group(1) + " " + row.group(2)));
     }
@@ -174,7 +196,9 @@ final class PublicNames {
         String data = " --data @/cluster";
         String archive = names.contains("flag metroon up --archive") ? " --archive @/archive" : "";
         try {
-            addMembers("up", " --nodes 1 --http-port " + gateway.port() + data + archive);
+            addMembers(
+                    "up",
+                    " --nodes 1 --http-port " + gateway.port() + " --s3-port " + gateway.s3Port() + data + archive);
             new YAMLMapper()
                     .readTree(gateway.text("/openapi.yaml"))
                     .path("paths")

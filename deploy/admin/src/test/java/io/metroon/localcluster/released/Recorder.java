@@ -5,12 +5,14 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -19,6 +21,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -82,6 +88,7 @@ final class Recorder {
         Recorder recorder = new Recorder(launcher, work);
         try {
             recorder.record();
+            recorder.recordAClusterInABucket();
         } finally {
             metroon.run("down", "--data", work.resolve("cluster").toString());
         }
@@ -90,20 +97,24 @@ final class Recorder {
     }
 
     private void record() throws Exception {
+        facts.set(
+                "version",
+                Gateway.JSON.readTree(metroon.output("version", "--json")).get("version"));
+        up();
+        stopAndShortenSweeps("cluster", 2);
         up();
         writeFiles();
         writeUsersAndThePast();
         writeLinksPiecesAndQuotas();
+        writeSharedAndPackedChunks(2);
+        JsonNode key = S3Objects.newKey(root);
+        try (S3Objects objects = S3Objects.of(root, key)) {
+            facts.set("s3", objects.write().set("key", key));
+        }
         metroon.output("down", "--data", work.resolve("cluster").toString());
         up();
         put("/logs/after-the-restart", 10);
-        holdLeases();
-        root.call("POST", "/v1/rollback", "{'path':'/big','snapshot':'full'}");
-        byte[] backup = root.require("GET", "/v1/backup", new byte[0]);
-        if (!root.isRestoring("/big")) {
-            throw new IllegalStateException("the rollback ended too soon: try again");
-        }
-        killAll();
+        byte[] backup = backUpAndKillDuringARollback();
         for (String node : List.of("node-1", "node-2")) {
             keep(work.resolve("cluster"), node);
         }
@@ -134,8 +145,49 @@ final class Recorder {
                 work.resolve("cluster").toString(),
                 "--http-port",
                 "" + root.port(),
+                "--s3-port",
+                "" + root.s3Port(),
                 "--archive",
                 work.resolve("archive").toString());
+    }
+
+    /** A file is packed one or two sweeps after its last write. */
+    private void stopAndShortenSweeps(String cluster, int nodes) throws IOException, InterruptedException {
+        metroon.output("down", "--data=" + work.resolve(cluster));
+        for (int node = 1; node <= nodes; node++) {
+            Files.writeString(
+                    work.resolve(cluster + "/node-" + node + "/node.yaml"),
+                    "content: {sweepMillis: 2000}\n",
+                    StandardOpenOption.APPEND);
+        }
+    }
+
+    /** Readers keep the nodes busy, since an idle leader writes the rollback before the backup ends. */
+    private byte[] backUpAndKillDuringARollback() throws IOException, InterruptedException {
+        ExecutorService readers = Executors.newCachedThreadPool();
+        try {
+            for (int reader = 0; reader < 6; reader++) {
+                Gateway node = new Gateway(root.port() + reader % 2, root.authorization());
+                Future<?> unused = readers.submit(() -> {
+                    while (true) {
+                        node.text("/v1/fs/logs");
+                        TimeUnit.MILLISECONDS.sleep(8);
+                    }
+                });
+            }
+            // The first backup of a process is slow.
+            root.require("GET", "/v1/backup", new byte[0]);
+            holdLeases();
+            root.call("POST", "/v1/rollback", "{'path':'/big','snapshot':'full'}");
+            byte[] backup = root.require("GET", "/v1/backup", new byte[0]);
+            if (!root.isRestoring("/big")) {
+                throw new IllegalStateException("the rollback ended too soon: try again");
+            }
+            killAll();
+            return backup;
+        } finally {
+            readers.shutdownNow();
+        }
     }
 
     private void killAll() throws IOException {
@@ -167,13 +219,17 @@ final class Recorder {
         reads.addAll(List.of("/v1/fs/logs?list", "/v1/fs/logs/small", "/v1/content/logs/latest", "/v1/locks/jobs"));
     }
 
-    private void put(String path, int length) throws IOException, InterruptedException {
+    static byte[] content(int length) {
         // A period of 251 compresses well, and no two chunks are equal.
         byte[] content = new byte[length];
         for (int i = 0; i < length; i++) {
             content[i] = (byte) ((i + length) % 251);
         }
-        root.require("PUT", "/v1/content" + path, content, "Content-Type", "application/octet-stream");
+        return content;
+    }
+
+    private void put(String path, int length) throws IOException, InterruptedException {
+        root.require("PUT", "/v1/content" + path, content(length), "Content-Type", "application/octet-stream");
         reads.add("/v1/content" + path);
     }
 
@@ -239,6 +295,67 @@ final class Recorder {
                 "/v1/content/posix/.snapshot/whole/below/link",
                 "/v1/quota/posix",
                 "/v1/owners/users/ada"));
+    }
+
+    /** Two files share a chunk, one has been packed, and the chunk of a deleted one waits for its end. */
+    private void writeSharedAndPackedChunks(int nodes) throws IOException, InterruptedException {
+        root.call("PUT", "/v1/fs/chunks?type=directory", "");
+        put("/chunks/original", 150_000);
+        root.call("POST", "/v1/transactions", "{'do':[{'op':'copy','from':'/chunks/original','to':'/chunks/copy'}]}");
+        reads.add("/v1/content/chunks/copy");
+        put("/chunks/deleted", 110_000);
+        root.call("DELETE", "/v1/fs/chunks/deleted", "");
+        put("/chunks/packed", 120_000);
+        for (int piece = 0; piece < 8; piece++) {
+            writeAt("/chunks/packed?offset=" + piece * 30_000, ("piece " + piece).repeat(4_000));
+        }
+        await().atMost(Gateway.TIMEOUT).pollInterval(Duration.ofSeconds(1)).until(() -> packedBytes(nodes) >= 200_000);
+    }
+
+    private double packedBytes(int nodes) throws IOException, InterruptedException {
+        double sum = 0;
+        for (int node = 0; node < nodes; node++) {
+            sum += new Gateway(root.port() + node, root.authorization())
+                    .text("/metrics")
+                    .lines()
+                    .filter(line -> line.startsWith("metroon_content_packed_bytes_total "))
+                    .mapToDouble(line -> Double.parseDouble(line.substring(line.indexOf(' '))))
+                    .sum();
+        }
+        return sum;
+    }
+
+    /** One node that has moved to a bucket, without its cache. Its upgrade is held, so a later release opens it at the recorded level. */
+    private void recordAClusterInABucket() throws Exception {
+        String data = "--data=" + work.resolve("in-bucket");
+        Vertx vertx = Vertx.vertx();
+        try (BucketServer bucket = BucketServer.start(vertx, work)) {
+            root = new Gateway(Gateway.freePorts(), "");
+            reads.clear();
+            metroon.output("up", data, "--nodes=1", "--http-port=" + root.port());
+            put("/moved", 130_000);
+            stopAndShortenSweeps("in-bucket", 1);
+            metroon.output("up", data);
+            metroon.output("space", "move", bucket.location(), data);
+            writeSharedAndPackedChunks(1);
+            metroon.output("quota", "set", data, "--group-name=metroon-upgrade-hold", "--files=1000000000");
+            ArrayNode answers = facts.putArray("answersInBucket");
+            for (String path : reads) {
+                record(answers, root, path);
+            }
+            state.put("in-bucket/backup", root.require("GET", "/v1/backup?content=false", new byte[0]));
+            metroon.output("down", data);
+            keep(work, "in-bucket/node-1");
+            state.keySet().removeIf(name -> name.startsWith("in-bucket/node-1/cache/"));
+            bucket.objects()
+                    .list()
+                    .forEach(object -> state.put(
+                            "in-bucket/objects/" + object.key(),
+                            bucket.objects().get(object.key())));
+        } finally {
+            metroon.run("down", data);
+            vertx.close().await();
+        }
     }
 
     /** One holds a deleted file open and locked, and one has a delegation. */

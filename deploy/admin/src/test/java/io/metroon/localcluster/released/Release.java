@@ -10,9 +10,10 @@ import java.util.zip.ZipInputStream;
 enum Release {
     LEVEL_1("dd7643b8"),
     LEVEL_10("894748ab"),
-    LEVEL_11("c496e8fc");
+    LEVEL_11("c496e8fc"),
+    LEVEL_12("86fd963b");
 
-    /** The data directories of two nodes, a backup and, if the release has one, an archive. */
+    /** The data directories of two nodes, a backup and, if the release has one, an archive. From level 12 on also a node with its bucket. */
     static final String STATE = "state.zip";
     /** What the release said of them. */
     static final String FACTS = "facts.json";

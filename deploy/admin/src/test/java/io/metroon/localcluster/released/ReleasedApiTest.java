@@ -2,6 +2,7 @@ package io.metroon.localcluster.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.metroon.cli.console.ProductVersion;
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
@@ -10,6 +11,7 @@ import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
 import japicmp.util.ModifierHelper;
 import java.io.InputStream;
+import java.lang.module.ModuleDescriptor.Version;
 import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,6 +54,17 @@ class ReleasedApiTest {
         lost.removeAll(PublicNames.of(
                 Commands.ofThisBuild(temporary), getClass().getClassLoader(), Path.of("../.."), temporary));
         assertThat(lost).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "LEVEL_12")
+    void theVersion_isAboveThatOfEachRelease(Release release) throws Exception {
+        String released = Gateway.JSON
+                .readTree(release.file(Release.FACTS).toFile())
+                .get("version")
+                .asText();
+
+        assertThat(Version.parse(ProductVersion.current())).isGreaterThan(Version.parse(released));
     }
 
     @ParameterizedTest

@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.metroon.namespace.FeatureLevel;
 import io.metroon.node.MetroonNode;
 import io.metroon.node.config.Address;
+import io.metroon.node.config.ContentSettings;
 import io.metroon.node.config.NodeConfig;
+import io.metroon.node.config.S3ServerSettings;
 import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -47,6 +52,11 @@ class ReleasedStateTest {
         start(2, 2, temporary);
         requireEverything(release);
 
+        if (facts(release).has("s3")) {
+            try (S3Objects objects = S3Objects.of(root(release), facts(release).at("/s3/key"))) {
+                assertThat(objects.list()).isNotEmpty();
+            }
+        }
         // Members of the first release know no snapshots.
         await().atMost(Gateway.TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
@@ -90,6 +100,73 @@ class ReleasedStateTest {
         requireEverything(release);
     }
 
+    @ParameterizedTest
+    @EnumSource(from = "LEVEL_12")
+    @Tag("full")
+    void aClusterInABucket_hasItsFiles_whileItsUpgradeIsHeld_andAfterwards(Release release) throws Exception {
+        try (BucketServer bucket = bucketOf(release)) {
+            Gateway node = new Gateway(port, "");
+            Path cluster = temporary.resolve("in-bucket");
+            ContentSettings usual = ContentSettings.DEFAULT;
+            // Without a cache, each read reaches the bucket.
+            start(
+                    1,
+                    1,
+                    cluster,
+                    new ContentSettings(
+                            "s3",
+                            bucket.settings(),
+                            usual.fileBytesMax(),
+                            usual.chunkLifeMillis(),
+                            usual.lingerMillis(),
+                            usual.sweepMillis(),
+                            0,
+                            usual.keepHours(),
+                            0));
+            node.awaitReady();
+            requireAnswers(facts(release).get("answersInBucket"));
+            requireHeld(node, release);
+
+            Commands metroon = Commands.ofThisBuild(temporary);
+            String endpoint = "--endpoints=http://127.0.0.1:" + port;
+            assertThat(metroon.output("upgrade", "finalize", endpoint)).contains("level " + FeatureLevel.NEWEST);
+            metroon.output("space", "sweep", endpoint);
+            requireAnswers(facts(release).get("answersInBucket"));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "LEVEL_12")
+    @Tag("full")
+    void aBackupWithoutContent_isRestoredOverItsBucket_andStaysHeld(Release release) throws Exception {
+        try (BucketServer bucket = bucketOf(release)) {
+            restore("in-bucket/backup", "--bucket", bucket.location());
+            Gateway node = new Gateway(port, "");
+            node.awaitReady();
+            requireAnswers(facts(release).get("answersInBucket"));
+            requireHeld(node, release);
+        }
+    }
+
+    private BucketServer bucketOf(Release release) throws Exception {
+        release.unpack("in-bucket/", temporary);
+        BucketServer bucket = BucketServer.start(vertx, temporary);
+        Path objects = temporary.resolve("in-bucket/objects");
+        for (Path object : Recorder.files(objects)) {
+            bucket.objects().put(objects.relativize(object).toString(), Files.readAllBytes(object));
+        }
+        return bucket;
+    }
+
+    /** Through several rounds of the leader's housekeeping. */
+    private static void requireHeld(Gateway node, Release release) {
+        await().during(Duration.ofSeconds(2))
+                .atMost(Gateway.TIMEOUT)
+                .untilAsserted(() -> assertThat(
+                                "LEVEL_" + node.call("GET", "/v1/cluster", "").get("featureLevel"))
+                        .isEqualTo(release.name()));
+    }
+
     private static JsonNode facts(Release release) throws IOException {
         return Gateway.JSON.readTree(release.file(Release.FACTS).toFile());
     }
@@ -114,11 +191,19 @@ class ReleasedStateTest {
     }
 
     private String start(int node, int nodes, Path cluster) {
+        return start(node, nodes, cluster, ContentSettings.DEFAULT);
+    }
+
+    private String start(int node, int nodes, Path cluster, ContentSettings content) {
         List<NodeConfig.Addresses> members = IntStream.range(0, nodes)
                 .mapToObj(i ->
                         new NodeConfig.Addresses(i + 1, Address.loopback(port + i), Address.loopback(port + 100 + i)))
                 .toList();
-        return vertx.deployVerticle(new MetroonNode(new NodeConfig(node, cluster.resolve("node-" + node), members)))
+        NodeConfig config = new NodeConfig(node, cluster.resolve("node-" + node), members, 0, null, content);
+        S3ServerSettings s3 = new S3ServerSettings(new Gateway(port + node - 1, "").s3Port(), null, null, null);
+        // S3 needs the shared secret, which the first release lacks.
+        boolean hasSecret = Files.exists(config.data().resolve("secret"));
+        return vertx.deployVerticle(new MetroonNode(config.withS3(hasSecret ? s3 : null)))
                 .await();
     }
 
@@ -141,6 +226,12 @@ class ReleasedStateTest {
             assertThat(root.text("/v1/content/deleted/file")).isEqualTo("from the trash");
         }
         requireAnswers(facts(release).get("answers"));
+        if (facts(release).has("s3")) {
+            // A restored cluster has other keys.
+            try (S3Objects objects = S3Objects.of(root, S3Objects.newKey(root))) {
+                objects.require(facts(release).get("s3"));
+            }
+        }
         String lock = facts(release).get("lock").asText();
         assertThat(root.send("PUT", "/v1/fs/jobs/new", NO_BODY).statusCode()).isEqualTo(423);
         root.require("PUT", "/v1/fs/jobs/new", NO_BODY, "Metroon-Lock-Token", lock);
