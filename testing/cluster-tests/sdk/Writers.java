@@ -18,7 +18,7 @@ import org.apache.hadoop.fs.FileSystem;
  * Each keeps a log open, and adds a file in each round. In the end, each reads what all have written.
  */
 public class Writers {
-    public static void main(String[] args) throws IOException {
+    public static void main(String[] args) throws IOException, InterruptedException {
         String name = args[0];
         Path nio = Path.of(URI.create("metroon://" + args[1] + "/"));
         List<Path> roots = List.of(Path.of(args[2]), Path.of(args[3]), nio);
@@ -48,6 +48,8 @@ public class Writers {
             hadoopLog.write('.');
             hadoopLog.hsync();
             System.out.println("round");
+            // Leaves the processors to nodes that start.
+            Thread.sleep(500);
         }
 
         try (FileChannel rival = FileChannel.open(nio.resolve(name + "0/log"), StandardOpenOption.WRITE)) {

@@ -1,13 +1,11 @@
 package io.metroon.cluster;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -17,7 +15,10 @@ import java.util.stream.Stream;
 enum EarlierRelease {
     LEVEL_1("dd7643b878cec0f8c47f07f97fdd5fc7d0598ba6"),
     LEVEL_10("894748ab94f74a645f85aeb0e83f5983a6198aea"),
-    LEVEL_11("c496e8fc428e0e2aa4d30a882dcf7475fa7ac8ec");
+    LEVEL_11("c496e8fc428e0e2aa4d30a882dcf7475fa7ac8ec"),
+    LEVEL_12("86fd963b870e97ab8a3667d908d146e3eef491a4");
+
+    private static final int NOT_IN_HISTORY = 3;
 
     private static final Path CACHE = Path.of(System.getProperty(
                     "metroon.releases", System.getProperty("user.home") + "/.cache/metroon-releases"))
@@ -30,40 +31,17 @@ enum EarlierRelease {
     }
 
     /** Its sources, built. Skips the test if the checkout has no history that far back. */
-    synchronized Path checkout() throws IOException, InterruptedException {
-        Path directory = Files.createDirectories(CACHE).resolve(commit);
-        try (FileChannel lock = FileChannel.open(
-                CACHE.resolve(commit + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            lock.lock();
-            if (!Files.exists(directory.resolve("built"))) {
-                build(directory);
-                Files.createFile(directory.resolve("built"));
-            }
-        }
-        return directory;
-    }
-
-    private void build(Path directory) throws IOException, InterruptedException {
-        Program.require("git", "mvn");
+    Path checkout() throws IOException, InterruptedException {
         try (Program build = new Program("earlier")) {
-            Program.Started git = build.start(
-                    Map.of(),
-                    "git",
-                    "-C",
-                    DocumentsTest.CHECKOUT.toString(),
-                    "archive",
-                    "--output=" + build.work() + "/sources.tar",
-                    commit);
-            assumeTrue(git.process().waitFor() == 0, () -> "needs git, and " + commit + " in the history");
-            build.run(15, "sh", "-ec", """
-                    rm -rf "$0"
-                    mkdir "$0"
-                    tar -xf sources.tar -C "$0" --exclude src/test
-                    cd "$0"
-                    export MAVEN_OPTS="${MAVEN_OPTS-} -XX:TieredStopAtLevel=1"
-                    LC_ALL=C.UTF-8 mvn -B -q -ntp -T1 -Pquick -Darchive.phase=none -pl deploy/distribution -am package
-                    """, directory.toString());
+            Program.Started script =
+                    build.start(Map.of(), DocumentsTest.CHECKOUT + "/.ci/build-release", commit, CACHE.toString());
+            boolean ended = script.process().waitFor(15, TimeUnit.MINUTES);
+            assumeFalse(
+                    ended && script.process().exitValue() == NOT_IN_HISTORY,
+                    () -> "needs git, and " + commit + " in the history");
+            build.ended(script, 1);
         }
+        return CACHE.resolve(commit);
     }
 
     /** Its unpacked distribution. */

@@ -12,14 +12,22 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Tag("full")
 @ResourceLock("hosts")
 class ThreeHostsUpgradeTest {
-    /** The release with feature level 10. {@link UpgradeTest} begins with the first, which has no package. */
-    private static final EarlierRelease EARLIER = EarlierRelease.LEVEL_10;
 
     @Test
     void packagesInstalledOneAfterAnother_restartTheNodes_andLoseNothingAcknowledged() throws Exception {
+        upgradeFrom(EarlierRelease.LEVEL_12);
+    }
+
+    @Test
+    @Tag("soak")
+    void theFirstReleaseWithAPackage_isUpgradedInTheSameWay() throws Exception {
+        upgradeFrom(EarlierRelease.LEVEL_10);
+    }
+
+    private static void upgradeFrom(EarlierRelease earlier) throws Exception {
         try (Hosts hosts = new Hosts("10.91.0.")) {
             Servers servers = new Servers(
-                    hosts, Servers.packageOf(EARLIER.checkout(), EARLIER.home().toString()), false);
+                    hosts, Servers.packageOf(earlier.checkout(), earlier.home().toString()), false);
             Path current = Servers.currentPackage();
             ServersLoad load = new ServersLoad(servers);
             for (Host server : servers.all()) {
