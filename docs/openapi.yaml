@@ -1437,6 +1437,8 @@ paths:
       operationId: changeMember
       tags: [operations]
       summary: Change a member's role or its priority
+      parameters:
+        - $ref: "#/components/parameters/GiveUpContent"
       requestBody:
         required: true
         content:
@@ -1819,8 +1821,8 @@ components:
       name: giveUpContent
       in: query
       description: |
-        A voter may leave only if another one is known to have the content of every file, else 409 `EBUSY`, or 503 while another
-        one still compares. `true` skips this check.
+        A member may leave or stop voting only if other voters are known to have all acknowledged content, else 409 `EBUSY`, or 503 while
+        one still counts its chunks. `true` skips this check.
       schema: {type: boolean, default: false}
   headers:
     ETag:

@@ -24,6 +24,7 @@ public final class ContentRedundancy {
     private volatile Count count = Count.UNKNOWN;
     private List<?> circumstances = List.of();
     private long nextNanos;
+    private long riskBeganNanos;
 
     /**
      * The result of a poll.
@@ -38,13 +39,13 @@ public final class ContentRedundancy {
         this.view = view;
     }
 
-    /** Polls if that is due. For one thread. */
-    void round(OwnReplica replica, long sweepMillis) throws InterruptedException {
+    /** Polls if that is due. For one thread. A move to a bucket has its own alarms. */
+    void round(OwnReplica replica, boolean onDisks, long sweepMillis) throws InterruptedException {
         List<?> now = List.of(replica.leads(), replica.epoch(), replica.heard());
         if (!replica.leads()) {
             count = Count.UNKNOWN;
         } else if (!now.equals(circumstances) || System.nanoTime() - nextNanos >= 0) {
-            poll(replica.epochStart());
+            poll(replica.epochStart(), onDisks ? TimeUnit.MILLISECONDS.toNanos(sweepMillis) : Long.MAX_VALUE);
             nextNanos = System.nanoTime()
                     + TimeUnit.MILLISECONDS.toNanos(count.sound ? sweepMillis : Math.min(sweepMillis, DEGRADED_MILLIS));
         }
@@ -52,19 +53,25 @@ public final class ContentRedundancy {
     }
 
     /** Asks every member; blocks for at most a few seconds. */
-    void poll(long epochStart) throws InterruptedException {
+    void poll(long epochStart, long alarmAfterNanos) throws InterruptedException {
         try {
-            judge(view.status().toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS), epochStart);
+            judge(
+                    view.status().toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS),
+                    epochStart,
+                    alarmAfterNanos);
         } catch (ExecutionException | TimeoutException e) {
             count = Count.UNKNOWN;
         }
     }
 
-    private void judge(ClusterStatus status, long epochStart) {
+    private void judge(ClusterStatus status, long epochStart, long alarmAfterNanos) {
         Copies copies = new Copies(status.nodes());
         boolean atRisk = copies.least(epochStart) < copies.majority();
-        // Only two in a row count: a node may have just started.
-        boolean alarmed = atRisk && count.atRisk && !copies.isCounting();
+        if (!count.atRisk) {
+            riskBeganNanos = System.nanoTime();
+        }
+        // A node may have just started, or been slow to answer. One that lacks content raises its own alarm at once.
+        boolean alarmed = atRisk && count.atRisk && System.nanoTime() - riskBeganNanos >= alarmAfterNanos;
         if (alarmed && count.alarm.isEmpty()) {
             LOG.error(
                     "only {} of {} voters have the content of every file: don't remove or stop another node until a majority has it; {}",

@@ -146,7 +146,7 @@ public final class NodeContent {
         duties.repeat("count", tickMillis, this::count);
         duties.repeat("declaration", 0, () -> declare(tickMillis));
         duties.repeat("collection", tickMillis, this::collect);
-        duties.repeat("poll", tickMillis, () -> redundancy.round(replica, sweepMillis));
+        duties.repeat("poll", tickMillis, () -> redundancy.round(replica, holdings.usesDisks(), sweepMillis));
         duties.repeat("packing", sweepMillis, packer::round);
         if (config.content().scrubBytesPerSecond() > 0) {
             duties.repeat("scrub", sweepMillis, new Scrubber(config, store, holdings, counts)::round);

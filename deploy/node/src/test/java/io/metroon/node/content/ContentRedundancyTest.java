@@ -61,8 +61,8 @@ class ContentRedundancyTest {
     }
 
     private void lookTwice() throws InterruptedException {
-        holders.poll(0);
-        holders.poll(0);
+        holders.poll(0, 0);
+        holders.poll(0, 0);
     }
 
     @Test
@@ -77,18 +77,18 @@ class ContentRedundancyTest {
     @Test
     void tooFewCopies_raiseAnAlarm_fromTheSecondCheckOn_untilThereAreEnough() throws Exception {
         nodes("voter", ALL, SOME_LACKING, null);
-        holders.poll(0);
+        holders.poll(0, 0);
         assertThat(holders.alarms())
                 .as("a node that has just started has not swept yet")
                 .isEmpty();
-        holders.poll(0);
+        holders.poll(0, 0);
         assertThat(holders.alarms())
                 .containsExactly("only 1 voters have the content of every file, which is not a majority");
         assertThat(holders.atRisk()).isEqualTo(1);
 
         nodes.clear();
         nodes("voter", ALL, ALL, null);
-        holders.poll(0);
+        holders.poll(0, 0);
         assertThat(holders.alarms()).isEmpty();
     }
 
@@ -106,7 +106,7 @@ class ContentRedundancyTest {
         nodes("voter", ALL, SOME_LACKING, SOME_LACKING);
         lookTwice();
         answers = false;
-        holders.poll(0);
+        holders.poll(0, 0);
         assertThat(holders.alarms()).isEmpty();
         assertThat(holders.holders()).isNaN();
     }
