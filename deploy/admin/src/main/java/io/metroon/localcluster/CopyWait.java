@@ -47,7 +47,7 @@ final class CopyWait {
     Optional<String> until(Supplier<Optional<Left>> poll, BooleanSupplier worthWaiting) {
         long advancedNanos = System.nanoTime();
         long reportedNanos = advancedNanos;
-        long chunksBefore = 0;
+        long chunksBefore = Long.MAX_VALUE;
         for (Optional<Left> left = poll.get(); left.isPresent(); left = poll.get()) {
             long now = System.nanoTime();
             long chunks = left.get().chunks();

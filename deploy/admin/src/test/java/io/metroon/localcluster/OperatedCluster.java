@@ -1,0 +1,335 @@
+package io.metroon.localcluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.metroon.localcluster.released.BucketServer;
+import io.metroon.node.MetroonNode;
+import io.metroon.node.config.Address;
+import io.metroon.node.config.ClusterBootstrap;
+import io.metroon.node.config.ContentSettings;
+import io.metroon.node.config.NodeConfig;
+import io.metroon.testing.Ports;
+import io.metroon.testing.Relay;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+
+/** Real nodes in this process, with what an operator can do to them. Nodes reach each other's gateways through relays, so that one can hang. */
+final class OperatedCluster implements AutoCloseable {
+    private static final JsonMapper JSON = new JsonMapper();
+
+    private final Vertx vertx = Vertx.vertx();
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final Path root;
+    private final ContentSettings settings;
+    private final ClusterBootstrap founding;
+    private final NavigableMap<Integer, Machine> machines = new ConcurrentSkipListMap<>();
+    private int highest;
+
+    private static final class Machine {
+        final NodeConfig.Addresses own;
+        final NodeConfig.Addresses seen;
+        final Relay relay;
+        volatile String deployment = "";
+        volatile boolean paused;
+
+        Machine(int number) {
+            int port = Ports.freeBlock(1);
+            own = new NodeConfig.Addresses(number, Address.loopback(port), Address.loopback(port + Ports.PEER_OFFSET));
+            relay = new Relay("http://" + own.http());
+            seen = new NodeConfig.Addresses(
+                    number, Address.loopback(URI.create(relay.url()).getPort()), own.peer());
+        }
+    }
+
+    /** An answer; status 0 if none came. */
+    record Answer(int status, byte[] body) {
+        boolean ok() {
+            return status / 100 == 2;
+        }
+
+        JsonNode json() {
+            try {
+                return JSON.readTree(body);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
+        public String toString() {
+            return status + " " + new String(body, 0, Math.min(body.length, 4_000), StandardCharsets.UTF_8);
+        }
+    }
+
+    OperatedCluster(Path root, int nodes, ContentSettings settings) throws IOException {
+        this.root = root;
+        this.settings = settings;
+        while (highest < nodes) {
+            newMachine();
+        }
+        founding = new ClusterBootstrap(
+                machines.values().stream().map(machine -> machine.seen).toList());
+        for (int node : nodes()) {
+            founding.format(node, directory(node));
+            start(node);
+        }
+        nodes().forEach(this::awaitReady);
+    }
+
+    static ConditionFactory soon() {
+        return Awaitility.await()
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(50))
+                .atMost(Duration.ofMinutes(2));
+    }
+
+    private int newMachine() {
+        machines.put(++highest, new Machine(highest));
+        return highest;
+    }
+
+    private Machine machine(int node) {
+        return Objects.requireNonNull(machines.get(node));
+    }
+
+    List<Integer> nodes() {
+        return List.copyOf(machines.keySet());
+    }
+
+    Path directory(int node) {
+        return root.resolve("node-" + node);
+    }
+
+    URI uri(int node, String target) {
+        return URI.create("http://" + machine(node).own.http() + target);
+    }
+
+    BucketServer startBucket() throws Exception {
+        return BucketServer.start(vertx, root);
+    }
+
+    // ---- processes and disks ----
+
+    void start(int node) {
+        start(node, 0, settings);
+    }
+
+    private void start(int node, int headroomMib, ContentSettings content) {
+        List<NodeConfig.Addresses> members = machines.values().stream()
+                .map(machine -> machine.own.node() == node ? machine.own : machine.seen)
+                .toList();
+        machine(node).deployment = vertx.deployVerticle(
+                        new MetroonNode(new NodeConfig(node, directory(node), members, headroomMib, null, content)))
+                .await();
+    }
+
+    void stop(int node) {
+        String deployment = machine(node).deployment;
+        machine(node).deployment = "";
+        if (!deployment.isEmpty()) {
+            vertx.undeploy(deployment).await();
+        }
+    }
+
+    void restart(int node, ContentSettings content) {
+        stop(node);
+        start(node, 0, content);
+    }
+
+    /** Restarts a node with more headroom than its disk has. */
+    void fill(int node) {
+        stop(node);
+        start(node, Integer.MAX_VALUE, settings);
+    }
+
+    /** The node keeps its memory, and hears nothing from the others. */
+    void pause(int node) {
+        machine(node).paused = true;
+        machine(node).relay.hold();
+        must(node, "POST", "/v1/cluster/cut", "{\"seconds\":60}");
+    }
+
+    void resume(int node) {
+        must(node, "POST", "/v1/cluster/cut", "{\"seconds\":1}");
+        machine(node).relay.release();
+        machine(node).paused = false;
+    }
+
+    void wipe(int node) throws IOException {
+        stop(node);
+        new ClusterDirectory(directory(node)).delete();
+    }
+
+    /** The hashes of the chunks on a node's disk. */
+    Set<String> chunks(int node) {
+        return IntStream.range(0, 256)
+                .mapToObj(part -> directory(node)
+                        .resolve("content")
+                        .resolve(HexFormat.of().toHexDigits((byte) part))
+                        .toFile()
+                        .list())
+                .filter(Objects::nonNull)
+                .flatMap(Stream::of)
+                .map(name -> name.substring(0, name.indexOf('-')))
+                .collect(Collectors.toSet());
+    }
+
+    // ---- members: each change is asked for until the cluster allows it ----
+
+    int add(ContentSettings content) throws IOException {
+        int node = newMachine();
+        join(node, "POST", "/v1/cluster/members", content);
+        return node;
+    }
+
+    /** Gives a node whose disk is lost an empty one. */
+    void readmit(int node) throws IOException {
+        join(node, "PUT", "/v1/cluster/members/" + node, settings);
+    }
+
+    /** Puts a new machine in the place of a running one. */
+    void replace(int node) throws IOException {
+        join(newMachine(), "PUT", "/v1/cluster/members/" + node, settings);
+        scrap(node);
+    }
+
+    void remove(int node) throws IOException {
+        change(
+                "DELETE",
+                "/v1/cluster/members/" + node,
+                "",
+                now -> member(now, node).isMissingNode());
+        soon().until(
+                        () -> call(node, "GET", "/v1/cluster?self", ""),
+                        self -> self.toString().contains("\"released\""));
+        scrap(node);
+    }
+
+    private void scrap(int node) throws IOException {
+        wipe(node);
+        machine(node).relay.close();
+        machines.remove(node);
+    }
+
+    private void join(int node, String method, String target, ContentSettings content) throws IOException {
+        String store = founding.formatNewcomer(node, directory(node)).toString();
+        NodeConfig.Addresses seen = machine(node).seen;
+        String member = JSON.createObjectNode()
+                .put("node", node)
+                .put("store", store)
+                .put("peer", seen.peer().toString())
+                .put("http", seen.http().toString())
+                .toString();
+        change(
+                method,
+                target,
+                member,
+                now -> member(now, node).path("store").asText().equals(store));
+        start(node, 0, content);
+        soon().until(
+                        this::status,
+                        now -> member(now, node).path("member").asText().equals("voter"));
+    }
+
+    private void change(String method, String target, String body, Predicate<JsonNode> isDone) {
+        soon().until(() -> call(any(), method, target, body), answer -> answer.ok() || isDone.test(status()));
+    }
+
+    void lead(int node) {
+        must(node, "POST", "/v1/cluster/leader", "{\"node\":" + node + "}");
+    }
+
+    // ---- requests ----
+
+    /** A node that runs and doesn't hang. */
+    int any() {
+        List<Integer> running = machines.values().stream()
+                .filter(machine -> !machine.deployment.isEmpty() && !machine.paused)
+                .map(machine -> machine.own.node())
+                .toList();
+        return running.get(ThreadLocalRandom.current().nextInt(running.size()));
+    }
+
+    void awaitReady(int node) {
+        must(node, "GET", "/health/ready", "");
+    }
+
+    /** The status from a node that is up to date. */
+    JsonNode status() {
+        int node = soon().until(
+                        this::any,
+                        asked -> call(asked, "GET", "/health/ready", "").ok());
+        return must(node, "GET", "/v1/cluster", "").json();
+    }
+
+    static JsonNode member(JsonNode status, int node) {
+        for (JsonNode member : status.path("nodes")) {
+            if (member.path("id").asInt() == node) {
+                return member;
+            }
+        }
+        return JSON.missingNode();
+    }
+
+    String alarms(int node) {
+        return must(node, "GET", "/v1/cluster?self", "")
+                .json()
+                .at("/nodes/0/alarms")
+                .toString();
+    }
+
+    Answer must(int node, String method, String target, String json) {
+        return soon().until(() -> call(node, method, target, json), Answer::ok);
+    }
+
+    Answer call(int node, String method, String target, String json) {
+        return call(node, method, target, json.getBytes(StandardCharsets.UTF_8));
+    }
+
+    Answer call(int node, String method, String target, byte[] body) {
+        Machine machine = machines.get(node);
+        if (machine == null) {
+            return new Answer(0, new byte[0]);
+        }
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + machine.own.http() + target))
+                .timeout(Duration.ofSeconds(30))
+                .header("Content-Type", "application/json")
+                .method(method, HttpRequest.BodyPublishers.ofByteArray(body))
+                .build();
+        return http.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray())
+                .thenApply(response -> new Answer(response.statusCode(), response.body()))
+                .exceptionally(failure -> new Answer(0, failure.toString().getBytes(StandardCharsets.UTF_8)))
+                .join();
+    }
+
+    @Override
+    public void close() throws IOException {
+        vertx.close().await();
+        for (Machine machine : machines.values()) {
+            machine.relay.close();
+        }
+    }
+}
