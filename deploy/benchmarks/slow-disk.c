@@ -1,7 +1,8 @@
 /*
  * Gives a process a slow disk, through LD_PRELOAD. The file that SLOW_DISK names has two numbers, and may change at any time: bytes a
  * second (0 for no limit), and the milliseconds that each sync takes besides. A sync waits for the bytes that were written to its
- * descriptor since the last one. All syncs of the process share the rate, as on a throttled volume.
+ * descriptor since the last one. All syncs of the process share the rate, as on a throttled volume. If SLOW_DISK_LOG names a file,
+ * each sync appends the nanoseconds for which it was held back.
  */
 #define _GNU_SOURCE
 #include <pthread.h>
@@ -39,6 +40,14 @@ static void transfer(long bytes, long rate) {
     sleep_until(end);
 }
 
+static void note(long nanos) {
+    const char *name = getenv("SLOW_DISK_LOG");
+    FILE *log = name ? fopen(name, "ae") : NULL;
+    if (!log) return;
+    fprintf(log, "%ld\n", nanos);
+    fclose(log);
+}
+
 static void delay(long bytes) {
     long rate, millis;
     const char *name = getenv("SLOW_DISK");
@@ -47,8 +56,10 @@ static void delay(long bytes) {
     int found = fscanf(speed, "%ld %ld", &rate, &millis);
     fclose(speed);
     if (found != 2) return;
+    long began = now();
     for (; rate > 0 && bytes > 0; bytes -= REQUEST_BYTES) transfer(bytes < REQUEST_BYTES ? bytes : REQUEST_BYTES, rate);
     sleep_until(now() + millis * (SECOND / 1000));
+    note(now() - began);
 }
 
 static long written(unsigned fd, long bytes) {

@@ -51,9 +51,17 @@ postgres_round() {
     pgbench -n -c 2 -t "${1-20}" --log --log-prefix="$local/committed-$SECONDS" >/dev/null
 }
 
-fio_round() {
+# Each block has the number of its round and its offset, so neither an older block nor another one passes.
+fio_image() {
     fio --name=image --filename="$mounted/image" --size=2m --rw=randwrite --bs=16k --ioengine=psync --fallocate=none \
-        --fsync=32 --end_fsync=1 --verify=crc32c --verify_fatal=1 --output="$local/fio.log" "$@"
+        --fsync=32 --end_fsync=1 --verify=pattern --verify_pattern="$(printf 0x%08x "$1")%o" --verify_fatal=1 \
+        --output="$local/fio.log" "${@:2}"
+}
+
+fio_round() {
+    local round=$(($(cat "$local/fio.round") + 1))
+    fio_image "$round"
+    echo "$round" >"$local/fio.round"
 }
 
 rounds() {
@@ -87,6 +95,7 @@ case $step in
         start_database
         git init -q -b main "$mounted/repository"
         (cd "$mounted/repository" && commit main)
+        echo 0 >"$local/fio.round"
         ;;
     work)
         workers=()
@@ -114,7 +123,7 @@ case $step in
         [ "$stored" -ge "$committed" ]
         [ "$(sql "select sum(delta) from pgbench_history")" = "$(sql "select sum(abalance) from pgbench_accounts")" ]
         as_nobody pg_ctl -s -w stop
-        fio_round --verify_only
+        fio_image "$(cat "$local/fio.round")" --verify_only
         git_round
         git -C "$mounted/repository" fsck --full --strict --no-dangling
         xargs -I{} git -C "$mounted/repository" merge-base --is-ancestor {} main <"$local/commits"

@@ -1,7 +1,5 @@
 package io.metroon.cluster;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.metroon.testing.Effort;
 import java.time.Duration;
 import java.util.List;
@@ -15,7 +13,7 @@ class KillTest {
     private static final int CLIENTS = 6;
 
     /** Every dead node was restarted: changes continue once a majority is back. */
-    private static final Duration WITH_HELP = Duration.ofSeconds(10);
+    private static final Duration WITH_HELP = Duration.ofSeconds(100);
 
     /** There may be no node left to answer. */
     private static final Duration WITHOUT_HELP = Duration.ofMillis(1_500);
@@ -32,25 +30,28 @@ class KillTest {
         try (TestCluster cluster = TestCluster.start(3);
                 Load load = Load.start(cluster, CLIENTS, seed)) {
             int all = 0;
-            int restarts = 0;
-            Duration mayWait = WITH_HELP;
+            boolean restarted = true;
             for (int kill = 0; kill < kills; kill++) {
                 // At a random moment of the load, whether or not a dead node is back already.
-                awaitProgress(load, ANSWERS_MIN + random.nextInt(50), mayWait);
-                restarts += mayWait.equals(WITH_HELP) ? 1 : 0;
+                int answers = ANSWERS_MIN + random.nextInt(50);
+                if (restarted) {
+                    requireProgress(load, answers, kill, seed);
+                } else {
+                    allowProgress(load, answers);
+                }
                 if (random.nextInt(4) == 0) {
                     cluster.killAll();
                     all++;
                 } else {
                     cluster.kill(1 + random.nextInt(3));
                 }
-                mayWait = WITHOUT_HELP;
-                if (random.nextInt(3) > 0) {
+                restarted = random.nextInt(3) > 0;
+                if (restarted) {
                     cluster.reviveAll();
-                    mayWait = WITH_HELP;
                 }
             }
             cluster.reviveAll();
+            requireProgress(load, ANSWERS_MIN, kills, seed);
             List<Observed> history = load.finish();
             Report.line(
                     "kills: %d (%d of all nodes at once), %d requests answered, %d of them after a retry, seed %d",
@@ -66,20 +67,26 @@ class KillTest {
             for (int node : cluster.nodes()) {
                 HistoryCheck.requireSame(model, cluster, node);
             }
-            // Without a restart there may be no majority, for any number of kills in a row.
-            assertThat(history.size())
-                    .as("the load ran between the kills")
-                    .isGreaterThanOrEqualTo(restarts * ANSWERS_MIN);
         }
     }
 
-    /** Waits for more answers, but not forever: the next kill may also hit an outage. */
-    private static void awaitProgress(Load load, int changes, Duration atMost) {
-        int goal = load.answered() + changes;
-        long deadline = System.nanoTime() + atMost.toNanos();
+    /** Fails without so many more answers and a new change. Answers that were under way at the kill are not enough. */
+    private static void requireProgress(Load load, int answers, int kills, long seed) {
+        long now = System.nanoTime();
+        int goal = load.answered() + answers;
+        Awaitility.await("changes go on after " + kills + " kills and a restart, -Dmetroon.seed=" + seed)
+                .pollInterval(Duration.ofMillis(2))
+                .atMost(WITH_HELP)
+                .until(() -> load.answered() >= goal && load.hasChangedSince(now));
+    }
+
+    /** Waits briefly for more answers. There may be no majority, and then the next kill hits an outage. */
+    private static void allowProgress(Load load, int answers) {
+        int goal = load.answered() + answers;
+        long deadline = System.nanoTime() + WITHOUT_HELP.toNanos();
         Awaitility.await()
                 .pollInterval(Duration.ofMillis(2))
-                .atMost(atMost.plus(SLACK))
+                .atMost(WITHOUT_HELP.plus(SLACK))
                 .until(() -> load.answered() >= goal || System.nanoTime() > deadline);
     }
 }

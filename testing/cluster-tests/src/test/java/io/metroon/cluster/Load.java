@@ -177,6 +177,15 @@ final class Load implements AutoCloseable {
         return history.size();
     }
 
+    /** Whether a change that was first sent after this moment of {@link System#nanoTime} has succeeded. */
+    boolean hasChangedSince(long moment) {
+        return List.copyOf(history).stream()
+                .anyMatch(seen -> seen.began() - moment > 0
+                        && seen.isChange()
+                        && seen.result() != null
+                        && seen.result().status() / 100 == 2);
+    }
+
     /** Lets each client finish its request, and repeats abandoned ones; returns the complete history. */
     List<Observed> finish() throws IOException, InterruptedException {
         close();
