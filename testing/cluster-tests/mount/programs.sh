@@ -1,8 +1,9 @@
 #!/bin/sh
-# Everyday work in a mount: programs.sh MOUNTED LOCAL CHECKOUT. Fails at the first error or difference.
+# Everyday work in a mount: programs.sh MOUNTED LOCAL CHECKOUT FILES. Fails at the first error or difference.
+# The repository for git has up to FILES sources and as many pages of CHECKOUT.
 # Each step writes its name to LOCAL/steps when it begins, so that the test can kill a node meanwhile.
 set -eu
-mounted=$1 local=$2 checkout=$3
+mounted=$1 local=$2 checkout=$3 files=$4
 export GIT_AUTHOR_NAME=test GIT_AUTHOR_EMAIL=test@metroon.example GIT_COMMITTER_NAME=test GIT_COMMITTER_EMAIL=test@metroon.example
 
 step() {
@@ -10,7 +11,8 @@ step() {
 }
 
 mkdir "$local/origin"
-cp -R "$checkout/consensus/core/src" "$checkout/docs/adr" "$local/origin"
+(cd "$checkout/consensus/core" && find src -type f | sort | sed -n "1,${files}p" | xargs cp --parents -t "$local/origin")
+(cd "$checkout/docs" && find adr -type f | sort | sed -n "1,${files}p" | xargs cp --parents -t "$local/origin")
 git -C "$local/origin" init -q
 git -C "$local/origin" add .
 git -C "$local/origin" commit -q -m first
@@ -47,7 +49,7 @@ cp -a /usr/share/git-core /usr/share/common-licenses /usr/bin/git /usr/bin/rsync
 ln "$tree/git" "$tree/git-core/linked"
 mkfifo "$tree/fifo"
 mknod "$tree/null" c 1 3
-truncate -s 1G "$tree/sparse"
+truncate -s "$((5 * files))M" "$tree/sparse"
 echo end >>"$tree/sparse"
 chown 61001:62001 "$tree/rsync"
 chmod 6755 "$tree/rsync"

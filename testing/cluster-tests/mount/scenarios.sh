@@ -2,6 +2,7 @@
 # Does everyday work in a mounted and in a local directory, and compares the results.
 # $1: the mounted directory, $2: an empty local one, $3: a checkout with Java sources. Measurements go to $2/figures.
 # $4: "without-renames" for a mount that loses files renamed right after they were written.
+# SOURCES limits the number of Java files.
 set -euo pipefail
 trap 'echo "line $LINENO: $BASH_COMMAND" >&2' ERR
 mounted=$1 work=$2 checkout=$3 renames=${4:-with-renames}
@@ -25,7 +26,8 @@ step() { echo "-- $1"; echo "$1" >>"$work/steps"; }
 
 # A source tree, and a C project that takes a moment to compile.
 mkdir -p "$local/src" "$local/project"
-(cd "$checkout" && find consensus/core metadata/namespace -path '*/src/main/*.java' -print0 | tar c --null -T -) | tar x -C "$local/src"
+(cd "$checkout" && find consensus/core metadata/namespace -path '*/src/main/*.java' | sort | sed -n "1,${SOURCES:-\$}p" | tar c -T -) |
+    tar x -C "$local/src"
 for i in $(seq $modules); do
     printf '#include "all.h"\nint f%d(int x) { return x + %d; }\n' "$i" "$i" >"$local/project/f$i.c"
     echo "int f$i(int x);" >>"$local/project/all.h"

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Checks what two mounts of one directory promise each other.
 
-  two.py CHECK FIRST SECOND
+  two.py CHECK FIRST SECOND ROUNDS
 """
 
 import ctypes
@@ -18,8 +18,8 @@ from collections.abc import Callable
 from concurrent.futures import ProcessPoolExecutor
 from pathlib import Path
 
-LINES = 1000
-ROWS = 100
+ROUNDS = int(sys.argv[4])
+LINES = 10 * ROUNDS
 LOCK = struct.Struct("hhqqi4x")
 LIBC = ctypes.CDLL(None, use_errno=True)
 AT_FDCWD = -100
@@ -72,7 +72,7 @@ def appends(first: Path, second: Path) -> None:
 
 def insert_rows(directory: Path, writer: int) -> None:
     database = sqlite3.connect(directory / "db", timeout=120, isolation_level=None)
-    for number in range(ROWS):
+    for number in range(ROUNDS):
         database.execute("begin immediate")
         database.execute("insert into rows values (?, ?, randomblob(3000))", (writer, number))
         database.execute("update total set count = count + 1")
@@ -93,13 +93,13 @@ def sqlite(first: Path, second: Path) -> None:
     for directory in first, second:
         database = sqlite3.connect(directory / "db")
         assert database.execute("pragma integrity_check").fetchall() == [("ok",)]
-        assert database.execute("select count(*), (select * from total) from rows").fetchone() == (2 * ROWS, 2 * ROWS)
+        assert database.execute("select count(*), (select * from total) from rows").fetchone() == (2 * ROUNDS, 2 * ROUNDS)
         database.close()
 
 
 def count_up(directory: Path, _: int) -> None:
     file = os.open(directory / "counter", os.O_RDWR)
-    for _ in range(ROWS):
+    for _ in range(ROUNDS):
         fcntl.flock(file, fcntl.LOCK_EX)
         os.pwrite(file, b"%8d" % (int(os.pread(file, 8, 0)) + 1), 0)
         fcntl.flock(file, fcntl.LOCK_UN)
@@ -113,7 +113,7 @@ def give_up(*_: object) -> None:
 def locks(first: Path, second: Path) -> None:
     (first / "counter").write_bytes(b"%8d" % 0)
     on_both(count_up, first, second)
-    assert int((second / "counter").read_bytes()) == 2 * ROWS
+    assert int((second / "counter").read_bytes()) == 2 * ROUNDS
 
     with open(first / "counter", "rb") as here, open(second / "counter", "rb") as there:
         fcntl.flock(here, fcntl.LOCK_EX)
@@ -200,7 +200,7 @@ def handles(first: Path, second: Path) -> None:
 
 def opens(first: Path, second: Path) -> None:
     """An open sees what was closed before it, whatever the other mount has cached."""
-    for number in range(40):
+    for number in range(ROUNDS // 2):
         name, text = f"file-{number}", str(number) * (1 + number * 997 % 5000)
         os.listdir(second)
         assert not (second / name).exists()
@@ -272,7 +272,7 @@ def race(directory: Path, role: int) -> None:
     inside = os.open(directory / "here", os.O_RDONLY) if role == 3 else -1
     (directory / f"ready-{role}").touch()
     until(lambda: len(list(directory.glob("ready-*"))) == 4)
-    for number in range(60):
+    for number in range(max(30, ROUNDS)):
         if role == 0:
             (directory / "new").write_bytes(bytes([number]) * 200_000)
             (directory / "new").rename(directory / "replaced")

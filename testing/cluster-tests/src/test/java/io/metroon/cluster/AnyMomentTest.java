@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.metroon.content.s3.LoopbackS3;
+import io.metroon.testing.Effort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,7 +27,7 @@ class AnyMomentTest {
     Path temporary;
 
     @Test
-    void twentyRandomRevisions_ofLoadAndKills_equalTheModel() throws Exception {
+    void randomRevisions_ofLoadAndKills_equalTheModel() throws Exception {
         String archive = temporary.resolve("archive").toString();
         byte[] large = Contents.bytes(1, Contents.CHUNK_BYTES + 1);
         List<Observed> history;
@@ -48,7 +49,7 @@ class AnyMomentTest {
             long[] revisions = new Random()
                     .longs(span.getMin(), span.getMax())
                     .distinct()
-                    .limit(20)
+                    .limit(Effort.of(3, 20))
                     .toArray();
             String urls = String.join(",", cluster.urls());
             Arrays.stream(revisions)
@@ -122,7 +123,7 @@ class AnyMomentTest {
 
     /** Kills the leader twice, then all nodes at once. */
     private static List<Observed> loadAndKill(TestCluster cluster) throws Exception {
-        try (Load load = Load.startThinking(cluster, 4, 1, Duration.ofMillis(20))) {
+        try (Load load = Load.startThinking(cluster, 4, 1, Duration.ofMillis(1_000 / Effort.of(15, 50)))) {
             for (int round = 0; round < 3; round++) {
                 awaitMore(load);
                 if (round < 2) {

@@ -10,11 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** git, PostgreSQL and fio lose nothing through a failover, a pause of their mount and a full quota. See {@code mount/applications.sh}. */
 @Tag("full")
+@Order(1)
 class ApplicationsMountTest {
     /** Longer than a lease lasts. */
     private static final int PAUSE_SECONDS = 33;

@@ -2,6 +2,7 @@ package io.metroon.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.metroon.testing.Effort;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -78,7 +79,7 @@ class BackupTest {
         }
         byte[] whole = Files.readAllBytes(file);
         Random random = new Random(7);
-        for (int i = 0; i < 4; i++) {
+        for (int i = 0; i < Effort.of(1, 4); i++) {
             byte[] flipped = whole.clone();
             flipped[random.nextInt(whole.length)] ^= (byte) (1 << random.nextInt(8));
             refused(flipped);

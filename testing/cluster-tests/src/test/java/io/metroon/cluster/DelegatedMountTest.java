@@ -3,6 +3,7 @@ package io.metroon.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.metroon.testing.Effort;
 import io.metroon.testing.Seeds;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -18,11 +19,13 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A mount with {@code --delegate} beside one without, on three nodes. */
 @Tag("full")
+@Order(1)
 class DelegatedMountTest {
     private static final Duration PATIENCE = Duration.ofMinutes(Mounts.MINUTES_MAX);
 
@@ -101,7 +104,7 @@ class DelegatedMountTest {
                 Map.of("NEW_DIRECTORIES", "1"),
                 Program.script("mount/calls.py"),
                 Long.toString(Seeds.one("mount")),
-                System.getProperty("mount.steps", "2000"),
+                System.getProperty("mount.steps", "" + Effort.of(600, 2_000)),
                 "fast/calls",
                 "local-calls",
                 "plain/calls",

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code /tmp} differ, so that nothing outside is changed.
  */
 @Tag("full")
+@Order(1)
 class DocumentsTest {
     static final Path CHECKOUT = Path.of(System.getProperty("metroon.checkout", "../.."))
             .toAbsolutePath()

@@ -20,8 +20,11 @@ final class Installation {
 
     private Installation() {}
 
-    /** Copies a distribution to a directory of the tests. */
+    /** Copies a distribution to a directory of the tests, unless it has its archives already, as in {@code .ci/run}. */
     static Path of(Path distribution, Path home) {
+        if (Files.exists(distribution.resolve("node.jsa"))) {
+            return distribution;
+        }
         try {
             if (Files.exists(home)) {
                 TestCluster.delete(home);

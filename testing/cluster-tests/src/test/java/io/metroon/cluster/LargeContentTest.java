@@ -31,17 +31,19 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * A file four times as large as a node's heap, and fifty thousand small ones: written through one API and read through
- * the other, at another node.
+ * A file that is larger than a node's heap and direct memory together, and many small ones: written through one API and read
+ * through the other, at another node.
  */
 @Tag("full")
 @Isolated
 class LargeContentTest {
+    private static final int HEAP_MIB = Effort.of(192, 512);
+
     /** Not a whole number of chunks. */
-    private static final long LARGE_BYTES = (2L << 30) + 12_345;
+    private static final long LARGE_BYTES = ((long) Effort.of(400, 2_048) << 20) + 12_345;
 
     private static final int BLOCK_BYTES = 1 << 20;
-    private static final int SMALL_FILES = 1_000 * Effort.of(5, 50);
+    private static final int SMALL_FILES = Effort.of(500, 50_000);
     private static final int SMALL_BYTES_MAX = 4 << 10;
     private static final int DIRECTORIES = 50;
     private static final int CLIENTS = 16;
@@ -54,10 +56,8 @@ class LargeContentTest {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     @Test
-    void twoGibibytes_andThousandsOfFiles_areReadBackIntact_withHeapsOf512MiB() throws Exception {
-        try (TestCluster cluster = TestCluster.start(3)) {
-            cluster.optimize();
-            cluster.restartWith("512m", "");
+    void aFileLargerThanTheMemory_andManySmallOnes_areReadBackIntact() throws Exception {
+        try (TestCluster cluster = TestCluster.startOptimized(3, HEAP_MIB)) {
             List<Long> processes = cluster.nodes().stream().map(cluster::pid).toList();
             writeAndReadLarge(cluster);
             writeAndReadSmall(cluster);

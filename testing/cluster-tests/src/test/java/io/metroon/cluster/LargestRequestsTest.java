@@ -3,6 +3,7 @@ package io.metroon.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.metroon.testing.Effort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -43,6 +44,9 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 class LargestRequestsTest {
     private static final int CLIENTS = 24;
+    /** Each of these answers has many megabytes, and takes the node up to a second. */
+    private static final Set<String> LONGEST = Set.of("/v1/backup?content=false", "/dav/many", "/dav/written");
+
     private static final int ENTRIES = 150;
     private static final String JSON = "application/json";
     private static final String BYTES = "application/octet-stream";
@@ -237,9 +241,7 @@ class LargestRequestsTest {
 
     @Test
     void aNodeWith256MiB_answersOrRefuses_andLives() throws Exception {
-        try (TestCluster cluster = TestCluster.start(1)) {
-            cluster.optimize();
-            cluster.restartWith("256m", "");
+        try (TestCluster cluster = TestCluster.startOptimized(1, 256)) {
             url = cluster.url(1);
             fill();
             forms().forEach(form -> sendFromAllClients(cluster, form));
@@ -255,18 +257,19 @@ class LargestRequestsTest {
     private void sendFromAllClients(TestCluster cluster, Form form) {
         Map<Integer, Long> statuses = new TreeMap<>();
         HttpRequest request = request(form, 4);
-        IntStream.range(0, CLIENTS)
+        IntStream.range(0, LONGEST.contains(form.path()) ? Effort.of(8, CLIENTS) : CLIENTS)
                 .mapToObj(client -> send(request))
                 .toList()
                 .forEach(sent -> statuses.merge(sent.join(), 1L, Long::sum));
         assertThat(cluster.isRunning(1))
                 .as("the node after %s: %s", form, statuses)
                 .isTrue();
-        // A timeout and a stream that ends early are the node's right too.
+        // A timeout and a stream that ends early are the node's right too. WebHDFS says "try again" with 403.
+        int busy = form.path().startsWith("/webhdfs/") ? 403 : 503;
         assertThat(statuses.keySet())
                 .as("%s", form)
-                .allMatch(
-                        status -> isServed(form, status) || Set.of(0, 503, 504).contains(status));
+                .allMatch(status ->
+                        isServed(form, status) || List.of(0, busy, 503, 504).contains(status));
         if (statuses.keySet().stream().noneMatch(status -> isServed(form, status))) {
             requireServed(form);
         }

@@ -49,6 +49,13 @@ final class Launcher {
         return run(HOME.resolve("bin/metroon"), List.of(arguments));
     }
 
+    /** The same, with other options for the JVMs of the nodes that the command starts. */
+    static Result runWith(String nodeOptions, List<String> arguments) {
+        List<String> words = new ArrayList<>(List.of("METROON_JAVA_OPTS=" + nodeOptions, HOME + "/bin/metroon"));
+        words.addAll(arguments);
+        return run(Path.of("/usr/bin/env"), words);
+    }
+
     /** Runs a launcher in another directory. */
     static Result run(Path launcher, List<String> arguments) {
         List<String> command = new ArrayList<>(List.of(launcher.toString()));

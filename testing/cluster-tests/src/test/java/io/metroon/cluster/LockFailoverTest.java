@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("full")
 class LockFailoverTest {
-    private static final int FAILOVERS = Effort.of(3, 10);
+    private static final int FAILOVERS = Effort.of(2, 10);
     private static final long PAUSE_MILLIS = 20;
     private static final Pattern TOKEN = Pattern.compile("urn:uuid:[0-9a-f-]{36}");
     private static final String LOCK_INFO = "<D:lockinfo xmlns:D='DAV:'><D:lockscope><D:exclusive/></D:lockscope>"

@@ -3,6 +3,7 @@ package io.metroon.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.metroon.testing.Effort;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -17,8 +18,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Mounts a directory of the namespace with third-party programs and does everyday work in it, see
@@ -28,13 +27,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ResourceLock("davfs2")
 class MountTest {
     private static final int MINUTES_MAX = 6;
+    private static final String SOURCES = "SOURCES=" + Effort.of(50, 400);
     private static final String CHECKOUT = System.getProperty("metroon.checkout", "../..");
 
     private static TestCluster cluster;
 
     @BeforeAll
     static void start() {
-        cluster = TestCluster.start(3);
+        cluster = TestCluster.startInMemory(3);
     }
 
     @AfterAll
@@ -42,9 +42,18 @@ class MountTest {
         cluster.close();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"in peace", "while leaders are killed"})
-    void workOnASourceTree_givesTheSameResultAsInALocalDirectory(String when) throws Exception {
+    @Test
+    void workOnASourceTree_givesTheSameResultAsInALocalDirectory_whileLeadersAreKilled() throws Exception {
+        workOnASourceTree("while leaders are killed");
+    }
+
+    @Test
+    @Tag("soak")
+    void workOnASourceTree_givesTheSameResultAsInALocalDirectory() throws Exception {
+        workOnASourceTree("in peace");
+    }
+
+    private static void workOnASourceTree(String when) throws Exception {
         Program.require("mount.davfs", "git", "rsync", "make", "gcc");
         Program.requireMounts();
         String path = "/davfs2-" + when.replace(' ', '-');
@@ -55,7 +64,13 @@ class MountTest {
             metroon(user, node, "mount", "--webdav", path, mounted.toString());
             Path local = Files.createDirectory(user.work().resolve("w"));
             Program.Started scenarios = user.start(
-                    Map.of(), Program.script("mount/scenarios.sh"), mounted.toString(), local.toString(), checkout());
+                    Map.of(),
+                    "env",
+                    SOURCES,
+                    Program.script("mount/scenarios.sh"),
+                    mounted.toString(),
+                    local.toString(),
+                    checkout());
             if (when.contains("killed")) {
                 killLeaders(node, scenarios, local.resolve("steps"));
             }
@@ -123,6 +138,8 @@ class MountTest {
             user.ended(user.start(remote, rclone(user, mounted)), 1);
             user.run(
                     MINUTES_MAX,
+                    "env",
+                    SOURCES,
                     Program.script("mount/scenarios.sh"),
                     mounted.toString(),
                     local.toString(),

@@ -16,6 +16,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Programs work in two mounts of three nodes. The scripts in {@code mount/} say what they check. */
 @Tag("full")
+@Order(1)
 class PosixMountTest {
     private static final String SEED = Long.toString(Seeds.one("mount"));
 
@@ -36,7 +38,7 @@ class PosixMountTest {
     static void start() throws Exception {
         Program.requireMounts();
         Program.require("python3");
-        cluster = TestCluster.start(3);
+        cluster = TestCluster.startInMemory(3);
         mounts = new Mounts(cluster);
         cluster.run("mkdir", "/shared");
         first = mounts.mount("/shared", "first");
@@ -82,8 +84,8 @@ class PosixMountTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"calls, 4000", "content, 400"})
-    void randomCalls_giveTheResultsOfALocalDirectory_alsoWhileTheLeaderIsKilled(String script, int steps)
+    @CsvSource({"calls, 800, 4000", "content, 200, 400"})
+    void randomCalls_giveTheResultsOfALocalDirectory_alsoWhileTheLeaderIsKilled(String script, int least, int whole)
             throws Exception {
         String name = shared(script);
         Path local = mounts.directory("local-" + name);
@@ -92,7 +94,7 @@ class PosixMountTest {
                 Map.of(),
                 Program.script("mount/" + script + ".py"),
                 SEED,
-                Integer.toString(Effort.of(steps / 2, steps)),
+                Integer.toString(Effort.of(least, whole)),
                 first.resolve(name).toString(),
                 local.toString(),
                 second.resolve(name).toString(),
@@ -112,7 +114,12 @@ class PosixMountTest {
     void twoMounts_agree(String check) throws Exception {
         String name = shared(check);
         String said = mounts.user.run(
-                Mounts.MINUTES_MAX, Program.script("mount/two.py"), check, "first/" + name, "second/" + name);
+                Mounts.MINUTES_MAX,
+                Program.script("mount/two.py"),
+                check,
+                "first/" + name,
+                "second/" + name,
+                "" + Effort.of(20, 100));
         if (check.equals("delays")) {
             Report.line("mount, until a change shows in another mount: %s", said.strip());
         }
@@ -178,7 +185,8 @@ class PosixMountTest {
                 Program.script("mount/programs.sh"),
                 first.resolve(shared("programs")).toString(),
                 local.toString(),
-                Program.script("../.."));
+                Program.script("../.."),
+                "" + Effort.of(20, 200));
 
         Path steps = local.resolve("steps");
         for (String step : List.of("git", "build", "rsync")) {
@@ -230,13 +238,14 @@ class PosixMountTest {
 
     @Test
     void aDirectoryOfSeveralPages_canBeRemovedWhileItIsRead() throws Exception {
-        mounts.sh("mkdir local-many; cd local-many; seq 2100 | xargs touch");
+        int files = Effort.of(1_100, 2_100);
+        mounts.sh("mkdir local-many; cd local-many; seq " + files + " | xargs touch");
         cluster.run("import", mounts.user.work().resolve("local-many").toString(), "/shared/many");
 
         assertThat(mounts.sh("""
                         ls first > /dev/null
                         python3 -c 'import os; print(sum(os.unlink(e) is None for e in os.scandir("first/many")))'
                         rmdir second/many
-                        """)).isEqualTo("2100\n");
+                        """)).isEqualTo(files + "\n");
     }
 }

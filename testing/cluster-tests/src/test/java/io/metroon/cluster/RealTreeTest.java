@@ -3,6 +3,7 @@ package io.metroon.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.metroon.testing.Effort;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,8 @@ import org.junit.jupiter.api.Test;
 class RealTreeTest {
     private static final Path CHECKOUT =
             Path.of(System.getProperty("metroon.checkout", "../..")).normalize();
-    private static final Path TREE = Path.of(System.getProperty("metroon.tree", "/usr/share/doc"));
+    private static final Path TREE = Path.of(
+            System.getProperty("metroon.tree", Effort.of(0, 1) == 0 ? "/usr/share/zoneinfo" : "/usr/share/doc"));
 
     // Not JUnit's, which logs a line for each of the thousand links out of the tree.
     private final Path temporary = TestCluster.temporaryDirectory();
@@ -34,7 +36,7 @@ class RealTreeTest {
     @Test
     void export_ofAnImportedTree_isTheSameTree() throws Exception {
         assumeTrue("root".equals(System.getProperty("user.name")), "needs root");
-        try (TestCluster cluster = TestCluster.start(3)) {
+        try (TestCluster cluster = TestCluster.startInMemory(3)) {
             String data = cluster.directory().toString();
             Files.createDirectories(temporary);
             Path exported = temporary.resolve("exported");

@@ -15,12 +15,14 @@ import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** S3's clients, unmodified, on one cluster. Each request goes to another node. */
 @Tag("full")
+@Order(1)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class S3ClientsTest {
     private static final Duration WAIT = Duration.ofMinutes(Mounts.MINUTES_MAX);

@@ -41,6 +41,8 @@ final class TestCluster implements AutoCloseable {
     private static final int SPARE_PORTS = 4;
 
     private static final JsonMapper JSON = new JsonMapper();
+    private static final String TEMPORARY = System.getProperty("java.io.tmpdir");
+    private static final String MEMORY = System.getProperty("test.memory", TEMPORARY);
 
     private final Path directory;
     private final int nodes;
@@ -50,6 +52,7 @@ final class TestCluster implements AutoCloseable {
     private final Set<Long> pids = new HashSet<>();
     private final Map<Integer, List<String>> commands = new TreeMap<>();
     private final Map<Integer, Process> revived = new TreeMap<>();
+    private String nodeOptions = System.getenv().getOrDefault("METROON_JAVA_OPTS", Launcher.NODE_OPTIONS);
 
     private TestCluster(Path directory, int nodes, int port, String engine) {
         this.directory = directory;
@@ -65,8 +68,27 @@ final class TestCluster implements AutoCloseable {
 
     /** Starts a new cluster with an engine. */
     static TestCluster start(int nodes, String engine) {
-        TestCluster cluster =
-                new TestCluster(temporaryDirectory(), nodes, Ports.freeBlock(nodes + SPARE_PORTS), engine);
+        return started(new TestCluster(temporaryDirectory(), nodes, Ports.freeBlock(nodes + SPARE_PORTS), engine));
+    }
+
+    /**
+     * Starts a new cluster for a test that makes thousands of changes, below {@code -Dtest.memory} if that is given. Syncs are cheap
+     * there, and a killed node finds the same bytes as on a disk, whose page cache survives it too.
+     */
+    static TestCluster startInMemory(int nodes) {
+        return started(in(directoryBelow(MEMORY), nodes));
+    }
+
+    /** The same with another heap, and with the optimizing compiler. Only its code hashes with the processor's own instructions. */
+    static TestCluster startOptimized(int nodes, int heapMib) {
+        TestCluster cluster = in(directoryBelow(MEMORY), nodes);
+        cluster.nodeOptions =
+                Launcher.NODE_OPTIONS.replaceAll(" -XX:(TieredStopAtLevel|CompileThresholdScaling)=\\d+", "") + " -Xmx"
+                        + heapMib + "m";
+        return started(cluster);
+    }
+
+    private static TestCluster started(TestCluster cluster) {
         try {
             cluster.up();
             return cluster;
@@ -82,8 +104,12 @@ final class TestCluster implements AutoCloseable {
     }
 
     static Path temporaryDirectory() {
+        return directoryBelow(TEMPORARY);
+    }
+
+    private static Path directoryBelow(String parent) {
         try {
-            return Files.createTempDirectory("metroon-cluster").resolve("data");
+            return Files.createTempDirectory(Path.of(parent), "metroon-cluster").resolve("data");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -101,8 +127,8 @@ final class TestCluster implements AutoCloseable {
                 "" + port,
                 "--engine",
                 engine);
-        Launcher.Result result =
-                Launcher.run(Stream.concat(usual, Stream.of(options)).toArray(String[]::new));
+        Launcher.Result result = Launcher.runWith(
+                nodeOptions, Stream.concat(usual, Stream.of(options)).toList());
         notePids();
         assertThat(result.exit())
                 .as("metroon up: %s%s", result.out(), result.err())
@@ -128,13 +154,6 @@ final class TestCluster implements AutoCloseable {
         }
         reviveAll();
         awaitReady();
-    }
-
-    /** From the next start on, nodes have the optimizing compiler. Only its code hashes with the processor's own instructions. */
-    void optimize() {
-        commands.replaceAll((node, command) -> command.stream()
-                .filter(word -> !word.matches("-XX:(TieredStopAtLevel|CompileThresholdScaling)=.*"))
-                .toList());
     }
 
     /** From the next start on, the JVMs of the nodes have this option too. */

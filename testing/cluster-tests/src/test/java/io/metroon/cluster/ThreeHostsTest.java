@@ -27,6 +27,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * running nodes.
  */
 @Tag("full")
+@Order(1)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @ResourceLock("hosts")
 class ThreeHostsTest {

@@ -14,45 +14,57 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code metroon up} and {@code metroon down}, with three real processes. */
 @Tag("full")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class UpDownTest {
     private static final long EMPTY_BYTES_MAX = 500L << 20;
+
+    /** Each test leaves it running. The two that need it empty come first. */
+    @AutoClose
+    private static TestCluster three;
 
     @TempDir
     Path temporary;
 
+    @BeforeAll
+    static void start() {
+        three = TestCluster.start(3);
+    }
+
     @Test
+    @Order(2)
     void up_startsThreeNodes_thatAllAcceptEveryRequest() throws Exception {
-        try (TestCluster cluster = TestCluster.start(3)) {
-            for (int node : cluster.nodes()) {
-                String url = cluster.url(node);
-                assertThat(cluster.http()
-                                .send("PUT", url + "/v1/fs/from-" + node)
-                                .status())
-                        .isEqualTo(201);
-                assertThat(cluster.http()
-                                .send(
-                                        "POST",
-                                        url + "/v1/rename",
-                                        "{\"from\":\"/from-" + node + "\",\"to\":\"/renamed-" + node + "\"}",
-                                        java.util.Map.of())
-                                .status())
-                        .isEqualTo(200);
-            }
-            for (int node : cluster.nodes()) {
-                assertThat(cluster.http()
-                                .send("GET", cluster.url(node) + "/v1/fs/?list")
-                                .json()
-                                .findValuesAsText("name"))
-                        .containsExactly("renamed-1", "renamed-2", "renamed-3");
-            }
-            assertThat(othersMayUse(cluster.directory())).isEmpty();
+        for (int node : three.nodes()) {
+            String url = three.url(node);
+            assertThat(three.http().send("PUT", url + "/v1/fs/from-" + node).status())
+                    .isEqualTo(201);
+            assertThat(three.http()
+                            .send(
+                                    "POST",
+                                    url + "/v1/rename",
+                                    "{\"from\":\"/from-" + node + "\",\"to\":\"/renamed-" + node + "\"}",
+                                    java.util.Map.of())
+                            .status())
+                    .isEqualTo(200);
         }
+        for (int node : three.nodes()) {
+            assertThat(three.http()
+                            .send("GET", three.url(node) + "/v1/fs/?list")
+                            .json()
+                            .findValuesAsText("name"))
+                    .containsExactly("renamed-1", "renamed-2", "renamed-3");
+        }
+        assertThat(othersMayUse(three.directory())).isEmpty();
     }
 
     /** Files in a directory that others than the owner can access. */
@@ -147,15 +159,13 @@ class UpDownTest {
 
     @Test
     void up_afterOneNodeDied_startsOnlyThatOne() {
-        try (TestCluster cluster = TestCluster.start(3)) {
-            long first = cluster.pid(1);
-            long second = cluster.pid(2);
-            cluster.kill(2);
-            cluster.up();
-            assertThat(cluster.pid(1)).isEqualTo(first);
-            assertThat(cluster.pid(2)).isNotEqualTo(second);
-            cluster.awaitEqualDigests();
-        }
+        long first = three.pid(1);
+        long second = three.pid(2);
+        three.kill(2);
+        three.up();
+        assertThat(three.pid(1)).isEqualTo(first);
+        assertThat(three.pid(2)).isNotEqualTo(second);
+        three.awaitEqualDigests();
     }
 
     @Test
@@ -177,26 +187,19 @@ class UpDownTest {
 
     @Test
     void down_stopsTheCluster_andKeepsTheData() throws Exception {
-        try (TestCluster cluster = TestCluster.start(3)) {
-            assertThat(cluster.http()
-                            .send("PUT", cluster.url(1) + "/v1/fs/kept")
-                            .status())
-                    .isEqualTo(201);
-            Launcher.Result down = cluster.down();
-            assertThat(down.exit()).isZero();
-            assertThat(down.out().lines()).hasSize(3).allMatch(line -> line.startsWith("Stopped node "));
-            assertThat(cluster.nodes()).noneMatch(cluster::isRunning);
-            assertThat(cluster.down().out()).startsWith("Nothing is running");
-            // On its previous ports; asking for others would be refused.
-            assertThat(Launcher.run("up", "--data", cluster.directory().toString())
-                            .exit())
-                    .isZero();
-            cluster.up();
-            assertThat(cluster.http()
-                            .send("GET", cluster.url(3) + "/v1/fs/kept")
-                            .status())
-                    .isEqualTo(200);
-        }
+        assertThat(three.http().send("PUT", three.url(1) + "/v1/fs/kept").status())
+                .isEqualTo(201);
+        Launcher.Result down = three.down();
+        assertThat(down.exit()).isZero();
+        assertThat(down.out().lines()).hasSize(3).allMatch(line -> line.startsWith("Stopped node "));
+        assertThat(three.nodes()).noneMatch(three::isRunning);
+        assertThat(three.down().out()).startsWith("Nothing is running");
+        // On its previous ports; asking for others would be refused.
+        assertThat(Launcher.run("up", "--data", three.directory().toString()).exit())
+                .isZero();
+        three.up();
+        assertThat(three.http().send("GET", three.url(3) + "/v1/fs/kept").status())
+                .isEqualTo(200);
     }
 
     @Test
@@ -210,19 +213,18 @@ class UpDownTest {
     }
 
     @Test
+    @Order(1)
     void up_ofAnEmptyCluster_takesAtMostFiveHundredMebibytesOfDisk() throws Exception {
-        try (TestCluster cluster = TestCluster.start(3)) {
-            AtomicLong bytes = new AtomicLong();
-            Files.walkFileTree(cluster.directory(), new SimpleFileVisitor<>() {
-                @Override
-                public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                    bytes.addAndGet(attributes.size());
-                    return FileVisitResult.CONTINUE;
-                }
-            });
-            Report.line("empty cluster of three: %d MiB of disk", bytes.get() >> 20);
-            assertThat(bytes.get()).isLessThanOrEqualTo(EMPTY_BYTES_MAX);
-        }
+        AtomicLong bytes = new AtomicLong();
+        Files.walkFileTree(three.directory(), new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                bytes.addAndGet(attributes.size());
+                return FileVisitResult.CONTINUE;
+            }
+        });
+        Report.line("empty cluster of three: %d MiB of disk", bytes.get() >> 20);
+        assertThat(bytes.get()).isLessThanOrEqualTo(EMPTY_BYTES_MAX);
     }
 
     @Test

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("full")
 class WatchFailoverTest {
-    private static final int FAILOVERS = Effort.of(3, 20);
+    private static final int FAILOVERS = Effort.of(2, 20);
     private static final int PLAIN_WATCHERS = 8;
     private static final int COMMANDS = 2;
     private static final int SILENCE_MILLIS = 20_000;
@@ -122,7 +122,8 @@ class WatchFailoverTest {
 
     private int write(TestCluster cluster) throws InterruptedException {
         int files = 0;
-        while (over.getCount() > 0) {
+        // The pause leaves the processors to the node that starts.
+        while (!over.await(10, TimeUnit.MILLISECONDS)) {
             create(cluster, "/watched/" + files++);
         }
         return files;

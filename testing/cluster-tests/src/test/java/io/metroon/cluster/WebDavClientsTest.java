@@ -11,13 +11,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Third-party programs against our WebDAV: the conformance suite, and five clients with different implementations. */
 @Tag("full")
@@ -25,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class WebDavClientsTest {
     private static final Pattern SUMMARY = Pattern.compile("of (\\d+) tests run: (\\d+) passed, (\\d+) failed");
     private static final int LITMUS_TESTS = 104;
-    static final int MANY = 500 * Effort.of(5, 20);
+    static final int MANY = 500 * Effort.of(3, 20);
     private static final int MINUTES_MAX = 6;
 
     private static TestCluster cluster;
@@ -33,7 +35,7 @@ class WebDavClientsTest {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = TestCluster.start(3);
+        cluster = TestCluster.startInMemory(3);
         balancer = new RoundRobin(
                 cluster.nodes().stream().map(node -> cluster.port() + node - 1).toList());
         makeMany();
@@ -67,12 +69,22 @@ class WebDavClientsTest {
                         status -> status == 200 || status == 201);
     }
 
+    /** The first is the harder one: it fails if a node keeps anything about a client to itself. */
+    static Stream<String> ways() {
+        return Stream.of("each request to another", "one node").limit(Effort.of(1, 2));
+    }
+
+    static Stream<Arguments> clientsAndWays() {
+        return Stream.of("rclone", "cadaver", "gio", "davfs2")
+                .flatMap(client -> ways().map(way -> Arguments.of(client, way)));
+    }
+
     private static String url(String way) {
         return way.equals("one node") ? cluster.url(1) : "http://127.0.0.1:" + balancer.port();
     }
 
     @ParameterizedTest
-    @CsvSource({"one node", "each request to another"})
+    @MethodSource("ways")
     void litmus_passes_withoutWarnings(String way) throws Exception {
         Program.require("litmus");
         String out;
@@ -93,16 +105,7 @@ class WebDavClientsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "rclone, one node",
-        "rclone, each request to another",
-        "cadaver, one node",
-        "cadaver, each request to another",
-        "gio, one node",
-        "gio, each request to another",
-        "davfs2, one node",
-        "davfs2, each request to another"
-    })
+    @MethodSource("clientsAndWays")
     void client_completesItsRound(String client, String way) throws Exception {
         Program.require(client.equals("davfs2") ? "mount.davfs" : client);
         if (client.equals("davfs2")) {
@@ -112,7 +115,7 @@ class WebDavClientsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"one node", "each request to another"})
+    @MethodSource("ways")
     void npmWebdav_completesItsRound(String way) throws Exception {
         Program.require("npm", "node");
         round("npm webdav", way, Program.script("webdav/npm.sh"));

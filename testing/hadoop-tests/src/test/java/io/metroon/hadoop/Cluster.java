@@ -61,7 +61,9 @@ final class Cluster implements AutoCloseable {
 
     /** Starts a cluster and waits until each node is ready. */
     static Cluster start(int nodes, String... options) throws IOException {
-        Cluster cluster = new Cluster(Files.createTempDirectory("metroon-hadoop"), nodes, Ports.freeBlock(nodes));
+        Path parent = Path.of(System.getProperty("test.memory", System.getProperty("java.io.tmpdir")));
+        Cluster cluster =
+                new Cluster(Files.createTempDirectory(parent, "metroon-hadoop"), nodes, Ports.freeBlock(nodes));
         try {
             cluster.up(options);
             return cluster;

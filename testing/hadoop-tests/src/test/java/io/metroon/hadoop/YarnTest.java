@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** MapReduce listens on all addresses, whatever its settings. So {@link YarnRound} runs in a network namespace that has only loopback, and ends with all its processes. */
+@Tag("full")
+@Tag("soak")
 class YarnTest {
     @Test
     void aJobOfAProxyUser_runsOnYarn_withTls_whileTheLeaderIsKilled(
