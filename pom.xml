@@ -74,8 +74,10 @@
     <!-- After this time all threads are printed, and the test is interrupted. If it ignores that, its JVM has a limit too. -->
     <test.timeout>5 m</test.timeout>
     <test.jvm.seconds>1200</test.jvm.seconds>
-    <!-- With "test", -Pfull repeats the fast tests of a module as on eight processors. -->
-    <test.processors.phase>none</test.processors.phase>
+    <!-- The clients run their fast tests as on eight processors, and the others on the machine's own. From three processors on,
+         CompletableFuture uses the bounded common pool instead of a thread for each task. -->
+    <test.fast.processors>-1</test.fast.processors>
+    <test.processors>${test.fast.processors}</test.processors>
     <!-- Replaced by the agent that counts covered lines, unless that is skipped. -->
     <argLine/>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -541,7 +543,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>@{argLine} ${test.jvm} ${test.locale}</argLine>
+            <argLine>@{argLine} ${test.jvm} ${test.locale} -XX:ActiveProcessorCount=${test.processors}</argLine>
             <forkedProcessTimeoutInSeconds>${test.jvm.seconds}</forkedProcessTimeoutInSeconds>
             <systemPropertyVariables>
               <!-- Without the second compiler, a password takes over a second. -->
@@ -750,30 +752,16 @@
         <test.effort>100</test.effort>
         <test.timeout>20 m</test.timeout>
         <test.jvm.seconds>7200</test.jvm.seconds>
+        <test.processors>-1</test.processors>
       </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <!-- From three processors on, CompletableFuture uses the bounded common pool instead of a thread for each task. -->
-                <id>eight-processors</id>
-                <goals>
-                  <goal>test</goal>
-                </goals>
-                <phase>${test.processors.phase}</phase>
-                <configuration>
-                  <argLine>@{argLine} ${test.jvm} ${test.locale} -XX:ActiveProcessorCount=8</argLine>
-                  <groups>!full</groups>
-                  <reportNameSuffix>eight-processors</reportNameSuffix>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
+    </profile>
+    <profile>
+      <!-- With "full": the sizes of .ci/run, which runs the tag "long" apart. Modules with models set a higher effort. -->
+      <id>ci</id>
+      <properties>
+        <excludedGroups>long,soak</excludedGroups>
+        <test.effort>5</test.effort>
+      </properties>
     </profile>
     <profile>
       <!-- What deploy/metroon builds with: no tests and no checks, which CI runs in full. -->

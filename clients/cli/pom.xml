@@ -11,7 +11,7 @@
   <properties>
     <!-- The tests wait for sockets, disks and timers more than they compute. -->
     <test.mode>concurrent</test.mode>
-    <test.processors.phase>test</test.processors.phase>
+    <test.fast.processors>8</test.fast.processors>
   </properties>
   <dependencies>
     <dependency>

@@ -10,7 +10,7 @@
   <artifactId>metroon-files</artifactId>
   <name>metroon-files</name>
   <properties>
-    <test.processors.phase>test</test.processors.phase>
+    <test.fast.processors>8</test.fast.processors>
   </properties>
   <dependencies>
     <dependency>
@@ -33,4 +33,12 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+  <profiles>
+    <profile>
+      <id>ci</id>
+      <properties>
+        <test.effort>50</test.effort>
+      </properties>
+    </profile>
+  </profiles>
 </project>

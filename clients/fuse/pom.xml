@@ -9,7 +9,7 @@
   </parent>
   <artifactId>metroon-fuse</artifactId>
   <properties>
-    <test.processors.phase>test</test.processors.phase>
+    <test.fast.processors>8</test.fast.processors>
   </properties>
   <dependencies>
     <dependency>
@@ -43,4 +43,12 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+  <profiles>
+    <profile>
+      <id>ci</id>
+      <properties>
+        <test.effort>50</test.effort>
+      </properties>
+    </profile>
+  </profiles>
 </project>

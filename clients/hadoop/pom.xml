@@ -10,7 +10,7 @@
   <artifactId>metroon-hadoop</artifactId>
   <name>metroon-hadoop</name>
   <properties>
-    <test.processors.phase>test</test.processors.phase>
+    <test.fast.processors>8</test.fast.processors>
   </properties>
   <dependencies>
     <!-- Inside the jar, so that nobody inherits it. -->

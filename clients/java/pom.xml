@@ -13,7 +13,7 @@
     <!-- The tests wait for sockets, disks and timers more than they compute. -->
     <test.mode>concurrent</test.mode>
     <relocated>false</relocated>
-    <test.processors.phase>test</test.processors.phase>
+    <test.fast.processors>8</test.fast.processors>
   </properties>
   <dependencies>
     <dependency>

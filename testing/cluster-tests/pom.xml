@@ -111,6 +111,8 @@
             <metroon.distribution>${distribution.directory}</metroon.distribution>
             <metroon.checkout>${project.basedir}/../..</metroon.checkout>
             <metroon.reports>${project.build.directory}</metroon.reports>
+            <!-- The longest classes have @Order(1), so that none of them runs alone at the end. -->
+            <junit.jupiter.testclass.order.default>org.junit.jupiter.api.ClassOrderer$OrderAnnotation</junit.jupiter.testclass.order.default>
           </systemPropertyVariables>
         </configuration>
         <executions>
@@ -182,6 +184,12 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <id>ci</id>
+      <properties>
+        <test.effort>1</test.effort>
+      </properties>
     </profile>
   </profiles>
 </project>

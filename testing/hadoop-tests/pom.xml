@@ -405,5 +405,11 @@
         <excludedGroups/>
       </properties>
     </profile>
+    <profile>
+      <id>ci</id>
+      <properties>
+        <excludedGroups>oracle,programs,soak</excludedGroups>
+      </properties>
+    </profile>
   </profiles>
 </project>

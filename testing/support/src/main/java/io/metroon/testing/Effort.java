@@ -2,7 +2,7 @@ package io.metroon.testing;
 
 /**
  * How many seeds, kills or rounds a test takes. The property {@code test.effort} is a percentage of the whole form: 0 in the fast check,
- * 100 with {@code -Pfull}, and in {@code .ci/run} what the machine has time for.
+ * 100 with {@code -Pfull}, and in {@code .ci/run} what the profile {@code ci} sets.
  */
 public final class Effort {
     /** The tag of a test that runs in the fast check, and again with more effort in {@code -Pfull}. */
