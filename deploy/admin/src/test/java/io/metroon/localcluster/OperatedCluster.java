@@ -160,9 +160,9 @@ final class OperatedCluster implements AutoCloseable {
     }
 
     /** Restarts a node with more headroom than its disk has. */
-    void fill(int node) {
+    void fill(int node, ContentSettings content) {
         stop(node);
-        start(node, Integer.MAX_VALUE, settings);
+        start(node, Integer.MAX_VALUE, content);
     }
 
     /** The node keeps its memory, and hears nothing from the others. */

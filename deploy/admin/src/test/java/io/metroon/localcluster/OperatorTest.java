@@ -166,7 +166,7 @@ class OperatorTest {
                     cluster.readmit(node);
                 }
                 case FILL -> {
-                    cluster.fill(node);
+                    cluster.fill(node, settings);
                     writeWithout(node, 10);
                     status();
                     cluster.restart(node, settings);

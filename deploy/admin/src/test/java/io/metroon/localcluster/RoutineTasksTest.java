@@ -14,7 +14,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -63,7 +65,7 @@ class RoutineTasksTest {
     void aFullVoter_takesNoChunk_emptiesNoTrash_andIsNotReliedOn() {
         cluster.must(1, "PUT", "/v1/fs/d/e?type=directory&parents=true", "");
         cluster.must(1, "DELETE", "/v1/fs/d?recursive=true", "");
-        cluster.fill(3);
+        cluster.fill(3, keeping(1));
         files.write(5, () -> 1, "");
 
         soon().until(
@@ -76,6 +78,28 @@ class RoutineTasksTest {
                 .contains("node 3 lacks 5 chunks");
         assertThat(cluster.must(1, "GET", "/v1/trash", "").json().path("items")).hasSize(1);
         files.requireReadable(() -> 3);
+    }
+
+    @Test
+    void aFullNodeThatGetsNoLog_deletesWhatTheOthersCallGarbage_andNothingElse() {
+        cluster.nodes().forEach(node -> cluster.restart(node, keeping(0)));
+        cluster.must(1, "PUT", "/v1/fs/d?type=directory&parents=true", "");
+        files.write(3, () -> 3, "/d");
+        files.write(3, () -> 3, "");
+        soon().until(() -> cluster.chunks(3).containsAll(files.hashes()));
+        Set<String> before = files.hashes();
+        cluster.fill(3, keeping(0));
+        cluster.pause(3);
+
+        files.delete("/d", Optional.empty());
+
+        soon().until(() -> {
+            cluster.must(3, "POST", "/v1/cluster/cut", "{\"seconds\":60}");
+            return cluster.chunks(3).stream()
+                    .filter(before::contains)
+                    .collect(Collectors.toSet())
+                    .equals(files.hashes());
+        });
     }
 
     @Test
