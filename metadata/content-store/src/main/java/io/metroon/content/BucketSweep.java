@@ -33,7 +33,14 @@ public final class BucketSweep {
             throws IOException {
         if (Math.abs(nowMillis - checkedMillis) >= (bucket.isFailing() ? 1 : SWEEPS_PER_CHECK) * sweepMillis) {
             checkedMillis = nowMillis;
-            bucket.check();
+            try {
+                bucket.check();
+            } catch (ContentStoreException e) {
+                // A full bucket needs its sweep most.
+                if (e.kind() != ContentStoreException.Kind.NO_SPACE) {
+                    throw e;
+                }
+            }
         }
         if (moving || nowMillis / partMillis == comparedSlot) {
             return Sweep.NONE;

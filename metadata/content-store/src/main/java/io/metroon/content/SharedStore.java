@@ -2,8 +2,13 @@ package io.metroon.content;
 
 import io.metroon.namespace.model.Chunk;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +48,22 @@ public interface SharedStore extends ContentStore {
     /** Finds those of some chunks, in the order of their names, that have no object of their length. Lists a thousand at a time. */
     void findLacking(Iterator<Chunk> chunks, LackingChunks.Receiver lacking) throws IOException;
 
-    /** Deletes chunks. Returns false, and deletes none, while another cluster uses the store. */
+    /**
+     * Those of about a thousand chunks that have no object of their length.
+     *
+     * @param read whether an object must also have the right bytes
+     */
+    default Set<Chunk> lacking(List<Chunk> chunks, boolean read) throws ContentStoreException {
+        Set<Chunk> lacking = new HashSet<>();
+        for (Chunk chunk : chunks) {
+            if (!isSound(chunk, null)) {
+                lacking.add(chunk);
+            }
+        }
+        return lacking;
+    }
+
+    /** Deletes chunks; one that the store won't delete is skipped with an alarm. Returns false, and deletes none, while another cluster uses the store. */
     boolean delete(List<Chunk> chunks) throws ContentStoreException;
 
     /** Checks that this cluster may use the store: with one request, or with one of each kind at first and after a failure. */
@@ -60,6 +80,14 @@ public interface SharedStore extends ContentStore {
 
     /** Makes this cluster the only one. The others lose their content. */
     void takeOver() throws ContentStoreException;
+
+    /** Tells other clusters that a node of this one runs, until a time has passed. A time of zero takes that back. */
+    default void showLife(int node, Duration valid) throws ContentStoreException {}
+
+    /** The other clusters that use the store and {@linkplain #showLife show life}, with the times at which their signs expire. */
+    default Map<String, Instant> othersAlive() throws ContentStoreException {
+        return Map.of();
+    }
 
     /** Requests sent so far, with repetitions. Never blocks. */
     long requests();

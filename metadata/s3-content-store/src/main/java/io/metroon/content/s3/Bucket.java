@@ -5,9 +5,14 @@ import java.io.ByteArrayInputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
@@ -24,6 +29,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.S3Configuration;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.utils.BinaryUtils;
 import software.amazon.awssdk.utils.Md5Utils;
@@ -41,10 +47,21 @@ final class Bucket implements AutoCloseable {
     /** Sixteen chunks that share 1 MiB/s take over a minute. */
     private static final Duration CALL = Duration.ofMinutes(2);
 
+    private static final long RETRY_MILLIS = 500;
+
     private final S3Client client;
     private final S3Settings settings;
 
     private final LongAdder requests = new LongAdder();
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    /** Always the same, so that probes don't pile up where they can't be deleted. */
+    private final String probeName = "probe-" + UUID.randomUUID();
+
+    /** One or more requests that can be repeated. */
+    interface Request<T> {
+        T send() throws ContentStoreException;
+    }
 
     private Bucket(S3Settings settings) {
         this.settings = settings;
@@ -108,11 +125,10 @@ final class Bucket implements AutoCloseable {
     }
 
     /** Checks that objects can be written, listed and deleted, by doing so. */
-    void probe() throws ContentStoreException {
-        String name = "probe-" + UUID.randomUUID();
-        put(name, new byte[] {1});
-        boolean listed = list(name).hasNext();
-        delete(name);
+    synchronized void probe() throws ContentStoreException {
+        put(probeName, new byte[] {1});
+        boolean listed = list(probeName).hasNext();
+        delete(probeName);
         if (!listed) {
             throw new ContentStoreException(
                     ContentStoreException.Kind.UNAVAILABLE,
@@ -122,6 +138,32 @@ final class Bucket implements AutoCloseable {
 
     /** Writes an object, replacing any of that name. Returns after the store has acknowledged it. */
     void put(String name, byte[] bytes) throws ContentStoreException {
+        put(name, bytes, request -> {});
+    }
+
+    /**
+     * Writes an object unless it has changed. A store without conditions writes it anyway.
+     *
+     * @param tag its ETag; absent if it must not exist
+     * @return false if it has changed
+     */
+    boolean replace(String name, @Nullable String tag, byte[] bytes) throws ContentStoreException {
+        try {
+            put(name, bytes, request -> request.ifMatch(tag).ifNoneMatch(tag == null ? "*" : null));
+        } catch (ContentStoreException e) {
+            if (S3Errors.isConflict(e)) {
+                return false;
+            }
+            if (!S3Errors.isUnsupported(e)) {
+                throw e;
+            }
+            put(name, bytes);
+        }
+        return true;
+    }
+
+    private void put(String name, byte[] bytes, Consumer<PutObjectRequest.Builder> condition)
+            throws ContentStoreException {
         String md5 = BinaryUtils.toBase64(Md5Utils.computeMD5Hash(bytes));
         call(
                 "write",
@@ -130,9 +172,22 @@ final class Bucket implements AutoCloseable {
                         request -> request.bucket(settings.bucket())
                                 .key(settings.prefix() + name)
                                 .contentLength((long) bytes.length)
-                                .contentMD5(md5),
+                                .contentMD5(md5)
+                                .applyMutation(condition),
                         RequestBody.fromContentProvider(
                                 () -> new ByteArrayInputStream(bytes), bytes.length, "application/octet-stream")));
+    }
+
+    /** As {@link #get(String, int)}, with the ETag; empty if there is no such object. */
+    Optional<ObjectPart> find(String name, int bytesMax) throws ContentStoreException {
+        try {
+            return Optional.of(get(name, null, bytesMax));
+        } catch (ContentStoreException e) {
+            if (e.kind() != ContentStoreException.Kind.MISSING) {
+                throw e;
+            }
+            return Optional.empty();
+        }
     }
 
     /** Reads an object, at most its first {@code bytesMax} bytes. */
@@ -163,7 +218,7 @@ final class Bucket implements AutoCloseable {
     /** Deletes an object, if it exists. */
     void delete(String name) throws ContentStoreException {
         try {
-            call(
+            callWithinRate(
                     "delete",
                     name,
                     () -> client.deleteObject(
@@ -178,18 +233,56 @@ final class Bucket implements AutoCloseable {
 
     /** The objects whose names start with a text, in order of their keys. Requests pages of a thousand. */
     Listing list(String begin) throws ContentStoreException {
+        return list(begin, null);
+    }
+
+    /** The same for the names after one. */
+    Listing list(String begin, @Nullable String after) throws ContentStoreException {
         String all = settings.prefix() + begin;
-        Iterator<S3Object> objects = call(
+        Iterator<S3Object> objects = callWithinRate(
                 "list",
                 begin,
-                () -> client.listObjectsV2Paginator(
-                                request -> request.bucket(settings.bucket()).prefix(all))
+                () -> client.listObjectsV2Paginator(request -> request.bucket(settings.bucket())
+                                .prefix(all)
+                                .startAfter(after == null ? null : settings.prefix() + after))
                         .contents()
                         .iterator());
         return new Listing(this, begin, objects);
     }
 
-    <T> T call(String verb, String name, Supplier<T> request) throws ContentStoreException {
+    /** For listings and deletions, which come in long series and would start again after a failure. */
+    <T> T callWithinRate(String verb, String name, Supplier<T> request) throws ContentStoreException {
+        return retry(() -> call(verb, name, request), S3Errors::isRateLimit, System.nanoTime() + SILENCE.toNanos());
+    }
+
+    /** Repeats a request after some kinds of failure, until a deadline. */
+    <T> T retry(Request<T> request, Predicate<ContentStoreException> passes, long deadlineNanos)
+            throws ContentStoreException {
+        while (true) {
+            try {
+                return request.send();
+            } catch (ContentStoreException e) {
+                if (!passes.test(e) || System.nanoTime() - deadlineNanos >= 0 || !pause()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private boolean pause() {
+        try {
+            return !closed.await(RETRY_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    boolean isClosed() {
+        return closed.getCount() == 0;
+    }
+
+    private <T> T call(String verb, String name, Supplier<T> request) throws ContentStoreException {
         try {
             return request.get();
         } catch (SdkException e) {
@@ -201,6 +294,7 @@ final class Bucket implements AutoCloseable {
 
     @Override
     public void close() {
+        closed.countDown();
         client.close();
     }
 }

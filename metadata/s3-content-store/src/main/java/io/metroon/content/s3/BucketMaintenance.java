@@ -7,7 +7,9 @@ import io.metroon.content.ContentStore.Scrub;
 import io.metroon.content.ContentStore.Sweep;
 import io.metroon.content.ContentStoreException;
 import io.metroon.content.ContentStoreException.Kind;
+import io.metroon.content.Deletions;
 import io.metroon.content.HeldChunks;
+import io.metroon.content.LackingChunks;
 import io.metroon.namespace.model.Chunk;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.s3.model.S3Object;
@@ -20,17 +22,17 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 final class BucketMaintenance {
     private final ChunkObjects chunks;
     private final BucketOwnership ownership;
+    private final Deletions deletions;
 
-    BucketMaintenance(ChunkObjects chunks, BucketOwnership ownership) {
+    BucketMaintenance(ChunkObjects chunks, BucketOwnership ownership, Deletions deletions) {
+        this.deletions = deletions;
         this.chunks = chunks;
         this.ownership = ownership;
     }
 
+    /** Call it right after a check of the ownership. */
     Sweep sweep(int firstByte, Holdings holdings) throws ContentStoreException {
-        if (!holdings.leads()) {
-            return Sweep.NONE;
-        }
-        ownership.check();
+
         HeldChunks held = new HeldChunks(firstByte, holdings);
         Sweep sweep = Sweep.NONE;
         for (Listing listing = chunks.list(firstByte); listing.hasNext(); ) {
@@ -58,8 +60,7 @@ final class BucketMaintenance {
         if (!ownership.others().isEmpty() || !holdings.isGarbage(listed)) {
             return Sweep.waiting(listed);
         }
-        chunks.delete(listed);
-        return Sweep.DELETED;
+        return deletions.delete(LackingChunks.name(listed)) ? Sweep.DELETED : Sweep.waiting(listed);
     }
 
     private Sweep unlistedBefore(@Nullable Chunk listed, HeldChunks held, Holdings holdings) {

@@ -4,17 +4,29 @@ import io.metroon.content.ContentStoreException;
 import io.metroon.content.ContentStoreException.Kind;
 import io.metroon.content.LackingChunks;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
  * The object {@code cluster}, which names the clusters that use a prefix, one on each line. Each knows only its own chunks, so one may
- * delete only while it is alone. Thread-safe; blocks.
+ * delete only while it is alone.
+ *
+ * <p>An object {@code alive-CLUSTER-NODE} has the time, in milliseconds since 1970, until which that node counts as running. Thread-safe; blocks.
  */
 final class BucketOwnership {
     private static final String NAME = "cluster";
     private static final int BYTES_MAX = 1 << 20;
+    private static final int SIGN_BYTES_MAX = 32;
+    private static final int WRITES_MAX = 10;
 
     /** Stands for whoever has left chunks in a prefix without an owner. */
     private static final String UNKNOWN = "unknown";
@@ -38,9 +50,8 @@ final class BucketOwnership {
                         "is empty, but this cluster has its content in a bucket: correct the bucket or the prefix");
             }
             // Another node may have claimed it, and written these chunks.
-            if (owners().isEmpty()) {
-                write(hasChunks ? List.of(UNKNOWN, cluster) : List.of(cluster));
-            }
+            List<String> first = hasChunks ? List.of(UNKNOWN, cluster) : List.of(cluster);
+            update(owners -> owners.isEmpty() ? first : owners);
         }
         check();
     }
@@ -70,7 +81,8 @@ final class BucketOwnership {
         excluded = !owners.contains(cluster);
         if (excluded) {
             throw refused("belongs to cluster " + String.join(" and ", owners)
-                    + "; choose another prefix, or, if that cluster no longer exists, delete the object \""
+                    + ". If this cluster has its content there, \"metroon space take-over\" takes it back. Otherwise"
+                    + " choose another prefix, or, if that cluster no longer exists, delete the object \""
                     + bucket.prefix() + NAME + '"');
         }
         owners.remove(cluster);
@@ -88,49 +100,101 @@ final class BucketOwnership {
         return excluded;
     }
 
-    boolean join() throws ContentStoreException {
-        List<String> owners = owners();
-        boolean isNew = !owners.contains(cluster);
-        if (isNew && !owners.isEmpty()) {
-            owners.add(cluster);
-            write(owners);
-        }
-        take(false);
+    boolean join(boolean inUse) throws ContentStoreException {
+        boolean isNew = !owners().contains(cluster);
+        update(owners -> owners.isEmpty()
+                ? owners
+                : Stream.concat(owners.stream(), Stream.of(cluster)).distinct().toList());
+        take(inUse);
         return isNew;
     }
 
     void leave() throws ContentStoreException {
-        List<String> owners = owners();
-        owners.remove(cluster);
-        if (owners.isEmpty()) {
-            bucket.delete(NAME);
-        } else {
-            write(owners);
+        update(owners -> owners.stream().filter(owner -> !owner.equals(cluster)).toList());
+    }
+
+    /** Puts out the clusters of the last check. One that has joined since stays, and of two that take over at once, one fails. */
+    void takeOver() throws ContentStoreException {
+        List<String> known = others;
+        update(owners -> owners.contains(cluster)
+                ? owners.stream().filter(owner -> !known.contains(owner)).toList()
+                : owners);
+        if (!check()) {
+            throw refused("was joined by cluster " + String.join(" and ", others) + " just now");
         }
     }
 
-    void takeOver() throws ContentStoreException {
-        if (!check()) {
-            write(List.of(cluster));
-            check();
+    private static String signsOf(String owner) {
+        return "alive-" + owner + '-';
+    }
+
+    void showLife(int node, Duration valid) throws ContentStoreException {
+        if (valid.isZero()) {
+            bucket.delete(signsOf(cluster) + node);
+        } else {
+            String until = Long.toString(Instant.now().plus(valid).toEpochMilli());
+            bucket.put(signsOf(cluster) + node, until.getBytes(StandardCharsets.UTF_8));
         }
+    }
+
+    Map<String, Instant> othersAlive() throws ContentStoreException {
+        check();
+        Map<String, Instant> alive = new TreeMap<>();
+        for (String other : others) {
+            for (Listing signs = bucket.list(signsOf(other)); signs.hasNext(); ) {
+                Instant until =
+                        expiry(signs.next().key().substring(bucket.prefix().length()));
+                if (until.isAfter(alive.getOrDefault(other, Instant.now()))) {
+                    alive.put(other, until);
+                }
+            }
+        }
+        return alive;
+    }
+
+    private Instant expiry(String sign) throws ContentStoreException {
+        String text =
+                bucket.find(sign, SIGN_BYTES_MAX).map(BucketOwnership::text).orElse("0");
+        if (!text.matches("[0-9]{1,18}")) {
+            throw refused("has a damaged object \"" + sign + "\"; delete it if that cluster has stopped");
+        }
+        return Instant.ofEpochMilli(Long.parseLong(text));
     }
 
     private List<String> owners() throws ContentStoreException {
-        try {
-            return new ArrayList<>(new String(bucket.get(NAME, BYTES_MAX), StandardCharsets.UTF_8)
-                    .lines()
-                    .toList());
-        } catch (ContentStoreException e) {
-            if (e.kind() != Kind.MISSING) {
-                throw e;
-            }
-            return new ArrayList<>();
-        }
+        return lines(bucket.find(NAME, BYTES_MAX));
     }
 
-    private void write(List<String> owners) throws ContentStoreException {
-        bucket.put(NAME, String.join("\n", owners).getBytes(StandardCharsets.UTF_8));
+    private static List<String> lines(Optional<ObjectPart> object) {
+        return new ArrayList<>(
+                object.map(BucketOwnership::text).orElse("").lines().toList());
+    }
+
+    private static String text(ObjectPart object) {
+        return new String(object.bytes(), StandardCharsets.UTF_8);
+    }
+
+    /** Applies a change until the object shows it. Reading it back also helps with a store that ignores conditions. */
+    private void update(UnaryOperator<List<String>> change) throws ContentStoreException {
+        List<Optional<String>> refusedTags = new ArrayList<>();
+        for (int attempt = 0; attempt < WRITES_MAX; attempt++) {
+            Optional<ObjectPart> object = bucket.find(NAME, BYTES_MAX);
+            List<String> next = change.apply(lines(object));
+            if (next.equals(lines(object))) {
+                return;
+            }
+            Optional<String> tag = object.map(ObjectPart::tag);
+            byte[] bytes = String.join("\n", next).getBytes(StandardCharsets.UTF_8);
+            if (next.isEmpty()) {
+                bucket.delete(NAME);
+            } else if (Collections.frequency(refusedTags, tag) >= WRITES_MAX / 2) {
+                // The object doesn't change, so this store refuses conditions that are true.
+                bucket.put(NAME, bytes);
+            } else if (!bucket.replace(NAME, tag.orElse(null), bytes)) {
+                refusedTags.add(tag);
+            }
+        }
+        throw refused("has an object \"" + NAME + "\" that others keep changing");
     }
 
     private ContentStoreException refused(String why) {

@@ -6,8 +6,12 @@ import io.metroon.content.ContentStoreException.Kind;
 import io.metroon.content.LackingChunks;
 import io.metroon.content.SharedStore;
 import io.metroon.namespace.model.Chunk;
+import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.utils.BinaryUtils;
@@ -15,6 +19,8 @@ import software.amazon.awssdk.utils.Md5Utils;
 
 /** Reads and writes chunks as objects of a bucket, and verifies them. Thread-safe. Every method blocks. */
 final class ChunkObjects {
+    private static final int LISTED_PER_CHUNK = 8;
+
     private final Bucket bucket;
 
     ChunkObjects(Bucket bucket) {
@@ -87,9 +93,30 @@ final class ChunkObjects {
         }
     }
 
-    /** Deletes a chunk, if it exists. */
-    void delete(Chunk chunk) throws ContentStoreException {
-        bucket.delete(name(chunk));
+    /**
+     * Those of some chunks that a short listing doesn't show with their length; they may exist all the same. For neighbours in the order of
+     * names, one request answers for hundreds.
+     */
+    Collection<Chunk> unlisted(List<Chunk> chunks) throws ContentStoreException {
+        NavigableMap<String, Chunk> left = new TreeMap<>();
+        chunks.forEach(chunk -> left.put(name(chunk), chunk));
+        if (left.size() > 1) {
+            String first = left.firstKey();
+            String last = left.lastKey();
+            Listing listing = bucket.list("", first.substring(0, first.length() - 1));
+            String name = "";
+            for (int seen = 0;
+                    seen < LISTED_PER_CHUNK * chunks.size() && name.compareTo(last) < 0 && listing.hasNext();
+                    seen++) {
+                S3Object object = listing.next();
+                name = object.key().substring(bucket.prefix().length());
+                Chunk chunk = left.get(name);
+                if (chunk != null && object.size() == ChunkFormat.fileBytes(chunk.length())) {
+                    left.remove(name);
+                }
+            }
+        }
+        return left.values();
     }
 
     /** The objects of chunks whose hashes start with a byte, in order of hash and deadline. */

@@ -18,11 +18,11 @@ final class Listing {
 
     /** Whether there are more objects. May request a page. */
     boolean hasNext() throws ContentStoreException {
-        return bucket.call("list", begin, objects::hasNext);
+        return bucket.callWithinRate("list", begin, objects::hasNext);
     }
 
     /** The next object. */
     S3Object next() throws ContentStoreException {
-        return bucket.call("list", begin, objects::next);
+        return bucket.callWithinRate("list", begin, objects::next);
     }
 }

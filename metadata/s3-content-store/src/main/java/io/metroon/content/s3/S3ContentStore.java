@@ -3,24 +3,30 @@ package io.metroon.content.s3;
 import io.metroon.content.ChunkFormat;
 import io.metroon.content.ContentStoreException;
 import io.metroon.content.ContentStoreException.Kind;
+import io.metroon.content.Deletions;
 import io.metroon.content.LackingChunks;
 import io.metroon.content.SharedStore;
 import io.metroon.content.Transfers;
 import io.metroon.namespace.model.Chunk;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.Callable;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,14 +37,19 @@ import software.amazon.awssdk.services.s3.model.S3Object;
  * the name. Objects have the {@link ChunkFormat}, so every read is verified. Chunks are as durable as the bucket: there
  * are no other copies for repairs.
  *
- * <p>Nothing is read, written or deleted before {@link #check} has succeeded once. Reads and writes are retried while
- * their failure is temporary. A failure raises an alarm, which ends when a check succeeds.
+ * <p>Nothing is written, deleted or called missing before the bucket has named this cluster as an owner. Reads need neither that nor
+ * room in the bucket. Requests are retried while their failure is temporary. A failure raises an alarm, which ends when a check succeeds.
  * Thread-safe.
  */
 final class S3ContentStore implements SharedStore {
     private static final int WAITING_MAX = 1_024;
     private static final long IDLE_SECONDS = 60;
-    private static final long RETRY_MILLIS = 500;
+    private static final String NO_ACCESS = "large content can't be read or written: ";
+    private static final String NO_WRITES = "large content can't be written: ";
+
+    /** Other deletions wait for one that fails, so it gets only a part of the patience. */
+    private static final int PATIENCE_TO_DELETION = 10;
+
     private static final Logger LOG = LoggerFactory.getLogger(S3ContentStore.class);
 
     private final Bucket bucket;
@@ -50,8 +61,13 @@ final class S3ContentStore implements SharedStore {
     private final ThreadPoolExecutor downloads;
     private final BucketOwnership ownership;
     private final Duration patience;
-    private final CountDownLatch closed = new CountDownLatch(1);
-    private final AtomicReference<String> alarm = new AtomicReference<>("");
+    private final Deletions deletions = new Deletions(this::deleteObject);
+    private final AtomicReference<String> accessAlarm = new AtomicReference<>("");
+
+    /** About a bucket that may still be read. */
+    private final AtomicReference<String> changeAlarm = new AtomicReference<>("");
+
+    private volatile boolean probed;
     private volatile boolean verified;
 
     S3ContentStore(S3Settings settings, boolean inUse, Duration patience) {
@@ -61,7 +77,7 @@ final class S3ContentStore implements SharedStore {
         bucket = Bucket.open(settings);
         ownership = new BucketOwnership(bucket, settings.cluster());
         chunks = new ChunkObjects(bucket);
-        maintenance = new BucketMaintenance(chunks, ownership);
+        maintenance = new BucketMaintenance(chunks, ownership, deletions);
         // Each has a chunk on the heap.
         int threads = (int) Math.max(
                 1, Math.min(settings.connections() / 2, Runtime.getRuntime().maxMemory() / 7 / Chunk.BYTES_MAX));
@@ -84,46 +100,94 @@ final class S3ContentStore implements SharedStore {
 
     @Override
     public void check() throws ContentStoreException {
+        boolean needsProbe = !probed || isFailing();
+        boolean alone;
         try {
-            if (verified) {
-                ownership.check();
-            } else {
-                ownership.take(inUse);
-            }
-            if (!verified || isFailing()) {
-                bucket.probe();
-            }
+            alone = checkOwners();
         } catch (ContentStoreException e) {
-            raise(e);
-            throw e;
+            throw raise(e);
+        }
+        if (needsProbe) {
+            probe();
+        }
+        if (alone) {
+            deletions.retry();
+        }
+    }
+
+    /** Returns whether this cluster is the only owner. */
+    private boolean checkOwners() throws ContentStoreException {
+        if (verified) {
+            ownership.check();
+        } else {
+            ownership.take(inUse);
         }
         verified = true;
-        if (!alarm.getAndSet("").isEmpty()) {
+        clear(accessAlarm);
+        return ownership.others().isEmpty();
+    }
+
+    private void probe() throws ContentStoreException {
+        try {
+            bucket.probe();
+        } catch (ContentStoreException e) {
+            throw raise(changeAlarm, e.kind() == Kind.NO_SPACE ? NO_WRITES : "a test of the bucket failed: ", e);
+        }
+        probed = true;
+        clear(changeAlarm);
+    }
+
+    /** Whether the bucket has told who owns it, so that it can at least be read. */
+    boolean isReadable() {
+        return verified || ownership.isExcluded();
+    }
+
+    private ContentStoreException raise(ContentStoreException failure) {
+        boolean putOut = ownership.isExcluded() && failure.getCause() == null;
+        return putOut || failure.kind() == Kind.NO_SPACE
+                ? raise(changeAlarm, NO_WRITES, failure)
+                : raise(accessAlarm, NO_ACCESS, failure);
+    }
+
+    private ContentStoreException raise(
+            AtomicReference<String> alarm, String consequence, ContentStoreException failure) {
+        String sentence = consequence + failure.getMessage();
+        if (!failure.isLoss() && !bucket.isClosed() && alarm.getAndSet(sentence).isEmpty()) {
+            LOG.warn("{}", sentence);
+        }
+        return failure;
+    }
+
+    private void clear(AtomicReference<String> alarm) {
+        if (!alarm.getAndSet("").isEmpty() && !isFailing()) {
             LOG.info("{} can be used again", bucket.place());
         }
     }
 
-    private void raise(ContentStoreException failure) {
-        String sentence = "large content can't be read or written: " + failure.getMessage();
-        if (closed.getCount() > 0 && alarm.getAndSet(sentence).isEmpty()) {
-            LOG.warn("{}", sentence);
-        }
+    private Optional<String> failure() {
+        return Stream.of(accessAlarm, changeAlarm)
+                .map(alarm -> String.valueOf(alarm.get()))
+                .filter(sentence -> !sentence.isEmpty())
+                .findFirst();
     }
 
     @Override
     public List<String> alarms() {
-        if (isFailing()) {
-            return List.of(String.valueOf(alarm.get()));
-        }
+        return Stream.concat(failure().or(this::sharing).stream(), deletions.alarm().stream())
+                .toList();
+    }
+
+    private Optional<String> sharing() {
         return ownership.others().isEmpty()
-                ? List.of()
-                : List.of("no chunk is deleted: since a restore, cluster " + String.join(" and ", ownership.others())
-                        + " may need the bucket too. Run \"metroon space take-over\" on the cluster that is to stay");
+                ? Optional.empty()
+                : Optional.of(
+                        "no chunk is deleted: since a restore, cluster " + String.join(" and ", ownership.others())
+                                + " may need the bucket too. Stop one, and run \"metroon space take-over\" on the one that is to stay");
     }
 
     @Override
     public boolean isFailing() {
-        return !"".equals(alarm.get());
+        return failure().isPresent();
     }
 
     @Override
@@ -138,7 +202,7 @@ final class S3ContentStore implements SharedStore {
 
     @Override
     public boolean join() throws ContentStoreException {
-        return ownership.join();
+        return ownership.join(inUse);
     }
 
     @Override
@@ -152,8 +216,19 @@ final class S3ContentStore implements SharedStore {
     }
 
     @Override
+    public void showLife(int node, Duration valid) throws ContentStoreException {
+        requireOwner();
+        ownership.showLife(node, valid);
+    }
+
+    @Override
+    public Map<String, Instant> othersAlive() throws ContentStoreException {
+        return ownership.othersAlive();
+    }
+
+    @Override
     public CompletionStage<byte[]> fetch(Chunk chunk) {
-        return on(downloads, chunk, () -> chunks.file(chunk));
+        return download(chunk, () -> chunks.file(chunk));
     }
 
     @Override
@@ -163,7 +238,7 @@ final class S3ContentStore implements SharedStore {
 
     @Override
     public boolean isSound(Chunk chunk, byte @Nullable [] bytes) throws ContentStoreException {
-        return Transfers.await(on(uploads, chunk, () -> chunks.isSound(chunk, bytes)));
+        return Transfers.await(asOwner(chunk, () -> chunks.isSound(chunk, bytes)));
     }
 
     @Override
@@ -184,25 +259,62 @@ final class S3ContentStore implements SharedStore {
     }
 
     @Override
-    public boolean delete(List<Chunk> dead) throws ContentStoreException {
-        try (Transfers deletions = new Transfers(Bucket.SPARE_CONNECTIONS - 2)) {
-            if (!ownership.others().isEmpty() || !ownership.check()) {
-                return false;
+    public Set<Chunk> lacking(List<Chunk> wanted, boolean read) throws ContentStoreException {
+        Set<Chunk> lacking = ConcurrentHashMap.newKeySet();
+        try (Transfers lookups = Transfers.ofChunks()) {
+            for (Chunk chunk : read ? wanted : retried(() -> chunks.unlisted(wanted), patience)) {
+                lookups.start(() -> {
+                    if (!has(chunk, read)) {
+                        lacking.add(chunk);
+                    }
+                });
             }
-            for (Chunk chunk : dead) {
-                deletions.start(() -> chunks.delete(chunk));
-            }
-            deletions.finish();
+            lookups.finish();
+        }
+        return lacking;
+    }
+
+    private boolean has(Chunk chunk, boolean read) throws ContentStoreException {
+        try {
+            byte[] unused = read ? readWhole(chunk) : Transfers.await(read(chunk, 0, 1));
             return true;
         } catch (ContentStoreException e) {
-            raise(e);
-            throw e;
+            if (!e.isLoss()) {
+                throw e;
+            }
+            return false;
         }
     }
 
     @Override
+    public boolean delete(List<Chunk> dead) throws ContentStoreException {
+        try (Transfers requests = new Transfers(Bucket.SPARE_CONNECTIONS - 2)) {
+            if (ownership.isExcluded() || !ownership.others().isEmpty() || !retried(ownership::check, patience)) {
+                return false;
+            }
+            for (Chunk chunk : dead) {
+                requests.start(() -> deletions.delete(LackingChunks.name(chunk)));
+            }
+            requests.finish();
+            return true;
+        } catch (ContentStoreException e) {
+            throw raise(changeAlarm, "unused chunks can't be deleted: ", e);
+        }
+    }
+
+    private void deleteObject(String name) throws ContentStoreException {
+        String unused = retried(
+                () -> {
+                    bucket.delete(name);
+                    return name;
+                },
+                patience.dividedBy(PATIENCE_TO_DELETION));
+    }
+
+    @Override
+    @SuppressWarnings("NullAway") // Void has no other value
     public CompletionStage<Void> put(Chunk chunk, byte[] bytes) {
-        return on(uploads, chunk, () -> {
+        return asOwner(chunk, () -> {
             chunks.put(chunk, bytes);
             return null;
         });
@@ -210,53 +322,59 @@ final class S3ContentStore implements SharedStore {
 
     @Override
     public CompletionStage<byte[]> read(Chunk chunk, int offset, int length) {
-        return on(downloads, chunk, () -> chunks.read(chunk, offset, length));
+        return download(chunk, () -> chunks.read(chunk, offset, length));
     }
 
-    private <T> CompletionStage<T> on(Executor workers, Chunk chunk, Callable<T> work) {
+    private void requireOwner() throws ContentStoreException {
+        if (!verified || ownership.isExcluded()) {
+            checkOwners();
+        }
+    }
+
+    /** For requests after which the cluster relies on an object. Another owner would delete it. */
+    private <T> CompletionStage<T> asOwner(Chunk chunk, Bucket.Request<T> request) {
+        return on(uploads, chunk, failure -> raise(changeAlarm, NO_WRITES, failure), () -> {
+            requireOwner();
+            return request.send();
+        });
+    }
+
+    private <T> CompletionStage<T> download(Chunk chunk, Bucket.Request<T> request) {
+        return on(downloads, chunk, this::raise, () -> {
+            try {
+                return request.send();
+            } catch (ContentStoreException e) {
+                if (e.isLoss() && !verified) {
+                    // It may be the wrong bucket.
+                    checkOwners();
+                }
+                throw e;
+            }
+        });
+    }
+
+    private <T> CompletionStage<T> on(
+            Executor workers, Chunk chunk, UnaryOperator<ContentStoreException> raise, Bucket.Request<T> request) {
         CompletableFuture<T> done = new CompletableFuture<>();
         long deadlineNanos = System.nanoTime() + patience.toNanos();
         try {
-            workers.execute(() -> run(chunk, () -> retried(work, deadlineNanos), done));
+            workers.execute(() -> {
+                try {
+                    done.complete(bucket.retry(request, S3Errors::isTemporary, deadlineNanos));
+                } catch (ContentStoreException e) {
+                    done.completeExceptionally(raise.apply(e));
+                } catch (RuntimeException e) {
+                    done.completeExceptionally(unavailable(chunk, "the request failed: " + e, e));
+                }
+            });
         } catch (RejectedExecutionException e) {
             done.completeExceptionally(unavailable(chunk, "too many requests in flight, or the store is closed", e));
         }
         return done;
     }
 
-    private <T> T retried(Callable<T> work, long deadlineNanos) throws Exception {
-        while (true) {
-            try {
-                if (!verified || ownership.isExcluded()) {
-                    check();
-                }
-                return work.call();
-            } catch (ContentStoreException e) {
-                boolean temporary = S3Errors.isTemporary(e);
-                if (!temporary
-                        || System.nanoTime() - deadlineNanos >= 0
-                        || closed.await(RETRY_MILLIS, TimeUnit.MILLISECONDS)) {
-                    raiseUnlessAboutAChunk(e);
-                    throw e;
-                }
-            }
-        }
-    }
-
-    private void raiseUnlessAboutAChunk(ContentStoreException failure) {
-        if (!failure.isLoss()) {
-            raise(failure);
-        }
-    }
-
-    private static <T> void run(Chunk chunk, Callable<T> work, CompletableFuture<T> done) {
-        try {
-            done.complete(work.call());
-        } catch (ContentStoreException e) {
-            done.completeExceptionally(e);
-        } catch (Exception e) {
-            done.completeExceptionally(unavailable(chunk, "the request failed: " + e, e));
-        }
+    private <T> T retried(Bucket.Request<T> request, Duration time) throws ContentStoreException {
+        return bucket.retry(request, S3Errors::isTemporary, System.nanoTime() + time.toNanos());
     }
 
     private static ContentStoreException unavailable(Chunk chunk, String what, Exception cause) {
@@ -265,14 +383,14 @@ final class S3ContentStore implements SharedStore {
 
     @Override
     public Sweep sweep(int firstByte, Holdings holdings) throws IOException {
+        if (!holdings.leads()) {
+            return Sweep.NONE;
+        }
         try {
-            if (!verified || isFailing()) {
-                check();
-            }
+            boolean unused = retried(this::checkOwners, patience.dividedBy(PATIENCE_TO_DELETION));
             return maintenance.sweep(firstByte, holdings);
         } catch (ContentStoreException e) {
-            raise(e);
-            throw e;
+            throw raise(changeAlarm, "the bucket can't be swept: ", e);
         }
     }
 
@@ -284,7 +402,6 @@ final class S3ContentStore implements SharedStore {
     @Override
     public void close() {
         // Waiting requests fail, because the client is closed.
-        closed.countDown();
         bucket.close();
         uploads.shutdown();
         downloads.shutdown();

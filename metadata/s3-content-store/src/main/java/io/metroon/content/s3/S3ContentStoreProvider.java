@@ -51,7 +51,8 @@ public final class S3ContentStoreProvider implements ContentStoreProvider {
             store.check();
         } catch (ContentStoreException e) {
             // After a power cut the store may come up later than the node, which serves the namespace meanwhile.
-            if (!S3Errors.isTemporary(e)) {
+            boolean passes = S3Errors.isTemporary(e) || e.kind() == ContentStoreException.Kind.NO_SPACE;
+            if (!passes && !(inUse && store.isReadable())) {
                 store.close();
                 throw e;
             }

@@ -17,8 +17,12 @@ import software.amazon.awssdk.core.exception.SdkException;
 
 /** Converts errors of the S3 client into {@link ContentStoreException}s with advice for the operator. */
 final class S3Errors {
-    private static final Set<String> FULL =
-            Set.of("XMinioStorageFull", "QuotaExceeded", "InsufficientCapacity", "StorageQuotaExceeded");
+    private static final Set<String> FULL = Set.of(
+            "XMinioStorageFull",
+            "XMinioAdminBucketQuotaExceeded",
+            "QuotaExceeded",
+            "InsufficientCapacity",
+            "StorageQuotaExceeded");
     private static final Map<String, String> ADVICE = Map.of(
             "NoSuchBucket", "; create the bucket, or correct %sbucket",
             "InvalidAccessKeyId", "; correct the credentials",
@@ -49,6 +53,27 @@ final class S3Errors {
                                 cause instanceof CertificateException || cause instanceof SSLPeerUnverifiedException);
     }
 
+    /** Whether the store asks for fewer requests. */
+    static boolean isRateLimit(ContentStoreException failure) {
+        return failure.getCause() instanceof AwsServiceException answer && answer.isThrottlingException();
+    }
+
+    /** Whether the condition of a write was false, or another write came in between. */
+    static boolean isConflict(ContentStoreException failure) {
+        return failure.kind() == Kind.MISSING || hasStatus(failure, 412) || hasStatus(failure, 409);
+    }
+
+    /** Whether the store may have refused a request for a header that it doesn't know. */
+    static boolean isUnsupported(ContentStoreException failure) {
+        return failure.kind() == Kind.UNAVAILABLE
+                && !isTemporary(failure)
+                && (hasStatus(failure, 501) || hasStatus(failure, 400));
+    }
+
+    private static boolean hasStatus(ContentStoreException failure, int status) {
+        return failure.getCause() instanceof AwsServiceException answer && answer.statusCode() == status;
+    }
+
     private static boolean isSilence(Throwable cause) {
         return cause instanceof IOException
                 || cause instanceof ApiCallTimeoutException
@@ -60,10 +85,9 @@ final class S3Errors {
         if (failure instanceof AwsServiceException answer) {
             String code = code(answer);
             String told = code.isEmpty() ? "HTTP status " + answer.statusCode() : code;
-            return new ContentStoreException(
-                    kind(answer.statusCode(), code),
-                    what + told + ADVICE.getOrDefault(code, "").replace("%s", settings.source()),
-                    failure);
+            Kind kind = kind(answer.statusCode(), code);
+            String advice = kind == Kind.NO_SPACE ? "; the bucket is full" : ADVICE.getOrDefault(code, "");
+            return new ContentStoreException(kind, what + told + advice.replace("%s", settings.source()), failure);
         }
         return new ContentStoreException(Kind.UNAVAILABLE, what + failure.getMessage(), failure);
     }

@@ -1,6 +1,5 @@
 package io.metroon.content.s3;
 
-import io.metroon.content.ContentStoreException;
 import io.metroon.content.ObjectStore;
 import io.metroon.content.ObjectStoreProvider;
 import io.metroon.content.SharedStore;
@@ -37,14 +36,7 @@ public final class S3ObjectStoreProvider implements ObjectStoreProvider {
 
         @Override
         public Optional<byte[]> get(String name, int bytesMax) throws IOException {
-            try {
-                return Optional.of(bucket.get(name, bytesMax));
-            } catch (ContentStoreException e) {
-                if (e.kind() == ContentStoreException.Kind.MISSING) {
-                    return Optional.empty();
-                }
-                throw e;
-            }
+            return bucket.find(name, bytesMax).map(ObjectPart::bytes);
         }
 
         @Override

@@ -7,6 +7,7 @@ import io.metroon.content.BucketSweep;
 import io.metroon.content.ChunkCache;
 import io.metroon.content.ChunkFormat;
 import io.metroon.content.ContentStore;
+import io.metroon.content.ContentStoreException;
 import io.metroon.content.FakeHoldings;
 import io.metroon.content.Hashes;
 import io.metroon.content.LackingChunks;
@@ -16,6 +17,7 @@ import io.metroon.namespace.model.Chunk;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,6 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a bucket costs in requests, and what its failures may cause. */
@@ -268,5 +271,134 @@ class FarBucketTest {
             assertThat(next.delete(List.of(chunk))).isFalse();
             assertThatThrownBy(mistyped::check).hasMessageContaining("is empty");
         }
+    }
+
+    /** As a node with the bucket in its settings starts. */
+    private SharedStore restart() throws IOException {
+        Map<String, String> settings = server.settings();
+        settings.putAll(Map.of("endpoint", link.url(), "prefix", prefix));
+        return (SharedStore) new S3ContentStoreProvider(Duration.ZERO).reopen(settings);
+    }
+
+    /** MinIO 15326 and restic 4595: a write that nobody asked for stood in the way of freeing space. */
+    @ParameterizedTest
+    @CsvSource({
+        "400 XMinioAdminBucketQuotaExceeded, NO_SPACE",
+        "507 XMinioStorageFull, NO_SPACE",
+        "403 AccessDenied, UNAVAILABLE"
+    })
+    void aFullBucket_stopsOnlyWrites(String refusal, ContentStoreException.Kind kind) throws IOException {
+        Chunk chunk = stored(10);
+        holdings.clock(2);
+        link.error = head -> head.startsWith("PUT") ? refusal : "";
+        try (SharedStore full = restart()) {
+            assertThat(full.readWhole(chunk)).isEqualTo(bytes(10));
+            assertThatThrownBy(() -> Transfers.await(full.put(chunk, bytes(10))))
+                    .isInstanceOfSatisfying(
+                            ContentStoreException.class,
+                            e -> assertThat(e.kind()).isEqualTo(kind));
+            assertThat(full.sweep(chunk.hash()[0] & 0xFF, holdings).deleted()).isEqualTo(1);
+            assertThat(full.delete(List.of(stored(11)))).isTrue();
+            assertThat(full.alarms()).singleElement().asString().contains("can't be written", refusal.substring(4));
+
+            link.error = head -> "";
+            full.check();
+            assertThat(full.alarms()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"403 AccessDenied", "500 InternalError"})
+    void anObjectThatCannotBeDeleted_isSkippedAndNamed_unlessNoneCan(String refusal) throws IOException {
+        List<Chunk> dead = IntStream.rangeClosed(1, 20).mapToObj(this::stored).toList();
+        Chunk locked = dead.get(0);
+        link.error = head -> head.startsWith("DELETE") && head.contains(locked.name()) ? refusal : "";
+
+        assertThat(store.delete(dead)).isTrue();
+        assertThat(dead).filteredOn(chunk -> server.has(key(chunk))).containsExactly(locked);
+        server.write(key(new Chunk(locked.hash(), 1, 2)), new byte[1]);
+        holdings.clock(3);
+        assertThat(store.sweep(locked.hash()[0] & 0xFF, holdings).deleted()).isEqualTo(1);
+        assertThat(store.alarms()).singleElement().asString().contains(locked.name());
+
+        link.error = head -> head.startsWith("DELETE") ? "403 AccessDenied" : "";
+        assertThatThrownBy(() -> store.delete(List.of(locked))).hasMessageContaining("AccessDenied");
+        link.error = head -> "";
+        store.check();
+        assertThat(server.has(key(locked))).isFalse();
+        assertThat(store.alarms()).isEmpty();
+    }
+
+    @Test
+    void aRateLimit_thatOutlastsTheRetriesOfTheClient_onlyDelaysADeletion() throws IOException {
+        Chunk chunk = stored(10);
+        link.error = head -> head.startsWith("DELETE") && link.ofChunks("DELETE") <= 4 ? "503 SlowDown" : "";
+
+        assertThat(store.delete(List.of(chunk))).isTrue();
+        assertThat(server.has(key(chunk))).isFalse();
+    }
+
+    @Test
+    void aCluster_showsLifeUntilItStops_andIfPutOutReadsAndCanComeBack() throws IOException {
+        Chunk chunk = stored(10);
+        store.showLife(1, Duration.ofHours(1));
+        store.showLife(2, Duration.ofHours(-1));
+        try (SharedStore trial = open("c2", prefix, false)) {
+            trial.join();
+            assertThat(trial.othersAlive()).containsOnlyKeys("c1");
+            store.showLife(1, Duration.ZERO);
+            assertThat(trial.othersAlive()).isEmpty();
+            trial.takeOver();
+
+            try (SharedStore out = restart()) {
+                assertThat(out.readWhole(chunk)).isEqualTo(bytes(10));
+                assertThat(out.alarms()).singleElement().asString().contains("can't be written", "takes it back");
+                assertThat(out.join()).isTrue();
+                assertThat(trial.delete(List.of(chunk))).isFalse();
+                out.takeOver();
+                Transfers.await(out.put(chunk, bytes(10)));
+            }
+        }
+        assertThat(server.read(prefix + "/cluster")).asString().isEqualTo("c1");
+    }
+
+    @Test
+    void ofTwoClustersThatJoinAtOnce_neitherIsForgotten() throws IOException {
+        AtomicInteger writes = new AtomicInteger();
+        link.error = head -> {
+            if (!head.startsWith("PUT") || writes.incrementAndGet() > 1) {
+                return "";
+            }
+            server.write(prefix + "/cluster", "c1\nc3".getBytes(StandardCharsets.UTF_8));
+            return head.contains("If-Match") ? "412 PreconditionFailed" : "";
+        };
+        try (SharedStore second = open("c2", prefix, false)) {
+            second.join();
+        }
+        assertThat(server.read(prefix + "/cluster")).asString().isEqualTo("c1\nc3\nc2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"501 NotImplemented", "412 PreconditionFailed"})
+    void aStoreThatRefusesAllConditions_isWrittenWithoutThem(String refusal) throws IOException {
+        link.error = head -> head.contains("If-Match") ? refusal : "";
+        try (SharedStore second = open("c2", prefix, false)) {
+            second.join();
+        }
+        assertThat(server.read(prefix + "/cluster")).asString().isEqualTo("c1\nc2");
+    }
+
+    /** restic 1451: objects that could not be downloaded counted as damaged. */
+    @Test
+    void lackingChunks_areFoundByAListing_andARefusalIsNoLoss() throws IOException {
+        List<Chunk> all = IntStream.rangeClosed(1, 12).mapToObj(this::stored).toList();
+        server.delete(key(all.get(0)));
+        server.write(key(all.get(1)), new byte[(int) ChunkFormat.fileBytes(2)]);
+
+        assertThat(store.lacking(all, false)).containsExactly(all.get(0));
+        assertThat(link.requests).hasSize(2);
+        assertThat(store.lacking(all, true)).containsExactlyInAnyOrder(all.get(0), all.get(1));
+        link.error = head -> "403 download cap exceeded";
+        assertThatThrownBy(() -> store.lacking(all, true)).hasMessageContaining("cap exceeded");
     }
 }

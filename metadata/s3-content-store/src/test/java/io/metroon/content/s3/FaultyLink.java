@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -37,6 +38,9 @@ public final class FaultyLink implements AutoCloseable {
     public volatile long bytesPerSecond = Long.MAX_VALUE;
     /** The first lines that get 503. */
     public volatile Predicate<String> refused = line -> false;
+
+    /** For the head of a request, a status and a code such as {@code 403 AccessDenied}; empty to pass it on. */
+    public volatile UnaryOperator<String> error = head -> "";
 
     private final ServerSocket listener = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
 
@@ -81,7 +85,15 @@ public final class FaultyLink implements AutoCloseable {
                 requests.add(line);
                 uploadedBytes.addAndGet(bytes);
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(delayMillis));
-                if (refused.test(line)) {
+                String answer = error.apply(head);
+                if (!answer.isEmpty()) {
+                    in.skipNBytes(bytes);
+                    String code = answer.substring(4);
+                    String body = "<Error><Code>" + code + "</Code><Message>" + code + "</Message></Error>";
+                    client.getOutputStream()
+                            .write(("HTTP/1.1 " + answer + "\r\nContent-Length: " + body.length() + "\r\n\r\n" + body)
+                                    .getBytes(StandardCharsets.ISO_8859_1));
+                } else if (refused.test(line)) {
                     in.skipNBytes(bytes);
                     client.getOutputStream()
                             .write("HTTP/1.1 503 Unavailable\r\nContent-Length: 0\r\n\r\n"

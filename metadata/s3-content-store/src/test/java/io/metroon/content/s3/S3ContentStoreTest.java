@@ -11,6 +11,7 @@ import io.metroon.content.ContentStoreContract;
 import io.metroon.content.ContentStoreException;
 import io.metroon.content.ContentStoreException.Kind;
 import io.metroon.content.ContentStoreProvider;
+import io.metroon.content.SharedStore;
 import io.metroon.namespace.model.Chunk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -172,7 +173,7 @@ class S3ContentStoreTest extends ContentStoreContract {
         assertThat(store.alarms()).singleElement().asString().contains("can't be read or written", "127.0.0.1");
 
         server.restart(port);
-        store.sweep(0, holdings());
+        ((SharedStore) store).check();
         assertThat(store.alarms()).isEmpty();
         assertThat(await(store.read(chunk, 0, 100))).isEqualTo(bytes(100));
         assertThat(store.sweep(chunk.hash()[0] & 0xFF, holdings())).isEqualTo(Sweep.KEPT);
