@@ -178,6 +178,11 @@ public final class Archive implements AutoCloseable {
         put(store, BUCKET, location);
     }
 
+    /** To be called when the history has a copy of every chunk. */
+    void referToNothing() throws IOException {
+        store.delete(BUCKET);
+    }
+
     void setHead(String sign) throws IOException {
         put(store, HEAD, sign);
     }
@@ -339,7 +344,7 @@ public final class Archive implements AutoCloseable {
     public byte[] chunk(Chunk chunk) throws IOException {
         byte[] bytes = require(name(CHUNKS, chunk), chunk.length() + 1);
         if (!Hashes.match(chunk, bytes)) {
-            throw new IOException(describe(name(CHUNKS, chunk)) + " is damaged: its hash differs");
+            throw new DamagedException(describe(name(CHUNKS, chunk)) + " is damaged: its hash differs", null);
         }
         return bytes;
     }

@@ -61,6 +61,7 @@ final class ArchiveWriter {
     private final Tail tail;
     private final Source source;
     private final Executor background;
+    private final BucketReference reference = new BucketReference();
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong lostChunks = new AtomicLong();
     private final String name = UUID.randomUUID().toString();
@@ -81,7 +82,7 @@ final class ArchiveWriter {
     private long steppedMillis;
     private volatile AgreedRetention retention;
     private volatile long copiedRevision;
-    private volatile String referred = "";
+    private volatile String deletionAlarm = "";
     private volatile boolean stopped;
     private volatile long completeMillis;
     private volatile List<ArchiveStatus.Range> ranges = List.of();
@@ -117,6 +118,11 @@ final class ArchiveWriter {
 
         /** The wall clock. */
         long nowMillis();
+
+        /** A clock that nobody sets. A lag lets nodes with low disks delete chunks, so it is measured by this one. */
+        default long steadyMillis() {
+            return nowMillis();
+        }
     }
 
     ArchiveWriter(
@@ -134,7 +140,7 @@ final class ArchiveWriter {
         this.background = background;
         retention =
                 new AgreedRetention(AgreedRetention.settings(ContentSettings.DEFAULT, settings), source.otherMembers());
-        completeMillis = source.nowMillis();
+        completeMillis = source.steadyMillis();
     }
 
     /** Writes the entries that the archive lacks, and starts what else is due. A failure becomes an alarm until a step succeeds. */
@@ -142,8 +148,9 @@ final class ArchiveWriter {
         try {
             agree();
             long nowMillis = source.nowMillis();
+            long steadyMillis = source.steadyMillis();
             if (isIdle(nowMillis)) {
-                completeMillis = nowMillis;
+                completeMillis = steadyMillis;
                 return;
             }
             steppedMillis = nowMillis;
@@ -159,7 +166,7 @@ final class ArchiveWriter {
             }
             boolean whole = known.isWhole();
             if (whole) {
-                completeMillis = nowMillis;
+                completeMillis = steadyMillis;
             }
             drill = archive.lastDrill();
             logAlarm = logged(
@@ -187,6 +194,7 @@ final class ArchiveWriter {
     private boolean isIdle(long nowMillis) {
         return isInBucket()
                 && !failing
+                && !lacksCopies()
                 && maintenance == null
                 && maintenanceAlarm.isEmpty()
                 && !ranges.isEmpty()
@@ -269,7 +277,8 @@ final class ArchiveWriter {
         return continueWith(next, "", next.catalog());
     }
 
-    private Catalog continueWith(Archive history, String signed, Catalog known) {
+    private Catalog continueWith(Archive history, String signed, Catalog known) throws IOException {
+        reference.read(history);
         archive = history;
         head = signed;
         continued = true;
@@ -358,6 +367,21 @@ final class ArchiveWriter {
         return batch.stream().takeWhile(entry -> entry.revision() < gap.get()).toList();
     }
 
+    private void copyChunks(List<ArchivedEntry> entries, Archive into, Transfers copies) throws IOException {
+        for (Chunk chunk : entries.stream()
+                .flatMap(entry -> entry.chunks().stream())
+                .distinct()
+                .toList()) {
+            copies.start(() -> {
+                if (!into.store().has(Archive.name(Archive.CHUNKS, chunk))
+                        && !copy(chunk, into)
+                        && !namespace.isGarbage(chunk)) {
+                    markLost(chunk, into);
+                }
+            });
+        }
+    }
+
     private void copyChunks(Base base, Archive into) throws IOException {
         try (Transfers copies = Transfers.ofChunks()) {
             LackingChunks lacking = new LackingChunks(
@@ -374,12 +398,34 @@ final class ArchiveWriter {
         }
     }
 
+    private boolean lacksCopies() {
+        return retention.copiesBucket() && reference.exists();
+    }
+
+    /** Copies the chunks that were left in the bucket, for all revisions that the history offers. The newest base comes first. */
+    private void copyReferred(Archive history) throws IOException {
+        Catalog known = history.catalog();
+        List<ArchiveStatus.Range> offered = known.ranges();
+        for (int index = known.bases().size() - 1; index >= 0; index--) {
+            copyChunks(known.bases().get(index), history);
+        }
+        try (Transfers copies = Transfers.ofChunks()) {
+            for (Segment segment : known.segments()) {
+                requireRunning();
+                if (offered.stream()
+                        .anyMatch(range -> segment.last() > range.from() && segment.first() <= range.to())) {
+                    copyChunks(history.entries(segment), history, copies);
+                }
+            }
+            copies.finish();
+        }
+    }
+
     /** Whether chunks stay in the cluster's bucket instead of being copied. The history then names it. */
     private boolean refers(Archive history) throws IOException {
         String location = retention.copiesBucket() ? "" : source.bucket().orElse("");
-        if (!location.isEmpty() && !referred.equals(history.history() + location)) {
-            history.referTo(location);
-            referred = history.history() + location;
+        if (!location.isEmpty()) {
+            reference.use(history, location);
         }
         return !location.isEmpty();
     }
@@ -406,7 +452,8 @@ final class ArchiveWriter {
     private boolean isBaseDue(Catalog known, long nowMillis) {
         Base base = known.baseOf(known.newest());
         long logBytes = known.logBytesAfter(base.revision());
-        long ageMillis = nowMillis - base.timeMillis();
+        // A base may be from a leader whose clock was ahead.
+        long ageMillis = Math.abs(nowMillis - base.timeMillis());
         return logBytes > Math.max(base.bytes(), Math.min(LOG_BYTES_PER_BASE_MIN, retention.archiveBytesMax() / 4))
                 || (logBytes > 0
                         && ageMillis
@@ -419,7 +466,7 @@ final class ArchiveWriter {
 
     private void maintain(boolean withBase, long nowMillis) {
         long pauseMillis = isInBucket() ? BUCKET_MAINTENANCE_MILLIS : MAINTENANCE_MILLIS;
-        if (withBase && maintenanceAlarm.isEmpty()) {
+        if ((withBase || lacksCopies()) && maintenanceAlarm.isEmpty()) {
             pauseMillis = 0;
         } else if (isTooLarge() || !maintenanceAlarm.isEmpty()) {
             pauseMillis = RETRY_MILLIS;
@@ -427,11 +474,13 @@ final class ArchiveWriter {
         if (maintenance == null && Math.abs(nowMillis - maintainedMillis) >= pauseMillis) {
             maintainedMillis = nowMillis;
             Archive history = archive;
-            maintenance = CompletableFuture.runAsync(() -> maintainNow(history, withBase), background);
+            // On this thread, so that no segment without its chunks is on its way.
+            long uses = reference.uses();
+            maintenance = CompletableFuture.runAsync(() -> maintainNow(history, withBase, uses), background);
         }
     }
 
-    private void maintainNow(Archive history, boolean withBase) {
+    private void maintainNow(Archive history, boolean withBase, long referenceUses) {
         try {
             requireRunning();
             try {
@@ -439,8 +488,16 @@ final class ArchiveWriter {
                     writeBase(history);
                     needsBase = false;
                 }
+                if (lacksCopies()) {
+                    copyReferred(history);
+                    requireRunning();
+                    reference.end(history, referenceUses);
+                }
             } finally {
-                Retention.Totals left = new Retention(history, agree()).run(source.nowMillis());
+                Retention.Totals left = new Retention(history, agree()).run(source.nowMillis(), namespace.nowMillis());
+                deletionAlarm = logged(
+                        deletionAlarm,
+                        left.skipped().map(alarm -> "in the archive, " + alarm).orElse(""));
                 bytes.set(left.bytes());
                 lostChunks.set(left.lostChunks());
             }
@@ -506,7 +563,7 @@ final class ArchiveWriter {
 
     /** The time since the archive was last seen to have all that was applied, or since this writer began. */
     long lagMillis() {
-        return source.nowMillis() - completeMillis;
+        return source.steadyMillis() - completeMillis;
     }
 
     /** The last drill, if it passed. */
@@ -515,8 +572,12 @@ final class ArchiveWriter {
     }
 
     List<String> alarms() {
-        List<String> alarms = new ArrayList<>(List.of(logAlarm, maintenanceAlarm, historyAlarm));
+        List<String> alarms = new ArrayList<>(List.of(logAlarm, maintenanceAlarm, historyAlarm, deletionAlarm));
         alarms.removeIf(String::isEmpty);
+        if (lacksCopies()) {
+            alarms.add(
+                    "archive.copyBucket doesn't count yet: the archive needs the bucket until all earlier chunks are copied");
+        }
         if (lostChunks.get() > 0) {
             alarms.add(lostChunks
                     + " chunks were on no node when they were to be archived; their files can't be restored");

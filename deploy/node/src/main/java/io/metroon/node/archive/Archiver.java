@@ -197,6 +197,11 @@ public final class Archiver implements AutoCloseable {
         public long nowMillis() {
             return System.currentTimeMillis();
         }
+
+        @Override
+        public long steadyMillis() {
+            return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+        }
     }
 
     /** What this node knows of the archive. */

@@ -36,6 +36,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A real namespace and a real directory, with a clock that the test moves and a writer that can be killed at any write. */
 class ArchiveTest implements ArchiveWriter.Source {
@@ -54,6 +56,9 @@ class ArchiveTest implements ArchiveWriter.Source {
     private long nowMillis = 1_800_000_000_000L;
     private int writesLeft = Integer.MAX_VALUE;
     private int reads;
+    private long skewMillis;
+    private String locked = "";
+    private Optional<String> bucket = Optional.empty();
     private Archive archive;
     private ArchiveWriter writer;
 
@@ -191,7 +196,7 @@ class ArchiveTest implements ArchiveWriter.Source {
         requireExact(111);
         Base base = archive.bases().get(1);
         damage(Archive.name(Archive.PARTS, base.revision(), base.timeMillis(), 1));
-        nowMillis += 3 * HOUR;
+        passHours(3);
         settle();
 
         assertThatThrownBy(() -> requireExact(111)).hasMessageContaining(Archive.name(base) + " is damaged");
@@ -329,7 +334,12 @@ class ArchiveTest implements ArchiveWriter.Source {
 
     @Override
     public long nowMillis() {
-        return nowMillis;
+        return nowMillis + skewMillis;
+    }
+
+    @Override
+    public Optional<String> bucket() {
+        return bucket;
     }
 
     /** Changes nothing more once {@link #writesLeft} is used up. */
@@ -354,6 +364,9 @@ class ArchiveTest implements ArchiveWriter.Source {
 
         @Override
         public void delete(String name) throws IOException {
+            if (name.equals(locked)) {
+                throw new IOException(name + " is locked");
+            }
             writing().delete(name);
         }
 
@@ -412,5 +425,78 @@ class ArchiveTest implements ArchiveWriter.Source {
         put("/a", 1);
         writer.step();
         requireExact(2);
+    }
+
+    private void archiveHours(int hours) {
+        for (int hour = 0; hour < hours; hour++) {
+            passHours(1);
+            settle();
+        }
+    }
+
+    /** restic 3416: a time in the future lets a policy delete nearly everything. */
+    @Test
+    void aWallClockFarAhead_deletesNoHistory_andDoesNotStopRetentionLater() throws IOException {
+        put("/a", 1);
+        archiveHours(1);
+        skewMillis = 10_000 * HOUR;
+        put("/a", 2);
+        settle();
+        requireExact(1);
+
+        skewMillis = 0;
+        archiveHours(5);
+        assertThat(archive.bases()).hasSize(3).allMatch(base -> base.timeMillis() <= nowMillis);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {Archive.BASES, Archive.PARTS, Archive.LOG, Archive.CHUNKS})
+    void aLockedObject_isSkippedAndNamed_andWhatIsOfferedStaysWhole(String kind) throws IOException {
+        put("/file", 1);
+        archiveHours(1);
+        archive.store().list(kind, (name, bytes) -> locked = kind + '/' + name);
+        Chunk later = put("/file", 2);
+        put("/file", 3);
+        archiveHours(5);
+
+        assertThat(directory.resolve(Archive.name(Archive.CHUNKS, later))).doesNotExist();
+        assertThat(writer.alarms()).singleElement().asString().contains(locked);
+        for (ArchiveStatus.Range range : writer.status().ranges()) {
+            requireExact(range.from());
+            requireExact(range.to());
+        }
+
+        Path object = directory.resolve(locked);
+        locked = "";
+        archiveHours(1);
+        assertThat(object).doesNotExist();
+        assertThat(writer.alarms()).isEmpty();
+    }
+
+    @Test
+    void copyBucket_copiesEveryRevisionAtOnce_withAnAlarmUntilThen_alsoUnderTheNextLeader() throws IOException {
+        bucket = Optional.of("s3://files/one");
+        put("/old", 1);
+        archiveHours(4);
+        put("/file", 2);
+        put("/file", 3);
+        settle();
+        assertThat(directory.resolve(Archive.CHUNKS)).doesNotExist();
+        ArchiveSettings copying = new ArchiveSettings(directory.toString(), 1, 1, 2, 0, true);
+
+        writesLeft = 1;
+        writer = new ArchiveWriter(archive, copying, namespace, tail, this, Runnable::run);
+        settle();
+        assertThat(writer.alarms()).anyMatch(alarm -> alarm.contains("copyBucket doesn't count yet"));
+        assertThat(archive.bucket()).isPresent();
+
+        writesLeft = Integer.MAX_VALUE;
+        writer = new ArchiveWriter(archive, copying, namespace, tail, this, Runnable::run);
+        settle();
+        assertThat(writer.alarms()).isEmpty();
+        assertThat(archive.bucket()).isEmpty();
+        for (long revision = writer.oldestRevision(); revision <= namespace.revision(); revision++) {
+            requireExact(revision);
+        }
     }
 }

@@ -84,6 +84,15 @@ public final class SnapshotReader {
         }
     }
 
+    /** Reads only the header. */
+    public StateHeader header() throws IOException {
+        try {
+            return readHeader();
+        } catch (EOFException e) {
+            throw damaged("truncated");
+        }
+    }
+
     /** Checks a snapshot as {@link #load} does, without storing it. */
     public StateHeader check(RowCheck sound) throws IOException {
         return read(rowsOfAll -> rowsOfAll.forEachRemaining(row -> {}), sound);
