@@ -1582,9 +1582,60 @@ paths:
       operationId: takeOver
       tags: [operations]
       summary: Let this cluster delete chunks again after a restore
+      parameters:
+        - name: force
+          in: query
+          description: Go on although another cluster shows signs of life in the bucket
+          schema: {type: boolean, default: false}
       responses:
         "204":
           description: No other cluster can use the bucket any more
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/space/check:
+    get:
+      operationId: check
+      tags: [operations]
+      summary: Find the files that lack bytes or copies, also in snapshots and the trash
+      description: |
+        A stream of pages about one revision, each a JSON object on a line. Empty lines keep the connection open. Only the last page has
+        `result`. A node runs two checks at a time.
+      parameters:
+        - name: path
+          in: query
+          description: Check only this file or directory
+          schema: {type: string, default: /}
+        - name: read
+          in: query
+          description: Read and verify every copy
+          schema: {type: boolean, default: false}
+      responses:
+        "200":
+          description: The pages
+          content:
+            application/x-ndjson:
+              schema:
+                type: object
+                required: [revision, chunks, bytes, entries, files]
+                properties:
+                  revision: {type: integer}
+                  chunks: {type: integer, description: Examined so far}
+                  bytes: {type: integer, description: Their length}
+                  entries: {type: integer, description: Visited so far}
+                  files:
+                    type: array
+                    items:
+                      type: object
+                      required: [state, bytes]
+                      properties:
+                        path: {type: string}
+                        pathBytes: {type: string, description: Percent-encoded if the path is not UTF-8}
+                        trashId: {type: integer, description: The item of the trash that has it}
+                        state: {type: string, enum: [degraded, unknown, lost]}
+                        bytes: {type: integer, description: In that state}
+                  result: {type: string, enum: [sound, degraded, unknown, lost]}
+                  lostChunksWithoutPath: {type: integer, description: At least so many are of uploads or deleted files}
+                  unanswered: {type: array, items: {type: string}, description: Who did not answer}
         default:
           $ref: "#/components/responses/Problem"
   /v1/space/sweep:
@@ -1648,6 +1699,10 @@ paths:
           in: query
           description: "false: only reference large content, which is not stored in the namespace"
           schema: {type: boolean, default: true}
+        - name: incomplete
+          in: query
+          description: Leave out lost chunks instead of breaking off. The end of such a backup names their files
+          schema: {type: boolean, default: false}
       responses:
         "200":
           description: The backup

@@ -10,6 +10,7 @@ import io.metroon.cli.cluster.BackupVerb;
 import io.metroon.cli.cluster.ClientsVerb;
 import io.metroon.cli.cluster.CompletionVerb;
 import io.metroon.cli.cluster.EngineVerb;
+import io.metroon.cli.cluster.FsckVerb;
 import io.metroon.cli.cluster.InstallVerb;
 import io.metroon.cli.cluster.MembersVerb;
 import io.metroon.cli.cluster.SpaceVerb;
@@ -127,6 +128,7 @@ final class Metroon implements Runnable {
         commands.put("s3", S3Verb.class);
         commands.put("backup", BackupVerb.class);
         commands.put("status", StatusVerb.class);
+        commands.put("fsck", FsckVerb.class);
         commands.put("space", SpaceVerb.class);
         commands.put("members", MembersVerb.class);
         commands.put("clients", ClientsVerb.class);

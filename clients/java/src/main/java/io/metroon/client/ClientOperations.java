@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -409,11 +410,15 @@ final class ClientOperations {
     }
 
     Pending<Backup> backup(OutputStream out, boolean withContent) {
+        return prepared(withContent ? "/v1/backup" : "/v1/backup?content=false", out, Backup::new);
+    }
+
+    /** Downloads a body that a node makes as it goes. The result comes from its revision and its length. */
+    <T> Pending<T> prepared(String target, OutputStream out, BiFunction<Long, Long, T> result) {
         Download download = new Download(Download.to(out, executor));
-        String target = withContent ? "/v1/backup" : "/v1/backup?content=false";
         return Pending.ofRead(inFlight.track(() -> calls.downloadPrepared(target, timeout, download)), reply -> {
             OperationReply.of(reply).orThrow();
-            return new Backup(reply.revision(), download.bytes());
+            return result.apply(reply.revision(), download.bytes());
         });
     }
 

@@ -2,11 +2,14 @@ package io.metroon.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 
 /** Where the bytes of a cluster are. Changes are for superusers. Thread-safe. The methods wait, and throw a {@link MetroonException} if they fail. */
 public final class Space {
@@ -46,6 +49,27 @@ public final class Space {
         }
     }
 
+    /** The progress of a check in bytes of chunks and in entries, with the files that it has found since the last page. */
+    public record CheckPage(long bytes, long entries, List<DamagedFile> files) {}
+
+    /**
+     * The end of a check.
+     *
+     * @param result the worst state that it found; at best unknown if somebody did not answer
+     * @param lostChunksWithoutPath at least so many are of uploads, or of deleted files. Only a check of the root finds them
+     * @param unanswered who did not answer, a sentence each
+     */
+    public record Checked(
+            DamagedFile.State result,
+            long revision,
+            long chunks,
+            long bytes,
+            long lostChunksWithoutPath,
+            List<String> unanswered) {}
+
+    /** A backup, which is incomplete if it has losses. */
+    public record Salvaged(Backup backup, Optional<BackupLosses> losses) {}
+
     Space(ClientOperations operations) {
         this.operations = operations;
     }
@@ -78,9 +102,15 @@ public final class Space {
                 Snapshots.bytes(JsonNodeFactory.instance.objectNode().put("to", location)));
     }
 
-    /** Lets this cluster delete chunks again after a restore. Other clusters that use its bucket lose their content. */
+    /** Lets this cluster delete chunks again after a restore. Other clusters that use its bucket lose their content, so it is refused while one shows signs of life. */
     public void takeOver() {
-        JsonNode unused = operations.json("POST", TARGET + "/take-over", HttpCall.NO_BODY);
+        takeOver(false);
+    }
+
+    /** The same; {@code force} ignores signs of life. */
+    public void takeOver(boolean force) {
+        JsonNode unused =
+                operations.json("POST", TARGET + "/take-over" + (force ? "?force=true" : ""), HttpCall.NO_BODY);
     }
 
     /** Compares a part of the store with the namespace, and deletes its garbage. */
@@ -94,5 +124,38 @@ public final class Space {
                 json.path("deleted").asLong(),
                 json.path("waiting").asLong(),
                 json.path("lacking").asLong());
+    }
+
+    /**
+     * Finds the files at and below a path that lack bytes or copies, also in snapshots and the trash.
+     *
+     * @param read whether every copy is read and verified
+     * @param pages called on a thread of the client, for one page at a time
+     */
+    public Checked check(MetroonPath path, boolean read, Consumer<CheckPage> pages) {
+        CheckStream stream = new CheckStream(pages);
+        String query =
+                "?read=" + read + "&path=" + Octets.ofEncoded(path.encoded()).encoded();
+        return operations
+                .prepared(TARGET + "/check" + query, stream, (revision, bytes) -> stream)
+                .await()
+                .result();
+    }
+
+    /** As {@link MetroonClient#backup(OutputStream)}, but leaves out lost chunks instead of failing, if the node can. */
+    public Salvaged salvage(OutputStream out) {
+        BackupTail tail = new BackupTail(out);
+        try {
+            Backup backup = operations
+                    .prepared("/v1/backup?incomplete=true", tail, Backup::new)
+                    .await();
+            return new Salvaged(backup, tail.losses());
+        } catch (RefusedException e) {
+            if (!e.is(ErrorCode.EINVAL)) {
+                throw e;
+            }
+            // A node of an earlier release doesn't know the parameter.
+            return new Salvaged(operations.backup(out, true).await(), Optional.empty());
+        }
     }
 }

@@ -22,6 +22,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -128,10 +129,30 @@ public final class ArchivedState implements AutoCloseable {
 
     /** Makes a new cluster of it; {@code withoutContent} leaves all chunks in the archive. */
     public Restore restore(boolean withoutContent) {
-        return new Restore(new AsBackup(archive, namespace.state(), withoutContent), withoutContent, null);
+        return restore(withoutContent, false);
     }
 
-    private record AsBackup(Archive archive, NamespaceState state, boolean withoutContent) implements RestoreSource {
+    /** The same; {@code incomplete} leaves out the chunks that are missing or damaged in the archive. */
+    public Restore restore(boolean withoutContent, boolean incomplete) {
+        return new Restore(
+                new AsBackup(archive, namespace.state(), withoutContent, incomplete), withoutContent, null, incomplete);
+    }
+
+    private record AsBackup(Archive archive, NamespaceState state, boolean withoutContent, boolean incomplete)
+            implements RestoreSource {
+        /** Returns false if the chunk is left out. */
+        private boolean copy(Chunk chunk, ContentReader.Sink sink) throws IOException {
+            try {
+                sink.accept(chunk, archive.chunk(chunk));
+                return true;
+            } catch (Archive.DamagedException e) {
+                if (!incomplete) {
+                    throw new IOException(e.getMessage() + ". To restore everything else, add --incomplete", e);
+                }
+                return false;
+            }
+        }
+
         @Override
         public State verify() {
             Digest digest = state.digest().digest();
@@ -149,8 +170,7 @@ public final class ArchivedState implements AutoCloseable {
         @Override
         public boolean readContent(Iterator<Chunk> held, ContentReader.Sink sink) throws IOException {
             while (!withoutContent && held.hasNext()) {
-                Chunk chunk = held.next();
-                sink.accept(chunk, archive.chunk(chunk));
+                copy(held.next(), sink);
             }
             return !withoutContent;
         }
@@ -165,12 +185,21 @@ public final class ArchivedState implements AutoCloseable {
             if (withoutContent) {
                 return BackupCheck.ChunkTotal.lackingIn(bucket, held);
             }
+            LongSummaryStatistics lacking = new LongSummaryStatistics();
+            ContentReader.Sink put = (chunk, bytes) -> Transfers.await(bucket.put(chunk, bytes));
             try (Transfers copies = Transfers.ofChunks()) {
                 bucket.findLacking(
-                        held, chunk -> copies.start(() -> Transfers.await(bucket.put(chunk, archive.chunk(chunk)))));
+                        held,
+                        chunk -> copies.start(() -> {
+                            if (!copy(chunk, put)) {
+                                synchronized (lacking) {
+                                    lacking.accept(chunk.length());
+                                }
+                            }
+                        }));
                 copies.finish();
             }
-            return new BackupCheck.ChunkTotal(0, 0);
+            return BackupCheck.ChunkTotal.of(lacking);
         }
 
         @Override

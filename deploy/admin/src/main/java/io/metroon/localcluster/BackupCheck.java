@@ -1,6 +1,8 @@
 package io.metroon.localcluster;
 
+import io.metroon.cli.cluster.DamageText;
 import io.metroon.cli.console.Unfinished;
+import io.metroon.client.BackupLosses;
 import io.metroon.content.SharedStore;
 import io.metroon.namespace.dump.DamagedSnapshotException;
 import io.metroon.namespace.machine.Namespace;
@@ -69,7 +71,11 @@ public final class BackupCheck {
         static ChunkTotal lackingIn(SharedStore bucket, Iterator<Chunk> chunks) throws IOException {
             LongSummaryStatistics lacking = new LongSummaryStatistics();
             bucket.findLacking(chunks, chunk -> lacking.accept(chunk.length()));
-            return new ChunkTotal(lacking.getCount(), lacking.getSum());
+            return of(lacking);
+        }
+
+        static ChunkTotal of(LongSummaryStatistics lengths) {
+            return new ChunkTotal(lengths.getCount(), lengths.getSum());
         }
 
         static ChunkTotal of(Iterator<Chunk> chunks) {
@@ -105,6 +111,7 @@ public final class BackupCheck {
             try (InputStream snapshot = state(state);
                     InputStream again = state(state)) {
                 StateHeader head = Namespace.checkSnapshot(snapshot);
+                requireComplete(file, content);
                 return new Facts(
                         manifest.cluster().toString(),
                         manifest.slot(),
@@ -117,6 +124,13 @@ public final class BackupCheck {
             } catch (DamagedSnapshotException e) {
                 throw LocalClusterException.refused("EIO", file + ": " + e.getMessage());
             }
+        }
+    }
+
+    static void requireComplete(Path file, Contents content) throws IOException, LocalClusterException {
+        if (!content.lossReport().isEmpty()) {
+            throw LocalClusterException.refused(
+                    "ENODATA", DamageText.of(file.toString(), BackupLosses.parse(content.lossReport())));
         }
     }
 

@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -43,21 +44,33 @@ import org.jspecify.annotations.Nullable;
  * @param backup a file, or a revision of an archive
  * @param withoutContent whether to restore files whose content is not in the backup
  * @param bucket where the new cluster has its chunks; absent for the bucket to which the backup refers, or else the disks
+ * @param incomplete whether to restore a source that has lost some chunks
  */
 public record Restore(
         RestoreSource backup,
         boolean withoutContent,
-        @Nullable String bucket) {
+        @Nullable String bucket,
+        boolean incomplete) {
     private static final String SNAPSHOTS = "snapshots";
+
+    /** A restore of a source that has lost nothing. */
+    public Restore(RestoreSource backup, boolean withoutContent, @Nullable String bucket) {
+        this(backup, withoutContent, bucket, false);
+    }
 
     /** A restore of a backup file, with the progress of reading it. */
     public Restore(Path file, boolean withoutContent, BackupFile.Progress progress) {
-        this(new FileSource(file, progress), withoutContent, null);
+        this(file, withoutContent, false, progress);
+    }
+
+    /** The same for a backup that may be incomplete. */
+    public Restore(Path file, boolean withoutContent, boolean incomplete, BackupFile.Progress progress) {
+        this(new FileSource(file, incomplete || withoutContent, progress), withoutContent, null, incomplete);
     }
 
     /** The same with a bucket. */
     public Restore into(@Nullable String location) {
-        return new Restore(backup, withoutContent, location);
+        return new Restore(backup, withoutContent, location, incomplete);
     }
 
     /**
@@ -65,7 +78,7 @@ public record Restore(
      *
      * @param revision of the backup
      * @param kept chunks of content that every node got
-     * @param lacking chunks that no node got, since the backup only refers to them
+     * @param lacking chunks that no node got, since the backup has lost them or only refers to them
      * @param bucket has the chunks, instead of the nodes
      */
     public record Restored(long revision, ChunkTotal kept, ChunkTotal lacking, Optional<String> bucket) {}
@@ -127,8 +140,10 @@ public record Restore(
         if (location.isPresent()) {
             lacking = fill(location.get(), founding, snapshot);
         } else {
-            lacking = fill(contents, snapshot) ? new ChunkTotal(0, 0) : held;
-            if (lacking.chunks() > 0 && !withoutContent) {
+            LongSummaryStatistics written = new LongSummaryStatistics();
+            boolean carried = fill(contents, snapshot, written);
+            lacking = new ChunkTotal(held.chunks() - written.getCount(), held.bytes() - written.getSum());
+            if (!carried && lacking.chunks() > 0 && !withoutContent) {
                 throw lacksContent(held);
             }
         }
@@ -167,7 +182,7 @@ public record Restore(
             boolean joined = store.join();
             try {
                 ChunkTotal lacking = backup.fill(store, Namespace.heldIn(Replica.stateIn(in)));
-                if (lacking.chunks() > 0 && !withoutContent) {
+                if (lacking.chunks() > 0 && !withoutContent && !incomplete) {
                     throw LocalClusterException.refused(
                             "ENODATA",
                             backup + " refers to " + lacking.chunks() + " chunks, " + lacking.bytes()
@@ -207,10 +222,11 @@ public record Restore(
     }
 
     /** Every node gets every chunk, so that a new cluster doesn't depend on one disk. Returns whether the backup has them. */
-    private boolean fill(List<ChunkDirectory> contents, SnapshotStore.Snapshot snapshot)
+    private boolean fill(List<ChunkDirectory> contents, SnapshotStore.Snapshot snapshot, LongSummaryStatistics written)
             throws IOException, LocalClusterException {
         try (InputStream in = snapshot.openStream()) {
             return backup.readContent(Namespace.heldIn(Replica.stateIn(in)), (chunk, bytes) -> {
+                written.accept(chunk.length());
                 for (ChunkDirectory content : contents) {
                     content.write(chunk, bytes);
                 }
@@ -232,10 +248,12 @@ public record Restore(
 
     private static final class FileSource implements RestoreSource {
         private final Path file;
+        private final boolean incomplete;
         private final BackupFile.Progress progress;
         private BackupCheck.@Nullable Verified verified;
 
-        FileSource(Path file, BackupFile.Progress progress) {
+        FileSource(Path file, boolean incomplete, BackupFile.Progress progress) {
+            this.incomplete = incomplete;
             this.file = file;
             this.progress = progress;
         }
@@ -252,16 +270,32 @@ public record Restore(
             if (!Objects.requireNonNull(verified).contents().carried()) {
                 return ChunkTotal.lackingIn(bucket, held);
             }
+            LongSummaryStatistics lacking = new LongSummaryStatistics();
             try (Transfers puts = Transfers.ofChunks()) {
-                readContent(held, (chunk, bytes) -> puts.start(() -> Transfers.await(bucket.put(chunk, bytes))));
+                readContent(held, new ContentReader.Sink() {
+                    @Override
+                    public void accept(Chunk chunk, byte[] bytes) throws IOException {
+                        puts.start(() -> Transfers.await(bucket.put(chunk, bytes)));
+                    }
+
+                    @Override
+                    public void lost(Chunk chunk) throws IOException {
+                        if (!bucket.isSound(chunk, null)) {
+                            lacking.accept(chunk.length());
+                        }
+                    }
+                });
                 puts.finish();
             }
-            return new ChunkTotal(0, 0);
+            return ChunkTotal.of(lacking);
         }
 
         @Override
         public State verify() throws IOException, LocalClusterException {
             verified = BackupCheck.verify(file, progress);
+            if (!incomplete) {
+                BackupCheck.requireComplete(file, verified.contents());
+            }
             SnapshotManifest manifest = verified.manifest();
             return new State(manifest.slot(), manifest.runningHash());
         }

@@ -112,6 +112,13 @@ class ArchiveCommandsTest {
         assertThat(run("restore", archive, "--at", revision, "--path", "/p"))
                 .doesNotStartWith("0 ")
                 .contains("is damaged");
+        String rest = temporary.resolve("rest").toString();
+        assertThat(run("restore", archive, "--data", rest, "--nodes", "1"))
+                .startsWith("1 ")
+                .contains("--incomplete");
+        assertThat(run("restore", archive, "--data", rest, "--nodes", "1", "--incomplete"))
+                .startsWith("0 ")
+                .contains("can't be read");
         assertThat(run("drill", archive)).startsWith("1 ").contains("is damaged");
         await().atMost(TIMEOUT).until(() -> lastPassedDrill() == 0);
         assertThat(run("status")).contains("the last drill of the archive failed");

@@ -75,6 +75,10 @@ final class Machines implements AutoCloseable {
         return root.resolve("data-" + node);
     }
 
+    String url(int node) {
+        return "http://" + members.get(node - 1).http();
+    }
+
     Address peer(int node) {
         return members.get(node - 1).peer();
     }
@@ -101,7 +105,7 @@ final class Machines implements AutoCloseable {
     /** A client of one node. */
     MetroonClient client(int node) {
         return MetroonClient.builder()
-                .endpoints("http://" + members.get(node - 1).http())
+                .endpoints(url(node))
                 .discovery(false)
                 .timeout(Duration.ofSeconds(30))
                 .build();

@@ -182,10 +182,10 @@ final class NodeComponents {
         redundancy = new ContentRedundancy(view);
         surroundings = new ThreadedEnvironment(
                 config.node(), vertx, network.context(), (reason, cause) -> fail(onFailure, reason, cause));
-        backups = new NamespaceBackups(vertx, content);
+        backups = new NamespaceBackups(vertx, content, namespace);
         List<Facade> facades = new ArrayList<>(content.facades());
         facades.add(new AdminFacade(view, admin, backups));
-        facades.add(new SpaceFacade(content.admin()));
+        facades.add(new SpaceFacade(content.admin(), content.checks()));
         facades.add(new PeerStatusFacade(view, guard));
         facades.add(guard);
         facades.add(new AuditFacade(directory.auditLog()));

@@ -5,6 +5,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the body of a response. A write fails with {@link TimeoutException} when the client takes it more slowly than the
@@ -14,14 +15,26 @@ import java.util.concurrent.TimeoutException;
 public final class BodyOutput {
     private final HttpServerResponse response;
     private final Bounds bounds;
+    private @Nullable Buffer prefix;
 
     public BodyOutput(HttpServerResponse response, Bounds bounds) {
         this.response = response;
         this.bounds = bounds;
     }
 
+    /** Holds bytes back until the next {@link #write}, so that a failure before that can still change the status. */
+    public BodyOutput after(Buffer first) {
+        prefix = first;
+        return this;
+    }
+
     /** Writes bytes. Completes when the socket has them: wait for it before making more, to keep few in memory. */
     public Future<Void> write(Buffer bytes) {
+        Buffer first = prefix;
+        if (first != null) {
+            prefix = null;
+            return write(first).compose(sent -> write(bytes));
+        }
         return response.ended()
                 ? Future.failedFuture("the response has ended")
                 : timed(response.write(bytes), bytes.length());

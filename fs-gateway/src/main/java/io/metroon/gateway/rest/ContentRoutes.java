@@ -104,7 +104,7 @@ final class ContentRoutes {
                         Response.OK,
                         type,
                         (long) head.length() + length,
-                        out -> out.write(head).compose(sent -> content.writeTo(out, first, length))));
+                        out -> content.writeTo(out.after(head), first, length)));
         return response.map(made -> made.at(content.revision()));
     }
 

@@ -147,7 +147,7 @@ public final class Dispatcher {
                             || response.payload() instanceof Response.Endless) {
                         permit.beginTransfer();
                     }
-                    return writer.write(request, resource, response, beganNanos);
+                    return writer.write(request, resource, facade, response, beganNanos);
                 })
                 // Abort an incomplete response, so that no client takes a part for the whole.
                 .onFailure(lost -> request.response().reset())

@@ -1,5 +1,6 @@
 package io.metroon.gateway.server;
 
+import io.metroon.gateway.facade.Facade;
 import io.metroon.gateway.facade.Gate;
 import io.metroon.gateway.facade.RequestBody;
 import io.metroon.gateway.facade.Resource;
@@ -7,7 +8,7 @@ import io.metroon.gateway.http.BodyOutput;
 import io.metroon.gateway.http.Bounds;
 import io.metroon.gateway.http.HeaderNames;
 import io.metroon.gateway.http.HttpDate;
-import io.metroon.gateway.http.ProblemException;
+import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.RequestHeaders;
 import io.metroon.gateway.http.Response;
 import io.metroon.gateway.http.Response.Endless;
@@ -51,6 +52,12 @@ public final class ResponseWriter {
 
     /** Sends a response. The future completes when it is sent, or when the client is gone. */
     Future<Void> write(HttpServerRequest request, Resource resource, Response response, long beganNanos) {
+        return write(request, resource, List::of, response, beganNanos);
+    }
+
+    /** The same for a body that may fail. Before its first byte, the façade's error takes its place. */
+    Future<Void> write(
+            HttpServerRequest request, Resource resource, Facade facade, Response response, long beganNanos) {
         HttpServerResponse out = request.response();
         if (out.ended() || out.closed()) {
             return Future.succeededFuture();
@@ -59,15 +66,16 @@ public final class ResponseWriter {
         writeHead(request, resource, response, unread);
         boolean endless = response.payload() instanceof Endless;
         if (endless) {
-            measure(request, resource, response, beganNanos);
+            measure(request, resource, beganNanos);
         }
         return writePayload(out, response, request.method().equals(HttpMethod.HEAD))
-                .recover(failure -> failure instanceof ProblemException refused && !out.headWritten() && !out.closed()
-                        ? writeInstead(request, resource, resource.error(request, refused.problem(), List::of), unread)
+                .recover(failure -> !out.headWritten() && !out.closed()
+                        ? writeInstead(
+                                request, resource, resource.error(request, HttpErrors.of(failure), facade), unread)
                         : Future.failedFuture(failure))
                 .onComplete(written -> {
                     if (!endless) {
-                        measure(request, resource, response, beganNanos);
+                        measure(request, resource, beganNanos);
                     }
                     if (unread) {
                         drainAndClose(request);
@@ -82,9 +90,9 @@ public final class ResponseWriter {
         return writePayload(request.response(), refusal, false);
     }
 
-    private void measure(HttpServerRequest request, Resource resource, Response response, long beganNanos) {
+    private void measure(HttpServerRequest request, Resource resource, long beganNanos) {
         String method = resource.has(request.method()) ? request.method().name() : "other";
-        metrics.answered(resource.path(), method, response.status(), System.nanoTime() - beganNanos);
+        metrics.answered(resource.path(), method, request.response().getStatusCode(), System.nanoTime() - beganNanos);
     }
 
     private void writeHead(HttpServerRequest request, Resource resource, Response response, boolean unread) {

@@ -154,12 +154,19 @@ class BucketTest {
                 assertThat(link.ofChunks("GET")).isEqualTo(6);
             }
             assertThat(restored.run("status").out()).contains("space take-over", "of chunks in s3://files/counted");
+            assertThat(Launcher.run("space", "take-over", "--endpoints", restored.url(1))
+                            .err())
+                    .contains("signs of life");
 
             for (String chunk : s3.chunks("counted")) {
                 s3.send("DELETE", "/counted/" + chunk);
             }
             assertThat(Launcher.run("verify", backup).err())
                     .contains("refers to 6 chunks", "not in s3://files/counted");
+            assertThat(Launcher.run("fsck", "--endpoints", restored.url(1)).out())
+                    .contains("MiB  /f", "Files: 1 lost");
+            cluster.run("down");
+            restored.run("space", "take-over");
         }
     }
 

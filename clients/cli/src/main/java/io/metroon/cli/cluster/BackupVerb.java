@@ -1,16 +1,21 @@
 package io.metroon.cli.cluster;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.metroon.cli.console.ByteSize;
 import io.metroon.cli.console.ClusterOptions;
+import io.metroon.cli.console.ExitCode;
 import io.metroon.cli.console.Output;
 import io.metroon.cli.console.Progress;
 import io.metroon.cli.console.Resumable;
 import io.metroon.cli.console.Terminal;
 import io.metroon.cli.console.Unfinished;
 import io.metroon.client.Backup;
+import io.metroon.client.BackupLosses;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.Space;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +33,8 @@ import picocli.CommandLine.Parameters;
         name = "backup",
         description = {
             "Back up the whole namespace with the content of its files, while it is in use.",
-            "FILE appears when the backup is complete and on disk. Only its owner can read it.",
+            "FILE appears when the backup has ended and is on disk. Only its owner can read it.",
+            "If chunks are lost, it takes the rest, names their files, and exits with 1. Such a backup replaces no other.",
             "First a node prepares a snapshot, for at most --timeout seconds. Default: 600."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -56,6 +62,9 @@ public final class BackupVerb implements Callable<Integer>, Resumable {
     @Parameters(paramLabel = "FILE", description = "The backup to write, or - for standard output.")
     private Path file;
 
+    private Instant began;
+    private Space.Salvaged taken;
+
     BackupVerb(Terminal terminal) {
         this.terminal = terminal;
     }
@@ -68,18 +77,43 @@ public final class BackupVerb implements Callable<Integer>, Resumable {
         }
         try (MetroonClient client = cluster.connect(PREPARATION_SECONDS);
                 Progress progress = print.progress("backup", Progress.Unit.BYTES)) {
-            Instant began = Instant.now();
+            began = Instant.now();
             Optional<Space.Status> space = withoutContent ? SpaceVerb.ask(client) : Optional.empty();
             if (toStandardOutput) {
-                Backup unused = client.blocking().backup(progress.counting(terminal.out()), !withoutContent);
+                take(client, progress.counting(terminal.out()));
             } else {
+                Optional<Path> earlier = Files.isRegularFile(file) ? Optional.of(file.toRealPath()) : Optional.empty();
                 Unfinished.file(
-                        file,
-                        true,
-                        out -> report(client.blocking().backup(progress.counting(out), !withoutContent), began, space));
+                        file, true, out -> take(client, progress.counting(out)), () -> earlier.flatMap(this::beside));
+                file = earlier.flatMap(this::beside).orElse(file);
+                report(taken.backup(), space);
             }
         }
-        return 0;
+        if (toStandardOutput || !print.isJson()) {
+            taken.losses().ifPresent(losses -> terminal.err().println(DamageText.of("metroon: the backup", losses)));
+        }
+        return taken.losses().isPresent() ? ExitCode.REFUSED : ExitCode.DONE;
+    }
+
+    private void take(MetroonClient client, OutputStream out) {
+        taken = withoutContent
+                ? new Space.Salvaged(client.blocking().backup(out, false), Optional.empty())
+                : client.blocking().space().salvage(out);
+    }
+
+    /** The name for an incomplete backup. The earlier one may have the last copy of what it lacks. */
+    private Optional<Path> beside(Path earlier) {
+        return taken.losses()
+                .map(losses -> earlier.resolveSibling(earlier.getFileName() + ".incomplete-" + began.toEpochMilli()));
+    }
+
+    private void fill(ObjectNode json, BackupLosses losses) {
+        json.put("incomplete", true)
+                .put("file", file.toString())
+                .put("lostChunks", losses.chunks())
+                .put("moreFiles", losses.more());
+        ArrayNode files = json.putArray("lostFiles");
+        losses.files().forEach(lost -> DamageText.fill(files.addObject(), lost));
     }
 
     @Override
@@ -87,12 +121,16 @@ public final class BackupVerb implements Callable<Integer>, Resumable {
         return "To start again";
     }
 
-    private void report(Backup backup, Instant began, Optional<Space.Status> space) {
+    private void report(Backup backup, Optional<Space.Status> space) {
         // "octets" is the deprecated name of "bytes".
-        print.json(json -> json.put("revision", backup.revision())
-                .put("bytes", backup.octets())
-                .put("octets", backup.octets()));
-        print.line("Backup of revision " + backup.revision() + ", " + ByteSize.text(backup.octets()) + ", in " + file);
+        print.json(json -> {
+            json.put("revision", backup.revision())
+                    .put("bytes", backup.octets())
+                    .put("octets", backup.octets());
+            taken.losses().ifPresent(losses -> fill(json, losses));
+        });
+        print.line((taken.losses().isPresent() ? "Incomplete backup" : "Backup") + " of revision " + backup.revision()
+                + ", " + ByteSize.text(backup.octets()) + ", in " + file);
         if (withoutContent) {
             print.line(space.flatMap(Space.Status::bucket)
                     .map(bucket -> "Without content: files above 64 KiB are in " + bucket)

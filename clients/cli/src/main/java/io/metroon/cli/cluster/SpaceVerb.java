@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -186,9 +187,12 @@ public final class SpaceVerb implements Runnable {
                 "Other clusters with the same bucket, and their backups without content, lose their large files. Stop them first."
             })
     static final class TakeOver extends OfSpace {
+        @Option(names = "--force", description = "Go on although another cluster has shown signs of life lately.")
+        private boolean force;
+
         @Override
         int run(BlockingMetroonClient client) {
-            client.space().takeOver();
+            client.space().takeOver(force);
             print.json(json -> json.put("done", true));
             print.line("This cluster deletes unused chunks again");
             return ExitCode.DONE;

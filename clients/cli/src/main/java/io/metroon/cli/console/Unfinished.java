@@ -15,7 +15,9 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * A file or directory that is created under a temporary name next to its target and renamed when it is complete, so
@@ -87,6 +89,12 @@ public final class Unfinished implements AutoCloseable {
      *     file
      */
     public static void file(Path target, boolean secret, Filling filling) throws IOException {
+        file(target, secret, filling, Optional::empty);
+    }
+
+    /** The same, but once the file is filled it may get another name in the same directory. */
+    public static void file(Path target, boolean secret, Filling filling, Supplier<Optional<Path>> instead)
+            throws IOException {
         boolean exists = Files.exists(target);
         if (exists && !Files.isRegularFile(target)) {
             try (OutputStream out = Files.newOutputStream(target)) {
@@ -102,7 +110,7 @@ public final class Unfinished implements AutoCloseable {
             if (exists && !secret) {
                 Files.setPosixFilePermissions(file.path, Files.getPosixFilePermissions(target));
             }
-            file.finish();
+            new Unfinished(instead.get().orElse(file.target), file.path).finish();
         }
     }
 

@@ -163,6 +163,9 @@ public final class LoopbackNode {
     private void answer(HttpExchange exchange, String target, byte[] body) throws IOException {
         if (target.startsWith("/v1/content") && exchange.getRequestMethod().equals("GET")) {
             content(exchange, target, false);
+        } else if (target.equals("/v1/backup?incomplete=true")) {
+            // As the releases before 0.2.0 answer.
+            problem(exchange, 400, "EINVAL");
         } else if (target.equals("/v1/backup") || target.equals("/v1/backup?content=false")) {
             LockSupport.parkNanos(backupPreparation.toNanos());
             sendBytes(exchange, 200, backup);

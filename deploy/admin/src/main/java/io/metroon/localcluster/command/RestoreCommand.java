@@ -88,6 +88,11 @@ public final class RestoreCommand extends LocalCommand {
     private boolean withoutContent;
 
     @Option(
+            names = "--incomplete",
+            description = "Accept a source that has lost some chunks. Their files can't be read afterwards.")
+    private boolean incomplete;
+
+    @Option(
             names = "--bucket",
             paramLabel = "URL",
             description =
@@ -103,8 +108,9 @@ public final class RestoreCommand extends LocalCommand {
 
     private void requireOneTarget() throws LocalClusterException {
         if (path != null) {
-            if (config != null || nodeCount != null || withoutContent) {
-                throw LocalClusterException.usage("--path excludes --config, --nodes and --without-content");
+            if (config != null || nodeCount != null || withoutContent || incomplete) {
+                throw LocalClusterException.usage(
+                        "--path excludes --config, --nodes, --incomplete and --without-content");
             }
         } else if (to != null) {
             throw LocalClusterException.usage("--to needs --path");
@@ -120,7 +126,7 @@ public final class RestoreCommand extends LocalCommand {
                             + " is neither");
         }
         try (Progress progress = out.reading("restore")) {
-            return restore(new Restore(PathArguments.local(source), withoutContent, progress::at));
+            return restore(new Restore(PathArguments.local(source), withoutContent, incomplete, progress::at));
         }
     }
 
@@ -129,7 +135,9 @@ public final class RestoreCommand extends LocalCommand {
             History history = History.of(archive, historyNumber);
             try (ArchivedState state = ArchivedState.of(history, revision(history))) {
                 List<String> lines = new ArrayList<>(
-                        path == null ? restore(state.restore(withoutContent)) : copy(state.reaching(bucket), path));
+                        path == null
+                                ? restore(state.restore(withoutContent, incomplete))
+                                : copy(state.reaching(bucket), path));
                 history.choice().ifPresent(lines::add);
                 return lines;
             }
@@ -192,6 +200,7 @@ public final class RestoreCommand extends LocalCommand {
             lines.add("Without content: files of " + restored.lacking().chunks() + " chunks, "
                     + restored.lacking().bytes() + " bytes, can't be read until these chunks are in "
                     + (restored.bucket().isPresent() ? "the bucket" : "the directory content of a node"));
+            lines.add("\"metroon fsck\" on the new cluster names these files");
         }
         if (restored.bucket().isPresent()) {
             lines.add(

@@ -16,7 +16,7 @@ import java.util.Set;
 /**
  * {@code GET /v1/backup}: streams a backup of the whole namespace, with the content of its files unless
  * {@code content=false}, while the node serves requests. If the backup fails, the connection is closed, so that a part
- * is not taken for the whole.
+ * is not taken for the whole. Only a client that says {@code incomplete=true} gets a backup without the chunks that are lost.
  */
 final class BackupRoute {
     private static final String MEDIA_TYPE = "application/octet-stream";
@@ -32,11 +32,13 @@ final class BackupRoute {
     }
 
     private Future<Response> backup(Exchange call) {
-        boolean withContent = call.parameters().only(Set.of("content")).flag("content", true);
+        boolean withContent =
+                call.parameters().only(Set.of("content", "incomplete")).flag("content", true);
+        boolean skipLost = call.parameters().flag("incomplete", false);
         if (call.method().equals(HttpMethod.HEAD)) {
             return Future.succeededFuture(Response.empty(Response.OK).with(HttpHeaders.CONTENT_TYPE, MEDIA_TYPE));
         }
-        return call.here(source.open(withContent))
+        return call.here(source.open(withContent, skipLost))
                 .map(backup -> Response.streamed(MEDIA_TYPE, out -> send(call, backup, out))
                         .with(HttpHeaders.CONTENT_DISPOSITION, "attachment; filename=\"" + fileName(backup) + '"')
                         .at(backup.revision()));

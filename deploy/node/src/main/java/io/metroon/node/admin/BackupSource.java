@@ -8,8 +8,9 @@ public interface BackupSource {
      * Starts a backup of the newest state; fails with a {@link io.metroon.namespace.ServiceException}.
      *
      * @param withContent whether to include the content of large files, rather than only refer to it
+     * @param skipLost whether to leave out lost chunks, rather than fail
      */
-    CompletionStage<Backup> open(boolean withContent);
+    CompletionStage<Backup> open(boolean withContent, boolean skipLost);
 
     /** A backup in progress. For one caller at a time, which closes it. */
     interface Backup {

@@ -1,5 +1,6 @@
 package io.metroon.node.admin;
 
+import io.metroon.content.Transfers;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.ServiceException;
 import io.metroon.namespace.machine.Namespace;
@@ -35,10 +36,12 @@ public final class NamespaceBackups implements BackupSource {
 
     private final Vertx vertx;
     private final NodeContent content;
+    private final Namespace namespace;
     private final SharedSnapshots snapshots = new SharedSnapshots();
     private volatile @Nullable Replica<RevisionedReply> replica;
 
-    public NamespaceBackups(Vertx vertx, NodeContent content) {
+    public NamespaceBackups(Vertx vertx, NodeContent content, Namespace namespace) {
+        this.namespace = namespace;
         this.vertx = vertx;
         this.content = content;
     }
@@ -48,7 +51,7 @@ public final class NamespaceBackups implements BackupSource {
     }
 
     @Override
-    public CompletionStage<Backup> open(boolean withContent) {
+    public CompletionStage<Backup> open(boolean withContent, boolean skipLost) {
         Replica<RevisionedReply> serving = replica;
         if (serving == null) {
             return CompletableFuture.failedFuture(
@@ -59,7 +62,7 @@ public final class NamespaceBackups implements BackupSource {
         Instant began = Instant.now();
         return serving.readIndex(TIMEOUT)
                 .thenCompose(index -> snapshots.since(index, serving::takeSnapshot))
-                .<Backup>thenApply(snapshot -> new SnapshotBackup(snapshot, withContent, began, hold))
+                .<Backup>thenApply(snapshot -> new SnapshotBackup(snapshot, withContent, skipLost, began, hold))
                 .whenComplete((backup, failure) -> {
                     if (failure != null) {
                         hold.close();
@@ -72,16 +75,18 @@ public final class NamespaceBackups implements BackupSource {
     private final class SnapshotBackup implements Backup {
         private final Snapshot snapshot;
         private final boolean withContent;
+        private final boolean skipLost;
         private final Instant began;
         private final NodeContent.Hold hold;
         private final InputStream bytes;
         private final AtomicBoolean closed = new AtomicBoolean();
         private @Nullable ContentWriter chunks;
 
-        SnapshotBackup(Snapshot pinned, boolean withContent, Instant began, NodeContent.Hold hold) {
+        SnapshotBackup(Snapshot pinned, boolean withContent, boolean skipLost, Instant began, NodeContent.Hold hold) {
             this.began = began;
             snapshot = pinned;
             this.withContent = withContent;
+            this.skipLost = skipLost;
             this.hold = hold;
             bytes = BackupFile.openStream(pinned);
         }
@@ -96,7 +101,9 @@ public final class NamespaceBackups implements BackupSource {
             return vertx.executeBlocking(this::read, false)
                     .compose(piece -> Future.fromCompletionStage(piece))
                     .onFailure(failure -> LOG.error(
-                            "the backup of revision {} failed: {}", revision(), String.valueOf(failure.getMessage())))
+                            "the backup of revision {} failed: {}",
+                            revision(),
+                            Transfers.failure(failure).getMessage()))
                     .toCompletionStage();
         }
 
@@ -122,7 +129,8 @@ public final class NamespaceBackups implements BackupSource {
 
         private ContentWriter carried() throws IOException {
             InputStream state = Replica.stateIn(snapshot.openStream());
-            return ContentWriter.carrying(Namespace.heldIn(state), content.store());
+            ContentWriter writer = ContentWriter.carrying(Namespace.heldIn(state), content.store());
+            return skipLost ? writer.skippingLost(namespace::state) : writer;
         }
 
         @Override

@@ -11,6 +11,7 @@ import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.Json;
 import io.metroon.gateway.http.Response;
 import io.metroon.node.content.SpaceAdmin;
+import io.metroon.node.damage.ContentChecks;
 import io.metroon.node.status.SpaceStatus;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
@@ -20,12 +21,21 @@ import java.util.Map;
 import java.util.Set;
 
 /** {@code /v1/space}: where the bytes are, and the operator's commands for the content store. */
-public record SpaceFacade(SpaceAdmin space) implements Facade {
+public final class SpaceFacade implements Facade {
     private static final int LOCATION_LENGTH_MAX = 1_000;
+
+    private final SpaceAdmin space;
+    private final CheckRoute check;
+
+    public SpaceFacade(SpaceAdmin space, ContentChecks checks) {
+        this.space = space;
+        check = new CheckRoute(checks);
+    }
 
     @Override
     public List<Resource> resources() {
         return List.of(
+                check.resource(),
                 Resource.at(Access.USERS, "/v1/space").reads(HttpMethod.GET, Json.MEDIA_TYPE, this::status),
                 Resource.at(Access.OPERATOR, "/v1/space/move").changes(HttpMethod.POST, Json.MEDIA_TYPE, this::move),
                 Resource.at(Access.OPERATOR, "/v1/space/take-over")
@@ -77,9 +87,9 @@ public record SpaceFacade(SpaceAdmin space) implements Facade {
     }
 
     private Future<Response> takeOver(Exchange call) {
-        call.parameters().only(Set.of());
+        boolean force = call.parameters().only(Set.of("force")).flag("force", false);
         return call.requireNoBody()
-                .compose(none -> call.here(space.takeOver()))
+                .compose(none -> call.here(space.takeOver(force)))
                 .map(done -> Response.empty(Response.NO_CONTENT));
     }
 

@@ -26,6 +26,17 @@ public final class ContentMatch implements ContentReader.Sink {
 
     @Override
     public void accept(Chunk chunk, byte[] bytes) throws IOException {
+        requireNext(chunk);
+        next.accept(chunk, bytes);
+    }
+
+    @Override
+    public void lost(Chunk chunk) throws IOException {
+        requireNext(chunk);
+        next.lost(chunk);
+    }
+
+    private void requireNext(Chunk chunk) throws IOException {
         Chunk expected = held.hasNext() ? held.next() : null;
         if (expected == null || expected.name().compareTo(chunk.name()) > 0) {
             throw new DamagedBackupException("the backup is damaged: none of its files has chunk " + chunk);
@@ -33,7 +44,6 @@ public final class ContentMatch implements ContentReader.Sink {
         if (!expected.equals(chunk)) {
             throw lacks(expected);
         }
-        next.accept(chunk, bytes);
     }
 
     /** To be called at the end: requires that no chunk of the state is missing. */

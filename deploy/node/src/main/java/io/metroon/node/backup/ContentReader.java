@@ -7,6 +7,7 @@ import io.metroon.replica.snapshot.DamagedBackupException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Locale;
@@ -23,6 +24,9 @@ public final class ContentReader {
     public interface Sink {
         /** Receives the next chunk. */
         void accept(Chunk chunk, byte[] bytes) throws IOException;
+
+        /** Receives, in its place, a chunk that was lost when the backup was taken. */
+        default void lost(Chunk chunk) throws IOException {}
     }
 
     /**
@@ -32,8 +36,14 @@ public final class ContentReader {
      * @param chunks how many it contains
      * @param bytes that they have together
      * @param keptUntil until when the cluster keeps content that is not carried; 1970 for no promise
+     * @param lossReport JSON that names what an incomplete backup lacks; empty for any other
      */
-    public record Contents(boolean carried, long chunks, long bytes, Instant keptUntil) {}
+    public record Contents(boolean carried, long chunks, long bytes, Instant keptUntil, String lossReport) {
+        /** Of a backup that lacks nothing. */
+        public Contents(boolean carried, long chunks, long bytes, Instant keptUntil) {
+            this(carried, chunks, bytes, keptUntil, "");
+        }
+    }
 
     /**
      * A reader.
@@ -60,18 +70,32 @@ public final class ContentReader {
         long chunks = 0;
         long bytes = 0;
         int magic = magic();
-        while (magic == ContentSection.RECORD_MAGIC && carried) {
-            bytes += record(chunks + 1, sink);
-            chunks++;
+        long gaps = 0;
+        while (carried && (magic == ContentSection.RECORD_MAGIC || magic == ContentSection.GAP_MAGIC)) {
+            String name = "chunk " + (chunks + gaps + 1) + " of the content";
+            Chunk chunk = chunk(magic, name);
+            if (magic == ContentSection.GAP_MAGIC) {
+                sink.lost(chunk);
+                gaps++;
+            } else {
+                sink.accept(chunk, bytes(chunk, name));
+                bytes += chunk.length();
+                chunks++;
+            }
             progress.at(position, total);
             magic = magic();
         }
-        trailer(magic, chunks, bytes);
+        String report = "";
+        if (gaps == 0) {
+            trailer(magic, chunks, bytes);
+        } else {
+            report = incompleteEnd(magic, chunks, bytes);
+        }
         if (in.read() >= 0) {
             throw damaged("there is more data after the end");
         }
         progress.at(position, total);
-        return new Contents(carried, chunks, bytes, Instant.ofEpochSecond(carried ? 0 : 60L * kept));
+        return new Contents(carried, chunks, bytes, Instant.ofEpochSecond(carried ? 0 : 60L * kept), report);
     }
 
     private int head() throws IOException {
@@ -92,11 +116,10 @@ public final class ContentReader {
         return ByteBuffer.wrap(take(4, "the content")).getInt();
     }
 
-    private int record(long number, Sink sink) throws IOException {
-        String name = "chunk " + number + " of the content";
+    private Chunk chunk(int magic, String name) throws IOException {
         byte[] rest = take(ContentSection.RECORD_HEAD_BYTES - 4, name);
         byte[] head = ByteBuffer.allocate(ContentSection.RECORD_HEAD_BYTES)
-                .putInt(ContentSection.RECORD_MAGIC)
+                .putInt(magic)
                 .put(rest)
                 .array();
         ByteBuffer fields = ByteBuffer.wrap(rest);
@@ -107,13 +130,34 @@ public final class ContentReader {
         if (!ContentSection.isSealed(head) || length < 1 || length > Chunk.BYTES_MAX) {
             throw damaged(name + ": its head is wrong");
         }
-        Chunk chunk = new Chunk(hash, length, deadlineMillis);
-        byte[] bytes = take(length, name);
+        return new Chunk(hash, length, deadlineMillis);
+    }
+
+    private byte[] bytes(Chunk chunk, String name) throws IOException {
+        byte[] bytes = take(chunk.length(), name);
         if (!Hashes.match(chunk, bytes)) {
             throw damaged(name + ", " + chunk + ": the hash doesn't match");
         }
-        sink.accept(chunk, bytes);
-        return length;
+        return bytes;
+    }
+
+    private String incompleteEnd(int firstMagic, long chunks, long bytes) throws IOException {
+        String part = "the report of lost chunks";
+        int magic = firstMagic;
+        while (magic == ContentSection.FILLER_MAGIC) {
+            magic = magic();
+        }
+        int length = ByteBuffer.wrap(take(Integer.BYTES, part)).getInt();
+        if (magic != ContentSection.REPORT_MAGIC || length < 1 || length > ContentSection.REPORT_BYTES_MAX) {
+            throw damaged("a chunk or " + part + " is wrong");
+        }
+        byte[] report = take(length, part);
+        byte[] rest = take(Integer.BYTES + ContentSection.TRAILER_BYTES, part);
+        byte[] expected = ContentSection.incompleteEnd(report, chunks, bytes);
+        if (!Arrays.equals(rest, 0, rest.length, expected, expected.length - rest.length, expected.length)) {
+            throw damaged(part + " is wrong, or chunks are missing");
+        }
+        return new String(report, StandardCharsets.UTF_8);
     }
 
     private void trailer(int magic, long chunks, long bytes) throws IOException {

@@ -16,13 +16,19 @@ import java.util.zip.CRC32C;
  * crc     = CRC-32C of everything before it in the part
  * </pre>
  *
- * Integers are big-endian. The bytes of a record have its hash.
+ * Integers are big-endian. The bytes of a record have its hash. A backup that lacks chunks has further parts, and another
+ * trailer, which no earlier release accepts: see {@code docs/formats/backup.md}.
  */
 final class ContentSection {
     static final int FORMAT = 1;
     static final long HEAD_MAGIC = 0x4d52_636f_6e74_656eL;
     static final int RECORD_MAGIC = 0x4d52_7263;
     static final int TRAILER_MAGIC = 0x4d52_6365;
+    static final int GAP_MAGIC = 0x4d52_7267;
+    static final int FILLER_MAGIC = 0x4d52_7266;
+    static final int REPORT_MAGIC = 0x4d52_7272;
+    static final int INCOMPLETE_MAGIC = 0x4d52_6369;
+    static final int REPORT_BYTES_MAX = 1 << 20;
     static final int HEAD_BYTES = 20;
     static final int RECORD_HEAD_BYTES = 52;
     static final int TRAILER_BYTES = 24;
@@ -41,9 +47,34 @@ final class ContentSection {
     }
 
     static byte[] recordHead(Chunk chunk) {
+        return chunkPart(RECORD_MAGIC, chunk);
+    }
+
+    static byte[] gap(Chunk chunk) {
+        return chunkPart(GAP_MAGIC, chunk);
+    }
+
+    static byte[] filler() {
+        return ByteBuffer.allocate(Integer.BYTES).putInt(FILLER_MAGIC).array();
+    }
+
+    /** The length of the report is on both its sides, so that a client finds it from the end of the stream. */
+    static byte[] incompleteEnd(byte[] report, long chunks, long bytes) {
+        return sealed(ByteBuffer.allocate(3 * Integer.BYTES + report.length + TRAILER_BYTES)
+                .putInt(REPORT_MAGIC)
+                .putInt(report.length)
+                .put(report)
+                .putInt(report.length)
+                .putInt(INCOMPLETE_MAGIC)
+                .putLong(chunks)
+                .putLong(bytes)
+                .array());
+    }
+
+    private static byte[] chunkPart(int magic, Chunk chunk) {
         byte[] part = new byte[RECORD_HEAD_BYTES];
         ByteBuffer.wrap(part)
-                .putInt(RECORD_MAGIC)
+                .putInt(magic)
                 .put(chunk.hash())
                 .putLong(chunk.deadlineMillis())
                 .putInt(chunk.length());

@@ -10,12 +10,18 @@ import io.metroon.gateway.http.HttpErrors;
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.model.ContentChange;
+import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.RefusedException;
 import io.metroon.node.content.BucketPeers.Step;
 import io.metroon.node.status.SpaceStatus;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -251,10 +257,10 @@ final class BucketControl implements SpaceAdmin {
     }
 
     @Override
-    public CompletionStage<Void> takeOver() {
+    public CompletionStage<Void> takeOver(boolean force) {
         return command(() -> {
             if (chunks.placement().isInBucket()) {
-                chunks.requireBucket().takeOver();
+                takeOver(chunks.requireBucket(), force);
             }
             take(Step.RESUME, "");
             try {
@@ -264,6 +270,21 @@ final class BucketControl implements SpaceAdmin {
             }
             return null;
         });
+    }
+
+    /** A cluster that was put out first joins again, which harms nobody and stops the other's deletions. */
+    private static void takeOver(SharedStore bucket, boolean force) throws ContentStoreException {
+        boolean wasOut = bucket.join();
+        Map<String, Instant> alive = force ? Map.of() : bucket.othersAlive();
+        if (!alive.isEmpty()) {
+            throw new RefusedException(
+                    ErrorCode.EBUSY,
+                    (wasOut ? "this cluster shares the bucket again, but " : "") + "cluster "
+                            + String.join(" and ", alive.keySet())
+                            + " shows signs of life, and would lose its large files. Stop it first. If it has crashed, wait until "
+                            + Collections.max(alive.values()).truncatedTo(ChronoUnit.SECONDS) + " or add --force");
+        }
+        bucket.takeOver();
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.metroon.node.content;
 
-import io.metroon.content.ChunkDirectory;
 import io.metroon.content.ContentStore;
 import io.metroon.gateway.auth.Access;
 import io.metroon.gateway.facade.Facade;
@@ -19,6 +18,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -29,12 +29,13 @@ final class ChunkSurvey {
     static final int CHUNKS_MAX = 1_024;
 
     private static final String PATH = "/peer/v1/survey";
+    private static final String READ = "metroon-survey-read";
     private static final String MEDIA_TYPE = "application/octet-stream";
     private static final int CONNECTIONS_MAX = 2;
     private static final long TIMEOUT_MILLIS = 10_000;
 
     private final PeerClient client;
-    private final ChunkDirectory directory;
+    private final OwnDisk disk;
     private final ContentStore.Holdings holdings;
 
     /** What a node says of a chunk. An answer has the first letter for each chunk. */
@@ -57,44 +58,58 @@ final class ChunkSurvey {
         }
     }
 
-    ChunkSurvey(Vertx vertx, PeerKeys keys, ChunkDirectory directory, ContentStore.Holdings holdings) {
-        this.directory = directory;
+    ChunkSurvey(Vertx vertx, PeerKeys keys, OwnDisk disk, ContentStore.Holdings holdings) {
+        this.disk = disk;
         this.holdings = holdings;
         client = new PeerClient(vertx, keys, CONNECTIONS_MAX, TIMEOUT_MILLIS);
     }
 
-    /** This node's answer. Blocks. */
-    State own(Chunk chunk) {
+    /** This node's answer. What it finds absent or damaged gets repaired. Blocks. */
+    State own(Chunk chunk, boolean read) throws IOException {
         if (holdings.isGarbage(chunk)) {
             return State.GARBAGE;
         }
-        return directory.has(chunk) ? State.PRESENT : State.ABSENT;
+        if (!read && disk.directory().isKnownDamaged(chunk)) {
+            return State.ABSENT;
+        }
+        return (!read && disk.directory().has(chunk)) || disk.isSound(chunk) ? State.PRESENT : State.ABSENT;
     }
 
     Facade facade(PeerGuard guard) {
         return () -> List.of(Resource.at(Access.PEER, PATH).changes(HttpMethod.POST, MEDIA_TYPE, call -> {
             guard.require(call);
+            boolean read = call.headers().contains(READ);
             return call.body(Chunk.entryBytes(CHUNKS_MAX), ErrorCode.E2BIG)
-                    .compose(body -> call.onWorker(() -> answer(body)));
+                    .compose(body -> call.onWorker(() -> answer(body, read)));
         }));
     }
 
-    private Response answer(Buffer body) {
+    private Response answer(Buffer body, boolean read) throws IOException {
         if (body.length() % Chunk.entryBytes(1) != 0) {
             throw HttpErrors.invalid("the body is no list of chunks");
         }
         Buffer letters = Buffer.buffer();
         for (ByteReader in = new ByteReader(body.getBytes(), 0); !in.atEnd(); ) {
-            letters.appendByte(own(Chunk.read(in)).letter());
+            letters.appendByte(own(Chunk.read(in), read).letter());
         }
         return Response.whole(Response.OK, MEDIA_TYPE, letters);
     }
 
     /** Asks for up to {@link #CHUNKS_MAX} chunks. Fails if the node doesn't answer, or is of a release without this route. */
     Future<List<State>> ask(Peer peer, List<Chunk> chunks) {
+        return ask(peer, chunks, false);
+    }
+
+    /** The same; with {@code read} the node verifies each file, so ask for few bytes. */
+    Future<List<State>> ask(Peer peer, List<Chunk> chunks, boolean read) {
         ByteWriter body = new ByteWriter(Chunk.entryBytes(chunks.size()));
         chunks.forEach(chunk -> chunk.write(body));
-        return client.send(peer, HttpMethod.POST, PATH, Map.of(), Buffer.buffer(body.toBytes()))
+        return client.send(
+                        peer,
+                        HttpMethod.POST,
+                        PATH,
+                        read ? Map.of(READ, "true") : Map.of(),
+                        Buffer.buffer(body.toBytes()))
                 .expecting(reply ->
                         reply.statusCode() == Response.OK && reply.body().length() == chunks.size())
                 .map(reply -> IntStream.range(0, chunks.size())

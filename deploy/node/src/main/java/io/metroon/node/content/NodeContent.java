@@ -14,6 +14,7 @@ import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.model.ContentChange;
 import io.metroon.node.config.NodeConfig;
 import io.metroon.node.config.NodeDirectory;
+import io.metroon.node.damage.ContentChecks;
 import io.metroon.node.peer.PeerGuard;
 import io.metroon.node.peer.PeerKeys;
 import io.metroon.node.status.ContentProgress;
@@ -53,6 +54,8 @@ public final class NodeContent {
     private final FullDiskRelief relief;
     private final Mover mover;
     private final BucketControl bucket;
+    private final SignOfLife sign;
+    private final ContentChecks checks;
     private final SpaceCount count;
     private final Packer packer;
     private final Duties duties;
@@ -95,7 +98,8 @@ public final class NodeContent {
         holdings =
                 new NodeHoldings(namespace, replica, settings, store::placement, clockMillis, directory.keepChunks());
         repair = new ChunkRepair(disks, backlog, holdings, counts, sweepMillis);
-        ChunkSurvey survey = new ChunkSurvey(vertx, keys, disk.directory(), holdings);
+        ChunkSurvey survey = new ChunkSurvey(vertx, keys, disk, holdings);
+        checks = CopyCensus.checks(namespace, replica, store, survey, holdings);
         relief = new FullDiskRelief(disk, survey, replica, holdings, counts);
 
         BucketPeers peers = new BucketPeers(vertx, keys, replica::members);
@@ -110,6 +114,7 @@ public final class NodeContent {
                 sweepMillis,
                 () -> CompletableFuture.supplyAsync(this::space, blocking));
 
+        sign = new SignOfLife(replica, store, sweepMillis);
         count = new SpaceCount(namespace);
         packer = new Packer(namespace, forGateway(), store, log, this::mayPack);
         duties = new Duties(config.node(), sweepMillis, () -> !store.alarms().isEmpty());
@@ -145,6 +150,7 @@ public final class NodeContent {
         duties.repeat("sweep", 0, () -> maintain(tickMillis));
         duties.repeat("count", tickMillis, this::count);
         duties.repeat("declaration", 0, () -> declare(tickMillis));
+        duties.repeat("sign of life", tickMillis, sign::round);
         duties.repeat("collection", tickMillis, this::collect);
         duties.repeat("poll", tickMillis, () -> redundancy.round(replica, holdings.usesDisks(), sweepMillis));
         duties.repeat("packing", sweepMillis, packer::round);
@@ -227,6 +233,10 @@ public final class NodeContent {
         return log.has(Feature.DEAD_CHUNKS) && now.kind() == Placement.Kind.BUCKET && !store.diskMayHaveChunks()
                 ? store.bucket().map(SharedStore::location)
                 : Optional.empty();
+    }
+
+    public ContentChecks checks() {
+        return checks;
     }
 
     public SpaceAdmin admin() {
@@ -340,6 +350,7 @@ public final class NodeContent {
     /** Stops the maintenance, then closes the store. */
     public void close() {
         duties.close();
+        sign.withdraw();
         bucket.close();
         store.close();
     }

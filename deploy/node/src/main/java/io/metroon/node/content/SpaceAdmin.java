@@ -11,8 +11,8 @@ public interface SpaceAdmin {
     /** Has every member try a bucket, and then lets the log name it. The chunks move in the background. */
     CompletionStage<Void> move(String location);
 
-    /** Lets this cluster delete chunks again after a restore. */
-    CompletionStage<Void> takeOver();
+    /** Lets this cluster delete chunks again after a restore. Without {@code force}, only if no other owner of the bucket shows life. */
+    CompletionStage<Void> takeOver(boolean force);
 
     /** Compares one of 256 parts of the store with the namespace, and deletes its garbage. */
     CompletionStage<Sweep> sweep(int part);

@@ -138,7 +138,7 @@ final class AccessMatrixTest {
                 vertx,
                 identities.gateway(new OpenIdProvider(vertx, issuer, System::nanoTime)),
                 new AuditFacade(directory.resolve("audit.log")),
-                new SpaceFacade(new FixedSpace()),
+                FixedSpace.facade(),
                 new AdminFacade(cluster, cluster, new PiecewiseBackup()));
         SSLContext anybody = identities.client(null);
         for (Who who : Who.values()) {
@@ -367,6 +367,7 @@ final class AccessMatrixTest {
         matrix.put("POST /v1/space/move", new Ask(Row.CHANGE, "/v1/space/move", "{\"to\":\"s3://files/one\"}"));
         matrix.put("POST /v1/space/take-over", new Ask(Row.CHANGE, "/v1/space/take-over", ""));
         matrix.put("POST /v1/space/sweep", new Ask(Row.CHANGE, "/v1/space/sweep", "{\"part\":0}"));
+        matrix.put("GET /v1/space/check", new Ask(Row.READ, "/v1/space/check", ""));
         matrix.put("GET /v1/backup", new Ask(Row.READ, "/v1/backup", ""));
         matrix.put("GET /health/live", new Ask(Row.PUBLIC, "/health/live", ""));
         matrix.put("GET /health/ready", new Ask(Row.PUBLIC, "/health/ready", ""));

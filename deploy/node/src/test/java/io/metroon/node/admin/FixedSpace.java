@@ -1,7 +1,13 @@
 package io.metroon.node.admin;
 
 import io.metroon.content.ContentStore;
+import io.metroon.namespace.machine.Namespace;
+import io.metroon.namespace.model.Limits;
+import io.metroon.namespace.store.MemoryRunFiles;
+import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.node.content.SpaceAdmin;
+import io.metroon.node.damage.ContentCheck;
+import io.metroon.node.damage.GivenDamage;
 import io.metroon.node.status.SpaceStatus;
 import java.util.Map;
 import java.util.TreeMap;
@@ -10,6 +16,13 @@ import java.util.concurrent.CompletionStage;
 
 /** A cluster in the middle of a move, for the tests of routes. */
 final class FixedSpace implements SpaceAdmin {
+    static SpaceFacade facade() {
+        Namespace empty =
+                new Namespace(new NamespaceStore(new MemoryRunFiles(), Runnable::run, Long.MAX_VALUE), Limits.DEFAULT);
+        return new SpaceFacade(
+                new FixedSpace(), (path, read) -> new ContentCheck(empty.state(), path, new GivenDamage(Map.of())));
+    }
+
     @Override
     public CompletionStage<SpaceStatus> status() {
         return CompletableFuture.completedFuture(
@@ -22,7 +35,7 @@ final class FixedSpace implements SpaceAdmin {
     }
 
     @Override
-    public CompletionStage<Void> takeOver() {
+    public CompletionStage<Void> takeOver(boolean force) {
         return CompletableFuture.completedFuture(null);
     }
 

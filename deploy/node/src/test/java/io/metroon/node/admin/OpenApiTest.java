@@ -52,7 +52,7 @@ final class OpenApiTest {
     @BeforeAll
     static void start(Vertx vertx) throws IOException {
         document = document();
-        metroon = new RunningGateway(vertx, administration(), audit(), new SpaceFacade(new FixedSpace()));
+        metroon = new RunningGateway(vertx, administration(), audit(), FixedSpace.facade());
         metroon.service.raiseLevel();
     }
 
@@ -87,7 +87,7 @@ final class OpenApiTest {
                 .resources());
         resources.addAll(administration().resources());
         resources.addAll(audit().resources());
-        resources.addAll(new SpaceFacade(new FixedSpace()).resources());
+        resources.addAll(FixedSpace.facade().resources());
         Set<String> routes = new TreeSet<>();
         for (Resource resource : resources) {
             String path = resource.path() + (resource.isSubtree() ? "/{path}" : "");
@@ -253,6 +253,7 @@ final class OpenApiTest {
                 new Step("moveToBucket", "POST", "/v1/space/move", "{\"to\":\"s3://files/one\"}"),
                 new Step("takeOver", "POST", "/v1/space/take-over", ""),
                 new Step("sweep", "POST", "/v1/space/sweep", "{\"part\":0}"),
+                new Step("check", "GET", "/v1/space/check", ""),
                 new Step("backup", "GET", "/v1/backup", ""),
                 new Step("live", "GET", "/health/live", ""),
                 new Step("ready", "GET", "/health/ready", ""),

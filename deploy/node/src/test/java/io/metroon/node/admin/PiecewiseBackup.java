@@ -15,7 +15,7 @@ final class PiecewiseBackup implements BackupSource {
     volatile boolean content;
 
     @Override
-    public CompletionStage<Backup> open(boolean withContent) {
+    public CompletionStage<Backup> open(boolean withContent, boolean skipLost) {
         content = withContent;
         piecesAsked.set(0);
         return CompletableFuture.completedFuture(new Pieces());

@@ -10,6 +10,7 @@ import io.metroon.replica.snapshot.DamagedBackupException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -112,5 +113,26 @@ class ContentSectionTest {
             match.accept(chunk, new byte[0]);
         }
         match.requireAll();
+    }
+
+    @Test
+    void anIncompleteSection_hasItsReport_andNeverPassesForAWholeOne() throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        out.write(ContentSection.head(true, Instant.EPOCH));
+        out.write(ContentSection.gap(chunks.get(0)));
+        refused(ByteBuffer.allocate(out.size() + ContentSection.TRAILER_BYTES)
+                .put(out.toByteArray())
+                .put(ContentSection.trailer(0, 0))
+                .array());
+        out.write(ContentSection.filler());
+        out.write(ContentSection.incompleteEnd(new byte[] {'{', '}'}, 0, 0));
+
+        assertThat(read(out.toByteArray(), (chunk, bytes) -> {}).lossReport()).isEqualTo("{}");
+        for (int bit = 0; bit < 8 * out.size(); bit++) {
+            byte[] damaged = out.toByteArray();
+            refused(Arrays.copyOf(damaged, bit / 8));
+            damaged[bit / 8] ^= (byte) (1 << (bit % 8));
+            refused(damaged);
+        }
     }
 }

@@ -86,7 +86,7 @@ public record TrashView(View view) {
     }
 
     /** The items of all users after an id, oldest first. */
-    Stream<TrashItem> items(long after) {
+    public Stream<TrashItem> items(long after) {
         return view.scan(new TrashKey.Item(after + 1), 1).stream().map(row -> decode(row.lastKeyNumber(), row.value()));
     }
 
