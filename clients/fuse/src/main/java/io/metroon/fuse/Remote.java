@@ -37,7 +37,6 @@ final class Remote {
     private static final ThreadLocal<Guard> GUARD = ThreadLocal.withInitial(() -> UNGUARDED);
 
     final BlockingMetroonClient client;
-    /** Of the cluster, when the mount began. */
     final ClusterFeatures features;
 
     final OpenFiles files;

@@ -105,12 +105,13 @@ class FeatureLevelTest {
         }
     }
 
-    /** The logs of this module's tests at c496e8fc, both random and directed. */
-    @Test
+    /** The logs of this module's tests at each later release, both random and directed. */
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.ELEVENTH, FeatureLevel.TWELFTH})
     @Tag("full")
-    void logsOfTheEleventhLevel_giveTheDigestsRepliesAndBudgetsOfItsRelease() throws IOException {
+    void logsOfALevel_giveTheDigestsRepliesAndBudgetsOfItsRelease(int level) throws IOException {
         try (DataInputStream in = new DataInputStream(new BufferedInputStream(
-                new GZIPInputStream(FeatureLevelTest.class.getResourceAsStream("level-11-logs.gz"))))) {
+                new GZIPInputStream(FeatureLevelTest.class.getResourceAsStream("level-" + level + "-logs.gz"))))) {
             assertThat(RecordedLog.requireSameOutcomes(in)).isGreaterThan(10_000);
         }
     }
