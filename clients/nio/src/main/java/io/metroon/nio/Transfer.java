@@ -57,8 +57,11 @@ record Transfer(NioPath from, NioPath to, Set<CopyOption> options) {
         if (options.contains(StandardCopyOption.ATOMIC_MOVE)) {
             throw new UnsupportedOperationException("ATOMIC_MOVE is no option of a copy");
         }
-        Stat source = from.fileSystem().stat(from, !options.contains(LinkOption.NOFOLLOW_LINKS) && !from.equals(to));
-        if (!isOneFile(source)) {
+        Stat source = from.fileSystem().stat(from, false);
+        if (source.isSymlink() && !options.contains(LinkOption.NOFOLLOW_LINKS) && !from.equals(to)) {
+            // The cluster would copy the link.
+            new Transfer(NioPath.of(from.toRealPath()), to, options).copy();
+        } else if (!isOneFile(source)) {
             copy(source, options.contains(StandardCopyOption.COPY_ATTRIBUTES));
         }
     }

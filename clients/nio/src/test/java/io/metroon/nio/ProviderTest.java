@@ -298,6 +298,16 @@ class ProviderTest {
     }
 
     @Test
+    void aCopyOfASymlink_hasTheContentOfItsTarget() throws IOException {
+        Path link = Files.createSymbolicLink(here.getPath("/link"), Files.writeString(here.getPath("/f"), "text"));
+
+        Path copy = Files.copy(link, here.getPath("/copy"));
+
+        assertThat(Files.isSymbolicLink(copy)).isFalse();
+        assertThat(Files.readString(copy)).isEqualTo("text");
+    }
+
+    @Test
     void aFileOfASnapshot_replacesTheLiveOne_andAQuotaRefusesWithItsName() throws IOException {
         Path file = Files.writeString(Files.createDirectory(here.getPath("/d")).resolve("f"), "old");
         BlockingMetroonClient cluster = node.client().blocking();
