@@ -66,7 +66,7 @@ class ReconfigurationTest {
             Member four = cluster.addNode(4, cluster.node(1).replica.epoch());
             assertThat(change(cluster.node(2), new MembershipChange.Add(four)).verdict())
                     .isEqualTo(Verdict.DONE);
-            running.forEach(CompletableFuture::join);
+            requireApplied(cluster, running);
             await().atMost(TIMEOUT).until(() -> cluster.node(1).replica.epoch().isVoter(4));
 
             cluster.stop(1);
@@ -107,10 +107,18 @@ class ReconfigurationTest {
             // If the machine pauses for an election timeout, the leader changes meanwhile, and the outcome is unknown.
             await().atMost(TIMEOUT)
                     .until(() -> Set.of(Verdict.DONE, Verdict.NOTHING_CHANGES).contains(moved(cluster, target)));
-            running.forEach(CompletableFuture::join);
+            requireApplied(cluster, running);
             await().atMost(TIMEOUT)
                     .until(() -> cluster.node(1).replica.status().view().leader() == target);
         }
+    }
+
+    /** A node that falls behind loads a snapshot, and rightly calls the outcome of its commands in it unknown. */
+    private static void requireApplied(LiveCluster cluster, List<CompletableFuture<Committed<Long>>> running) {
+        await().atMost(TIMEOUT).until(() -> running.stream().allMatch(CompletableFuture::isDone));
+        List<String> commands =
+                IntStream.range(0, running.size()).mapToObj(i -> "c" + i).toList();
+        await().atMost(TIMEOUT).until(() -> cluster.node(1).machine.commands().containsAll(commands));
     }
 
     private static Verdict moved(LiveCluster cluster, int target) {

@@ -165,15 +165,14 @@ final class OperatedCluster implements AutoCloseable {
         start(node, Integer.MAX_VALUE, content);
     }
 
-    /** The node keeps its memory, and hears nothing from the others. */
-    void pause(int node) {
+    /** The node keeps its memory. It gets no log for so long, and no request of another node until it is resumed. */
+    void pause(int node, int seconds) {
         machine(node).paused = true;
         machine(node).relay.hold();
-        must(node, "POST", "/v1/cluster/cut", "{\"seconds\":60}");
+        must(node, "POST", "/v1/cluster/cut", "{\"seconds\":" + seconds + "}");
     }
 
     void resume(int node) {
-        must(node, "POST", "/v1/cluster/cut", "{\"seconds\":1}");
         machine(node).relay.release();
         machine(node).paused = false;
     }

@@ -172,7 +172,7 @@ class OperatorTest {
                     cluster.restart(node, settings);
                 }
                 case PAUSE -> {
-                    cluster.pause(node);
+                    cluster.pause(node, 2);
                     // More than wait for a member that hangs.
                     writeWithout(node, 20);
                     cluster.resume(node);

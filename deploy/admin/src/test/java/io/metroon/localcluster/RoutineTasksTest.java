@@ -51,7 +51,7 @@ class RoutineTasksTest {
 
     @Test
     void twoVotersLeave_onlyWhenTheThirdHasWhatItMissed() throws IOException {
-        cluster.pause(3);
+        cluster.pause(3, 4);
         files.write(40, () -> 1, "");
         cluster.resume(3);
 
@@ -89,17 +89,18 @@ class RoutineTasksTest {
         soon().until(() -> cluster.chunks(3).containsAll(files.hashes()));
         Set<String> before = files.hashes();
         cluster.fill(3, keeping(0));
-        cluster.pause(3);
+        cluster.pause(3, 60);
 
         files.delete("/d", Optional.empty());
 
-        soon().until(() -> {
-            cluster.must(3, "POST", "/v1/cluster/cut", "{\"seconds\":60}");
-            return cluster.chunks(3).stream()
-                    .filter(before::contains)
-                    .collect(Collectors.toSet())
-                    .equals(files.hashes());
-        });
+        soon().until(
+                        () -> cluster.chunks(3).stream()
+                                .filter(before::contains)
+                                .collect(Collectors.toSet()),
+                        files.hashes()::equals);
+        assertThat(cluster.call(3, "GET", "/health/ready", "").ok())
+                .as("it gets the log again")
+                .isFalse();
     }
 
     @Test

@@ -127,6 +127,6 @@ class ClusterTextTest {
                 0);
 
         assertThat(ClusterText.lines(cluster))
-                .contains("Disks that may be lost now: 0. Node 3 has 20G left to copy, at 50M/s");
+                .contains("Disks that may be lost now: 0. Node 3 has 20 GiB left to copy, at 50 MiB/s");
     }
 }
