@@ -16,6 +16,11 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
+      <source>${project.basedir}/debian/copyright</source>
+      <destName>THIRD-PARTY.txt</destName>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>${project.basedir}/debian/metroon.service</source>
       <outputDirectory>conf</outputDirectory>
       <fileMode>0644</fileMode>
