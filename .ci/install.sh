@@ -21,14 +21,15 @@ install_packages() {
     DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends "${missing[@]}" >/dev/null
 }
 
-# Debian has neither Helm, ruff, SeaweedFS nor current versions of Compose and S3's clients.
+# Debian has neither Helm, ruff, actionlint, SeaweedFS nor current versions of Compose and S3's clients.
 install_validators() {
-    local prefix=$PWD/target/validators
+    local prefix=$PWD/target/validators action=create
     if ! command -v micromamba >/dev/null; then
-        echo "Not installed, since this needs micromamba: helm docker-compose ruff mypy weed aws tofu"
-    elif [ ! -d "$prefix/bin" ]; then
-        micromamba create -q -y -p "$prefix" -c conda-forge kubernetes-helm=4.2.0 docker-compose=5.5.1 ruff=0.16.9 mypy=2.3.0 \
-            seaweedfs=4.18 awscli=2.34.24 opentofu=1.11.5 pyarrow=24.0.0 boto3=1.43.107 || return
+        echo "Not installed, since this needs micromamba: helm docker-compose ruff mypy weed aws tofu actionlint"
+    elif [ ! -x "$prefix/bin/actionlint" ]; then
+        [ ! -d "$prefix/bin" ] || action=install
+        micromamba "$action" -q -y -p "$prefix" -c conda-forge kubernetes-helm=4.2.0 docker-compose=5.5.1 ruff=0.16.9 mypy=2.3.0 \
+            seaweedfs=4.18 awscli=2.34.24 opentofu=1.11.5 pyarrow=24.0.0 boto3=1.43.107 actionlint=1.7.12 || return
     fi
     PATH=$prefix/bin:$PATH
 }

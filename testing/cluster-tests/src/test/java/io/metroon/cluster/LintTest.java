@@ -48,6 +48,17 @@ class LintTest {
     }
 
     @Test
+    void workflows() throws Exception {
+        Program.require("python3", "actionlint");
+        String ours = Files.readString(DocumentsTest.CHECKOUT.resolve(".github/workflows/ci.yml"));
+        write(".github/workflows/ci.yml", ours);
+        assertThat(tree.run(1, LINT, "workflows")).contains("actionlint: 1 files");
+
+        assertThat(refusal("workflows", ".github/workflows/new.yaml", ours.replace("runs-on", "run-on")))
+                .contains("[syntax-check]");
+    }
+
+    @Test
     void python() throws Exception {
         Program.require("python3", "ruff", "mypy");
         String wrongType = "count: int = \"1\"";

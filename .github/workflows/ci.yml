@@ -1,0 +1,55 @@
+# Runs all checks for each change, and the soak each night.
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: "17 2 * * *"
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    container:
+      # .ci/install.sh names Debian's packages.
+      image: debian:12
+      # Tests mount FUSE, make network namespaces, and wait until the processes that they killed are reaped.
+      options: --privileged --init --shm-size 2g
+    env:
+      LANG: C.UTF-8
+    steps:
+      - name: Install the build tools
+        run: |
+          apt-get update
+          apt-get install -y --no-install-recommends ca-certificates git maven openjdk-17-jdk-headless procps python3
+          git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v5
+        with:
+          # The tests of upgrades build the released commits.
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - if: github.event_name != 'schedule'
+        run: .ci/run
+      - if: github.event_name == 'schedule'
+        run: .ci/soak 180
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: logs
+          path: |
+            target/*.log
+            target/*.txt
+            target/soak
+            **/target/*-reports
