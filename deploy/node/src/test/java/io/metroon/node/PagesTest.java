@@ -123,4 +123,18 @@ class PagesTest {
                 .isNotEmpty()
                 .allSatisfy(row -> assertThat(measured).containsEntry(row.get(0), row.subList(1, 4)));
     }
+
+    @Test
+    void theFiguresOfTheReadmeForMountAndS3_areThoseOfThePerformancePage() throws IOException {
+        List<List<String>> measured = rows(Files.readString(CHECKOUT.resolve("docs/performance.md")));
+        Pattern number = Pattern.compile("\\d[\\d.,]*");
+        assertThat(rows(Files.readString(CHECKOUT.resolve("README.md"))))
+                .filteredOn(row -> row.size() == 3)
+                .isNotEmpty()
+                .allSatisfy(row -> {
+                    List<String> cells = new ArrayList<>(List.of(row.get(0).replaceFirst("^\\w+: ", "")));
+                    number.matcher(row.get(1) + " " + row.get(2)).results().forEach(match -> cells.add(match.group()));
+                    assertThat(measured).as("a row with %s", cells).anyMatch(source -> source.containsAll(cells));
+                });
+    }
 }
