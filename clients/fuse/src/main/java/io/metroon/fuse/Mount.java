@@ -7,6 +7,8 @@ import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
 import io.metroon.client.RefusedException;
 import io.metroon.client.UnavailableException;
+import io.metroon.fuse.host.Clock;
+import io.metroon.fuse.host.Host;
 import io.metroon.fuse.kernel.Activity;
 import io.metroon.fuse.kernel.KernelCache;
 import io.metroon.fuse.kernel.MountPoint;
@@ -14,6 +16,8 @@ import io.metroon.fuse.kernel.MountPoint.Flag;
 import io.metroon.fuse.kernel.Operations;
 import io.metroon.fuse.kernel.Session;
 import io.metroon.fuse.linux.LocalIds;
+import io.metroon.fuse.plain.Inodes;
+import io.metroon.fuse.plain.Owners;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -77,10 +81,11 @@ public final class Mount {
 
     private Mount(MetroonClient client, Settings settings, Consumer<String> log, boolean traces) {
         activity = new Activity(
-                (node, name) -> Objects.requireNonNull(volume).show(node, name), log, traces, System::nanoTime);
+                (node, name) -> Objects.requireNonNull(volume).show(node, name), log, traces, Clock.SYSTEM::nanos);
         this.client = client;
         this.settings = settings;
-        owners = new Owners(client.blocking().accounts().caller(), LocalIds.geteuid(), LocalIds.getegid());
+        owners =
+                new Owners(client.blocking().accounts().caller(), LocalIds.geteuid(), LocalIds.getegid(), Clock.SYSTEM);
     }
 
     /**

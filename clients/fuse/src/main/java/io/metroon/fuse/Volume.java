@@ -4,11 +4,36 @@ import io.metroon.client.MetroonClient;
 import io.metroon.client.Octets;
 import io.metroon.client.Outcome;
 import io.metroon.files.OpenFiles;
+import io.metroon.fuse.cache.Cache;
+import io.metroon.fuse.cache.Feed;
+import io.metroon.fuse.cache.Invalidator;
+import io.metroon.fuse.delegation.DelegatedFileSystem;
+import io.metroon.fuse.delegation.DelegatedRemote;
+import io.metroon.fuse.delegation.Delegations;
+import io.metroon.fuse.delegation.Grants;
+import io.metroon.fuse.delegation.Loss;
+import io.metroon.fuse.guard.CurrentPaths;
+import io.metroon.fuse.guard.EarlyOpens;
+import io.metroon.fuse.guard.KernelChecks;
+import io.metroon.fuse.guard.KernelPages;
+import io.metroon.fuse.guard.ShortReads;
+import io.metroon.fuse.guard.SqliteWal;
+import io.metroon.fuse.guard.WholeAppends;
+import io.metroon.fuse.host.Host;
 import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.KernelCache;
 import io.metroon.fuse.kernel.MountPoint;
 import io.metroon.fuse.kernel.Operations;
 import io.metroon.fuse.kernel.WriteCalls;
+import io.metroon.fuse.plain.ClusterFeatures;
+import io.metroon.fuse.plain.Exports;
+import io.metroon.fuse.plain.ExtendedAttributes;
+import io.metroon.fuse.plain.FileHandles;
+import io.metroon.fuse.plain.FileSystem;
+import io.metroon.fuse.plain.Inodes;
+import io.metroon.fuse.plain.OpenDirectories;
+import io.metroon.fuse.plain.Owners;
+import io.metroon.fuse.plain.Remote;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
@@ -17,7 +42,12 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The parts of one mount, put together. It needs no kernel: {@link Mount} connects it to one. */
+/**
+ * The parts of one mount, put together. It needs no kernel: {@link Mount} connects it to one.
+ *
+ * <p>A request passes the {@linkplain #guarded guards}, then the {@link DelegatedFileSystem} if the mount delegates, and ends in the
+ * {@linkplain #plain plain} file system, which asks the cache or the cluster.
+ */
 final class Volume {
     /** Of the heap, for names and attributes; for data to send; and for data that is read ahead. */
     private static final double NODES_SHARE = 0.25;
@@ -56,7 +86,7 @@ final class Volume {
             Feed.Source feed) {
         BiConsumer<String, Throwable> failures = settings.failures();
         ClusterFeatures features = new ClusterFeatures(client.blocking()::features);
-        ShortReads kernel = new ShortReads(notified);
+        ShortReads kernel = new ShortReads(notified, host.clock());
         files = OpenFiles.over(
                 client,
                 new OpenFiles.Settings(settings.label(), share(settings, WRITES_SHARE), share(settings, READS_SHARE)));
@@ -67,43 +97,73 @@ final class Volume {
                 root.revision(),
                 share(settings, NODES_SHARE),
                 stat -> owners.allows(stat, 5),
-                invalidator);
+                invalidator,
+                host.clock());
         delegations = settings.delegates()
                 ? new Delegations(
                         client.blocking(),
                         features,
                         cache,
-                        new Demand(cache, owners, System::nanoTime),
+                        owners,
                         share(settings, DELEGATED_SHARE),
+                        lost -> failures.accept("storing changes", exception(lost)),
                         failures)
                 : null;
-        Remote remote = new Remote(
-                client.blocking(), features, files, cache, delegations == null ? Unsent.NONE : delegations, failures);
-        Inodes inodes = new Inodes(cache, remote, owners);
-        FileHandles handles = new FileHandles(cache, remote, inodes, kernel, invalidator);
-        FileSystem plain = new FileSystem(
-                cache,
-                remote,
-                inodes,
-                handles,
-                new OpenDirectories(cache, remote, inodes, share(settings, LISTINGS_SHARE)),
-                new ExtendedAttributes(cache, remote, inodes, inodes::update));
-        Operations all = plain;
+        Remote remote = delegations == null
+                ? new Remote(client.blocking(), features, files, cache, failures)
+                : new DelegatedRemote(client.blocking(), features, files, cache, delegations, failures);
+
+        FileSystem plain = plain(new Inodes(cache, remote, owners), kernel, invalidator, settings);
+        Operations inner = delegations == null
+                ? plain
+                : new DelegatedFileSystem(
+                        plain,
+                        new Grants(client.blocking(), cache, delegations, settings.label(), files::lease, threads));
+        operations = guarded(inner, plain, kernel, invalidator, host, settings);
+
         if (delegations != null) {
-            all = new DelegatedFileSystem(
-                    plain, new Grants(client.blocking(), cache, delegations, settings.label(), files::lease, threads));
             delegations.start(threads);
         }
-        all = new KernelPages(all, new WholeAppends(all.files(), WriteCalls::length), cache, kernel);
-        boolean checksRights = owners.servesManyUsers() || settings.flags().contains(MountPoint.Flag.ALLOW_OTHER);
-        EarlyOpens guarded =
-                new EarlyOpens(new SqliteWal(all.files(), cache, remote, kernel, handles), all, cache, threads);
-        KernelChecks checks = new KernelChecks(cache, remote, owners, kernel, checksRights);
-        operations = new Exports(new CurrentPaths(all, guarded, inodes, checks, invalidator, host), plain);
         features.follow(threads);
         if (cache.node(Operations.ROOT).isLive()) {
             threads.execute(new Feed(feed, settings.path(), root.revision(), cache, remote, failures));
         }
+    }
+
+    private FileSystem plain(Inodes inodes, KernelCache kernel, Invalidator invalidator, Mount.Settings settings) {
+        Remote remote = inodes.remote();
+        return new FileSystem(
+                cache,
+                remote,
+                inodes,
+                new FileHandles(cache, remote, inodes, kernel, invalidator),
+                new OpenDirectories(cache, remote, inodes, share(settings, LISTINGS_SHARE)),
+                new ExtendedAttributes(cache, remote, inodes, inodes::update));
+    }
+
+    /** Each guard wraps the one before it, so a request passes them from the last to the first. */
+    private Operations guarded(
+            Operations inner,
+            FileSystem plain,
+            ShortReads kernel,
+            Invalidator invalidator,
+            Host host,
+            Mount.Settings settings) {
+        Inodes inodes = plain.inodes();
+        boolean checksRights =
+                inodes.owners().servesManyUsers() || settings.flags().contains(MountPoint.Flag.ALLOW_OTHER);
+        KernelChecks checks = new KernelChecks(cache, plain.remote(), inodes.owners(), kernel, checksRights);
+
+        WholeAppends appends = new WholeAppends(inner.files(), WriteCalls::length);
+        KernelPages pages = new KernelPages(inner, appends, cache, kernel);
+        SqliteWal databases = new SqliteWal(pages.files(), cache, plain.remote(), kernel, plain.files());
+        EarlyOpens opens = new EarlyOpens(databases, pages, cache, threads);
+        CurrentPaths paths = new CurrentPaths(pages, opens, inodes, checks, invalidator, host);
+        return new Exports(paths, inodes);
+    }
+
+    private static LostChangesException exception(Loss loss) {
+        return new LostChangesException(loss.message(), loss.cause());
     }
 
     /** The path of a node, or of a name in it, for the log. */
@@ -121,9 +181,9 @@ final class Volume {
                 "cache_bytes",
                 cache.bytes(),
                 "delegations",
-                delegations == null ? 0 : delegations.all().size(),
+                delegations == null ? 0 : delegations.count(),
                 "recalls_total",
-                delegations == null ? 0 : delegations.recalls.get());
+                delegations == null ? 0 : delegations.recalls());
     }
 
     private Cache cache() {
@@ -137,7 +197,7 @@ final class Volume {
     /** See {@link Mount#close}. */
     synchronized void close() throws LostChangesException {
         try {
-            Optional.ofNullable(delegations).flatMap(Delegations::close).ifPresent(found -> loss = found);
+            Optional.ofNullable(delegations).flatMap(Delegations::close).ifPresent(found -> loss = exception(found));
             files.close();
         } finally {
             threads.shutdownNow();

@@ -1,6 +1,7 @@
 /**
  * A directory of the namespace as a file system of Linux. {@link io.metroon.fuse.Mount} starts one, and {@code Volume} shows how its parts
- * fit together.
+ * fit together. Each package uses only those before it: {@code kernel}, {@code host}, {@code cache}, {@code plain}, {@code delegation},
+ * {@code guard}, and this one.
  *
  * <h2>Rules</h2>
  *
@@ -23,12 +24,13 @@
  *   <li>{@code Delegation.turns}, then {@code Delegation.returning}
  *   <li>the lock of a local file that is handed over
  *   <li>the gate of a node, then that of renames ({@code Gates})
- *   <li>the {@code Cache}, which also guards the delegations, the journal and the local files
+ *   <li>{@code PendingGrant}; or {@code Demand}; or {@code LocalFiles}, then a {@code Delegation}
+ *   <li>the {@code Cache}, then the {@code Journal}
  *   <li>a lane of the {@code Invalidator}
  *   <li>the monitor of {@code io.metroon.files}, or that of a {@code Node}
  * </ol>
  *
- * <p>The last three are never held while a thread waits for the cluster or the kernel.
+ * <p>The last four are never held while a thread waits for the cluster or the kernel.
  */
 @NullMarked
 package io.metroon.fuse;

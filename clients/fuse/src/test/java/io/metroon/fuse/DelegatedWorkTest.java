@@ -11,7 +11,12 @@ import io.metroon.client.Operation;
 import io.metroon.client.RenameMode;
 import io.metroon.embedded.InMemoryNode;
 import io.metroon.fuse.ModelKernel.Descriptor;
+import io.metroon.fuse.cache.Cache;
+import io.metroon.fuse.cache.Node;
+import io.metroon.fuse.delegation.Demand;
 import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.plain.FileHandles;
+import io.metroon.fuse.plain.Owners;
 import io.metroon.testing.Effort;
 import io.metroon.testing.Seeds;
 import java.io.IOException;
@@ -185,11 +190,10 @@ class DelegatedWorkTest {
         Descriptor bystander = kernel.open(ROOT, "d/2", ModelKernel.O_RDWR);
         List<Long> directory = List.of(kernel.openDirectory(ROOT, "d"), kernel.openDirectory(ROOT, "d"));
         kernel.list(ROOT, "d");
-        // The journal can't take a batch meanwhile.
-        synchronized (here.volume.cache) {
+        kernel.clock.standingStill(() -> {
             List.of("d/0", "d/1", "d/new").forEach(file -> kernel.writeFile(ROOT, file, "lost"));
             evict();
-        }
+        });
 
         for (long handle : directory) {
             assertThatThrownBy(() -> here.operations().directories().sync(handle))
@@ -216,7 +220,7 @@ class DelegatedWorkTest {
                 .lookup(ROOT, Operations.ROOT, new byte[] {'d'})
                 .node());
         AtomicLong clock = new AtomicLong();
-        Demand demand = new Demand(cache, new Owners(rest.accounts().caller(), 0, 0), clock::get);
+        Demand demand = new Demand(cache, new Owners(rest.accounts().caller(), 0, 0, kernel.clock), clock::get);
         List<Long> seconds = new ArrayList<>();
         while (clock.addAndGet(10_000_000) < Duration.ofSeconds(200).toNanos()) {
             if (demand.note(directory, true, List.of()) != null) {

@@ -18,6 +18,7 @@ import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.Operations.Changes;
 import io.metroon.fuse.kernel.Operations.Status;
+import io.metroon.fuse.plain.FileHandles;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;

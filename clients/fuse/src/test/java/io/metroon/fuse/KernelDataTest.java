@@ -9,10 +9,14 @@ import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.embedded.InMemoryNode;
 import io.metroon.fuse.ModelKernel.Descriptor;
+import io.metroon.fuse.guard.ShortReads;
+import io.metroon.fuse.guard.WholeAppends;
+import io.metroon.fuse.host.Clock;
 import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.Operations;
 import io.metroon.fuse.kernel.Operations.Created;
 import io.metroon.fuse.kernel.Operations.NewName;
+import io.metroon.fuse.plain.FileHandles;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -92,7 +96,7 @@ class KernelDataTest {
 
     @Test
     void aShortReadThatANotificationHasOvertaken_failsOnce() {
-        ShortReads reads = new ShortReads(kernel);
+        ShortReads reads = new ShortReads(kernel, Clock.SYSTEM);
         reads.opened(2);
         long began = System.nanoTime();
         reads.dropAttributes(2);

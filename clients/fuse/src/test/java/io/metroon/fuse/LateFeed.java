@@ -3,6 +3,7 @@ package io.metroon.fuse;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.WatchEvent;
+import io.metroon.fuse.cache.Feed;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Flow;

@@ -9,6 +9,7 @@ import io.metroon.client.Operation;
 import io.metroon.embedded.InMemoryNode;
 import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.plain.Owners;
 import io.metroon.testing.Relay;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,7 +48,7 @@ final class Machine implements AutoCloseable {
                         delegates,
                         (what, failure) -> System.out.println(what + ": " + failure)),
                 client.blocking().execute(new Operation.GetStat(path, false)),
-                new Owners(client.blocking().accounts().caller(), 0, 0),
+                new Owners(client.blocking().accounts().caller(), 0, 0, kernel.clock),
                 kernel,
                 kernel,
                 feed);

@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.metroon.client.EntryType;
 import io.metroon.client.Octets;
+import io.metroon.fuse.cache.Stats;
+import io.metroon.fuse.host.Clock;
+import io.metroon.fuse.host.Host;
 import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
@@ -17,6 +20,8 @@ import io.metroon.fuse.kernel.Operations.Opened;
 import io.metroon.fuse.kernel.Operations.Status;
 import io.metroon.fuse.kernel.SystemCall;
 import io.metroon.fuse.kernel.SystemCall.Intent;
+import io.metroon.fuse.plain.FileHandles;
+import io.metroon.fuse.plain.OpenDirectories;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,6 +56,7 @@ final class ModelKernel implements KernelCache, Host {
     /** Whether the last open was told to keep the pages of its file. */
     boolean keptPages;
 
+    final ModelClock clock = new ModelClock();
     final Set<Long> droppedPages = ConcurrentHashMap.newKeySet();
     final Queue<String> pageNotices = new ConcurrentLinkedQueue<>();
 
@@ -110,6 +116,11 @@ final class ModelKernel implements KernelCache, Host {
     @Override
     public boolean prune(List<Long> nodes) {
         return false;
+    }
+
+    @Override
+    public Clock clock() {
+        return clock;
     }
 
     @Override

@@ -17,11 +17,18 @@ import io.metroon.client.Quota;
 import io.metroon.embedded.InMemoryNode;
 import io.metroon.files.OpenFiles;
 import io.metroon.fuse.ModelKernel.Descriptor;
+import io.metroon.fuse.cache.Cache;
+import io.metroon.fuse.kernel.Forwarding;
 import io.metroon.fuse.kernel.Operations;
 import io.metroon.fuse.kernel.Operations.Created;
 import io.metroon.fuse.kernel.Operations.Lock;
 import io.metroon.fuse.kernel.Operations.LockType;
 import io.metroon.fuse.kernel.Operations.NewName;
+import io.metroon.fuse.plain.ClusterFeatures;
+import io.metroon.fuse.plain.Inodes;
+import io.metroon.fuse.plain.OpenDirectories;
+import io.metroon.fuse.plain.Owners;
+import io.metroon.fuse.plain.Remote;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -243,12 +250,11 @@ class MountCallsTest {
         List.of("/a", "/b", "/c").forEach(rest::createFile);
         Cache cache = here.volume.cache;
         try (OpenFiles files = OpenFiles.over(node.client(), OpenFiles.Settings.of("unused"))) {
-            Remote remote = new Remote(
-                    rest, new ClusterFeatures(rest::features), files, cache, Unsent.NONE, (what, failure) -> {});
+            Remote remote = new Remote(rest, new ClusterFeatures(rest::features), files, cache, (what, failure) -> {});
             OpenDirectories withoutRoom = new OpenDirectories(
                     cache,
                     remote,
-                    new Inodes(cache, remote, new Owners(rest.accounts().caller(), 0, 0)),
+                    new Inodes(cache, remote, new Owners(rest.accounts().caller(), 0, 0, kernel.clock)),
                     0);
             ModelKernel reader = new ModelKernel(() -> new Forwarding(here.operations()) {
                 @Override

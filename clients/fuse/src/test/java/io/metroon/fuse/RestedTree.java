@@ -14,6 +14,8 @@ import io.metroon.client.Stat;
 import io.metroon.client.Transaction;
 import io.metroon.fuse.ModelKernel.Descriptor;
 import io.metroon.fuse.kernel.Operations.Status;
+import io.metroon.fuse.plain.FileHandles;
+import io.metroon.fuse.plain.Inodes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -8,7 +8,9 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -76,6 +78,24 @@ class LayersTest {
                         .should()
                         .callMethod(String.class, "formatted", Object[].class)
                         .because("it writes numbers in the digits of the default locale"));
+    }
+
+    @Test
+    void theMountsPackages_useOnlyThoseBelow_andOneClock() {
+        List<String> layers = Stream.of(".kernel", ".host", ".cache", ".plain", ".delegation", ".guard", "")
+                .map(layer -> "io.metroon.fuse" + layer)
+                .toList();
+        for (int i = 1; i < layers.size(); i++) {
+            classesIn(layers.get(i - 1))
+                    .doNotSee(layers.subList(i, layers.size()).toArray(String[]::new))
+                    .check(PRODUCTION);
+        }
+        noClasses()
+                .that()
+                .resideInAnyPackage(layers.subList(2, layers.size()).toArray(String[]::new))
+                .should()
+                .callMethod(System.class, "nanoTime")
+                .check(PRODUCTION);
     }
 
     private static Packages classesIn(String... packages) {

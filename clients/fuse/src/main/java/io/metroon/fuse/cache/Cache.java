@@ -1,0 +1,845 @@
+package io.metroon.fuse.cache;
+
+import io.metroon.client.Change;
+import io.metroon.client.Entry;
+import io.metroon.client.EntryType;
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
+import io.metroon.client.Stat;
+import io.metroon.fuse.cache.Node.Fate;
+import io.metroon.fuse.cache.Node.Link;
+import io.metroon.fuse.host.Clock;
+import io.metroon.fuse.kernel.Errno;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the mount knows of the namespace, and how far it may be trusted. Thread-safe.
+ *
+ * <p>Knowledge comes from answers and is withdrawn by the change feed. The two arrive in any order, so:
+ *
+ * <ul>
+ *   <li>A request takes a {@link Ticket} first. If the feed or another thread has touched the inode before the answer is
+ *       here, the answer is used once, and not trusted.
+ *   <li>Events never make anything trusted. One that comes late therefore costs a request, and no more.
+ *   <li>The mount applies its own changes when they are answered, and notes the {@link Echo} that the feed will bring.
+ *       So a directory that only this mount changes stays complete.
+ * </ul>
+ *
+ * <p>Nothing in a snapshot is trusted, since the feed is silent about snapshots.
+ */
+public final class Cache {
+    private static final int ECHOES_MAX = 16_384;
+    private static final int EVICTED_AT_ONCE = 2_048;
+
+    public final Clock clock;
+
+    private final NodeTable table;
+    private final RecentChanges recent = new RecentChanges();
+    /** How often each is still to come. */
+    private final Map<Echo, Integer> echoes = new LinkedHashMap<>();
+
+    private ToLongFunction<Node> leases = node -> 0;
+
+    private final long bytesMax;
+    private final Predicate<Stat> watchable;
+    private final Outdated outdated;
+
+    private long feedRevision;
+    private boolean following = true;
+
+    /** Is told, with the lock held, what other caches must drop. */
+    interface Outdated {
+        void attributes(Node node);
+
+        /** The attributes too. */
+        void content(Node node);
+
+        /** The same, unless this mount has written that version. */
+        void contentUnlessOwn(Node node, Stat written);
+
+        void name(Node directory, Octets name, boolean gone);
+
+        /** Another client has moved a directory that the kernel knows. */
+        void moved(Node directory);
+
+        void everything();
+
+        /** The table is above its bound: call {@link #evict}. */
+        void crowded();
+    }
+
+    /** When a request was sent, and how far the feed had come then. A local change has no echo. */
+    public record Ticket(long time, long revision, boolean local) {
+        /** For an answer of this revision. At a weak read level it can be from before what the feed has told. */
+        public Ticket answeredAt(long answer) {
+            return answer >= 0 && answer < revision ? new Ticket(-1, revision, local) : this;
+        }
+    }
+
+    /** A node that the kernel is about to get, with what it may cache. */
+    public record Found(Node node, Stat stat, boolean trusted, boolean fresh) {}
+
+    /** A name in a listing. */
+    public record Item(Octets name, long shownInode, EntryType type) {}
+
+    /** An inode has got or lost a name by a change of this mount. */
+    private record Echo(boolean got, long inode, Octets name) {}
+
+    /**
+     * A cache that knows the mounted directory.
+     *
+     * @param watchable whether the feed tells this user of the entries of a directory
+     */
+    public Cache(
+            MetroonPath path,
+            Stat root,
+            long revision,
+            long bytesMax,
+            Predicate<Stat> watchable,
+            Outdated outdated,
+            Clock clock) {
+        this.clock = clock;
+        table = new NodeTable(path, root);
+        feedRevision = revision;
+        this.bytesMax = bytesMax;
+        this.watchable = watchable;
+        this.outdated = outdated;
+    }
+
+    /** Reads or changes nodes in one step. The step must not wait. */
+    public synchronized <T> T atomically(Supplier<T> step) {
+        return step.get();
+    }
+
+    // What is known
+
+    public synchronized Ticket ticket() {
+        return new Ticket(recent.now(), feedRevision, false);
+    }
+
+    public synchronized Node node(long id) {
+        Node node = table.byId(id);
+        if (node == null) {
+            throw Errno.ESTALE.exception();
+        }
+        return node;
+    }
+
+    /** The path of a node, anchored at its inode. It enters a delegation of this mount without a recall. */
+    public synchronized MetroonPath path(Node node) {
+        return table.path(node).ofInode(node.inode, leases.applyAsLong(node));
+    }
+
+    /** Sets what finds the lease for the {@link #path} of a node. It is called with the lock held. */
+    public synchronized void enterWith(ToLongFunction<Node> leaseOfNode) {
+        leases = leaseOfNode;
+    }
+
+    /** The links on the way to a node, from below. */
+    public synchronized List<Link> above(Node node) {
+        return table.above(node);
+    }
+
+    /** The name of a node that is most likely to be right. */
+    public synchronized @Nullable Link bestLink(Node node) {
+        return node.bestLink();
+    }
+
+    /** A node and the directories above it. */
+    public synchronized List<Node> way(Node node) {
+        List<Node> way = new ArrayList<>(List.of(node));
+        table.above(node).forEach(link -> way.add(link.directory));
+        return way;
+    }
+
+    /** The first of {@link #way} that passes a test; null if none does. Each request asks this several times, so it makes no list. */
+    public synchronized @Nullable Node firstOnWay(Node node, Predicate<Node> wanted) {
+        return table.firstOnWay(node, wanted);
+    }
+
+    public boolean isAtOrBelow(Node node, Node directory) {
+        return firstOnWay(node, passed -> passed == directory) != null;
+    }
+
+    /** The names that lead from the mounted directory to a node. */
+    synchronized List<Octets> names(Node node) {
+        List<Octets> all = table.path(node).names();
+        return all.subList(table.rootPath.names().size(), all.size());
+    }
+
+    public synchronized boolean isFresh(Node node) {
+        return node.fresh;
+    }
+
+    /** Whether it has no name because of this mount. */
+    public synchronized boolean isRemoved(Node node) {
+        return node.fate == Fate.REMOVED_HERE;
+    }
+
+    /** The node that a name was last seen to lead to. */
+    public synchronized @Nullable Node child(Node directory, Octets name) {
+        Link link = directory.child(name);
+        return link == null ? null : link.node;
+    }
+
+    public synchronized long shownParent(Node directory) {
+        Link link = directory.bestLink();
+        Node parent = link == null ? directory : link.directory;
+        return parent.shown(parent.inode);
+    }
+
+    public synchronized boolean lacks(Node directory, Octets name) {
+        return directory.complete && directory.child(name) == null && !name.equals(NodeTable.SNAPSHOTS);
+    }
+
+    /** Hands out an entry; null if the cluster must be asked for it. */
+    public synchronized @Nullable Found find(Node directory, Octets name) {
+        Link link = directory.child(name);
+        return link != null && link.trusted && link.node.fresh ? handOut(link) : null;
+    }
+
+    /** The same for an entry of a snapshot that was looked up since a time. */
+    public synchronized @Nullable Found findPast(Node directory, Octets name, long sinceNanos) {
+        Link link = directory.child(name);
+        return link != null && link.node.lookedUp.isAfter(sinceNanos) ? handOut(link) : null;
+    }
+
+    /** Hands out the node with an id, as one that no name leads to; null if there is none. */
+    public synchronized @Nullable Found find(long id) {
+        Node node = table.byId(id);
+        return node == null ? null : handOut(node, false);
+    }
+
+    private Found handOut(Link link) {
+        return handOut(link.node, link.trusted);
+    }
+
+    private Found handOut(Node node, boolean trusted) {
+        node.lookups++;
+        node.evicted = false;
+        Node unused = table.byId(node.id);
+        return new Found(node, node.stat, trusted, node.fresh);
+    }
+
+    /** All names of a directory; null if they are not known, or the directory has changed since it was listed. */
+    public synchronized @Nullable List<Item> items(Node directory) {
+        return directory.listedVersion == directory.stat.version() ? knownItems(directory) : null;
+    }
+
+    /** The same for a directory that only this mount can have changed. */
+    public synchronized @Nullable List<Item> knownItems(Node directory) {
+        if (!directory.complete) {
+            return null;
+        }
+        return directory.childLinks().stream()
+                .filter(link -> link.trusted)
+                .map(link -> new Item(link.name, link.node.inode, link.node.stat.type()))
+                .sorted(Comparator.comparing(Item::name))
+                .toList();
+    }
+
+    /** Whether {@link #items} may know them. */
+    public synchronized boolean isListed(Node directory) {
+        return directory.complete && directory.listedVersion >= 0;
+    }
+
+    // Answers
+
+    /** Takes the attributes of a node that were read. They may show a change that the feed will then not count as new. */
+    public synchronized void read(Node node, Stat stat, Ticket ticket) {
+        if (node.lookups > 0 && stat.version() > node.stat.version()) {
+            outdateKernel(node, stat);
+        }
+        learn(node, stat, ticket);
+    }
+
+    private void outdateKernel(Node node, Stat stat) {
+        if (stat.type() == EntryType.FILE && stat.contentVersion() != node.stat.contentVersion()) {
+            outdated.content(node);
+        } else {
+            outdated.attributes(node);
+        }
+    }
+
+    /** Takes the attributes of a node that the kernel gets too. */
+    public synchronized void learn(Node node, Stat stat, Ticket ticket) {
+        // A lower version is a late answer, unless a restore has brought it back.
+        if (node.isLive() && stat.version() < node.stat.version() && (node.fresh || !isCurrent(node, ticket))) {
+            return;
+        }
+        boolean fresh = isCurrent(node, ticket) && stat.version() >= node.toldVersion;
+        if (stat.version() > node.stat.version()) {
+            recent.note(node.inode);
+        } else if (node.fresh && !fresh) {
+            return;
+        }
+        if (stat.size() > node.stat.size()) {
+            node.outgrewKernel = true;
+        }
+        table.setStat(node, stat);
+        node.fresh = fresh && isWatched(node);
+    }
+
+    /**
+     * Takes the attributes that an open file has after its own writes. They are as fresh as those before them.
+     */
+    public synchronized void learnOwn(Node node, Stat stat) {
+        if (node.isLive() && stat.version() > node.stat.version()) {
+            recent.note(node.inode);
+            table.setStat(node, stat);
+        }
+    }
+
+    /** Notes that the kernel has been told this size of a file. */
+    public synchronized void announced(Node file, long size) {
+        file.outgrewKernel = file.stat.size() > size;
+    }
+
+    private boolean isCurrent(Node node, Ticket ticket) {
+        return following && node.isLive() && !recent.hasChanged(node.inode, ticket.time());
+    }
+
+    private boolean isWatched(Node node) {
+        Link link = node.bestLink();
+        return link == null ? node == table.root : watchable.test(link.directory.stat);
+    }
+
+    /** Takes the answer to a lookup, and hands it out. */
+    public synchronized Found found(Node directory, Octets name, Stat stat, Ticket ticket) {
+        return handOut(place(directory, name, stat, ticket));
+    }
+
+    /** The same without handing it out. */
+    public synchronized Node seen(Node directory, Octets name, Stat stat, Ticket ticket) {
+        return place(directory, name, stat, ticket).node;
+    }
+
+    private Link place(Node directory, Octets name, Stat stat, Ticket ticket) {
+        Node node = table.nodeOf(directory, name, stat);
+        boolean current = isCurrent(node, ticket);
+        Link old = directory.child(name);
+        if (old != null && old.node != node) {
+            noteTaken(old);
+            outdated.name(directory, name, false);
+        }
+        if (!node.isLive()) {
+            node.lookedUp = clock.now();
+        }
+        Link link = link(directory, name, node);
+        link.seen = Math.max(link.seen, ticket.time());
+        link.trusted |= current && watchable.test(directory.stat);
+        directory.complete &= link.trusted || !node.isLive();
+        if (current && node.links.size() > 1 && (stat.isDirectory() || stat.nlink() == 1)) {
+            for (Link other : List.copyOf(node.links)) {
+                if (other != link) {
+                    withdraw(other, Fate.EXISTS);
+                }
+            }
+        }
+        read(node, stat, ticket);
+        if (table.bytes() > bytesMax) {
+            outdated.crowded();
+        }
+        return link;
+    }
+
+    private Link link(Node directory, Octets name, Node node) {
+        Link link = table.link(directory, name, node);
+        link.made = link.made == 0 ? recent.now() : link.made;
+        return link;
+    }
+
+    /** Takes the answer that a name does not exist. */
+    public synchronized void missing(Node directory, Octets name) {
+        Link link = directory.child(name);
+        if (link != null) {
+            directory.complete = false;
+            noteTaken(link);
+            table.unlink(link, Fate.EXISTS);
+        }
+    }
+
+    /** Takes the answer that the path of one name of a node doesn't lead there. */
+    public synchronized void misled(Link link) {
+        noteTaken(link);
+        table.above(link.directory).forEach(this::distrust);
+        distrust(link);
+    }
+
+    private void noteTaken(Link link) {
+        if (link.node.lookups > 0) {
+            link.node.moved = clock.now();
+            link.directory.lostName = link.node.moved;
+        }
+    }
+
+    /** A listing that is being read. It is whole if the cache has taken every entry. */
+    public static final class Listed {
+        private final long version;
+        private final Ticket ticket;
+        private boolean whole = true;
+        private long count;
+
+        public Listed(long version, Ticket ticket) {
+            this.version = version;
+            this.ticket = ticket;
+        }
+    }
+
+    /** Takes a page of a listing, as far as there is room. */
+    public synchronized List<Item> listed(
+            Node directory, Listed listing, List<Entry> entries, long revision, boolean last) {
+        Ticket ticket = listing.ticket.answeredAt(revision);
+        List<Item> items = new ArrayList<>(entries.size());
+        for (Entry entry : entries) {
+            Stat stat = entry.stat();
+            boolean wanted = following && directory.isLive() && table.bytes() < bytesMax + bytesMax / 4;
+            listing.whole &= wanted
+                    && !recent.hasChanged(stat.inode(), ticket.time())
+                    && place(directory, entry.name(), stat, ticket).trusted;
+            items.add(new Item(entry.name(), stat.inode() ^ table.snapshotOf(directory, entry.name()), stat.type()));
+        }
+        listing.count += entries.size();
+        if (last && listing.whole && isCurrent(directory, ticket) && watchable.test(directory.stat)) {
+            int seen = 0;
+            for (Link link : directory.childLinks()) {
+                if (link.seen < ticket.time()) {
+                    distrust(link);
+                }
+                seen += link.trusted ? 1 : 0;
+            }
+            // Entries of earlier pages may have been evicted.
+            directory.complete = seen == listing.count;
+            directory.listedVersion = listing.version;
+        }
+        return items;
+    }
+
+    /** Does not trust the names on the way to a node, which the cluster has not found there. */
+    public synchronized void doubt(Node node) {
+        table.above(node).forEach(this::distrust);
+        node.fresh = false;
+    }
+
+    /** Does not trust that a directory has no other names than the known ones. */
+    public synchronized void doubtNames(Node directory, Octets name) {
+        directory.absent = null;
+        directory.complete = false;
+        Link link = directory.child(name);
+        if (link != null) {
+            distrust(link);
+        }
+    }
+
+    private void distrust(Link link) {
+        link.trusted = false;
+        link.directory.complete = false;
+        outdated.name(link.directory, link.name, false);
+    }
+
+    private void withdraw(Link link, Fate fate) {
+        noteTaken(link);
+        link.directory.complete = false;
+        outdated.name(link.directory, link.name, fate == Fate.GONE);
+        table.unlink(link, fate);
+    }
+
+    // Changes of this mount
+
+    /** Takes a new entry or a new name of one, and hands it out. */
+    public synchronized Found created(Node directory, Octets name, Stat stat, Ticket ticket) {
+        boolean unheardOf = !recent.hasChanged(stat.inode(), ticket.time());
+        expect(true, stat.inode(), name, ticket);
+        Link link = place(directory, name, stat, ticket);
+        touch(directory, stat.ctime(), stat.isDirectory() ? 1 : 0, ticket);
+        link.node.complete = stat.isDirectory() && unheardOf && link.trusted && watchable.test(stat);
+        link.node.listedVersion = stat.version();
+        link.node.onlyOurs = true;
+        return handOut(link);
+    }
+
+    /** Takes a new file without a name, and hands it out. */
+    public synchronized Found nameless(Node directory, Stat stat) {
+        Node node = table.add(0, stat);
+        table.setStray(node, table.path(directory), Fate.REMOVED_HERE);
+        node.lookups++;
+        return new Found(node, node.stat, false, false);
+    }
+
+    /** Takes the removal of a name, with the attributes of the directory after it if they are known. */
+    public synchronized void removed(Node directory, Octets name, @Nullable Stat after, Ticket ticket) {
+        Link link = directory.child(name);
+        directory.listedVersion = -1;
+        if (after == null) {
+            directory.fresh = false;
+        } else {
+            learn(directory, after, ticket);
+        }
+        if (link != null) {
+            lose(link, after == null ? Instant.now() : after.ctime(), ticket);
+        }
+        recent.note(directory.inode);
+    }
+
+    private void lose(Link link, Instant time, Ticket ticket) {
+        Node node = link.node;
+        expect(false, node.inode, link.name, ticket);
+        recent.note(node.inode);
+        node.fresh &= ticket.local() && node.links.size() > 1;
+        int nlink = node.stat.isDirectory() ? 0 : Math.max(0, node.stat.nlink() - 1);
+        table.setStat(node, Stats.with(node.stat, node.stat.mtime(), time, nlink));
+        table.unlink(link, Fate.REMOVED_HERE);
+    }
+
+    /** Takes a rename, whose answer shows the entry at its new place. */
+    public synchronized void renamed(
+            Node from, Octets fromName, Node to, Octets toName, boolean exchange, Stat stat, Ticket ticket) {
+        Link source = from.child(fromName);
+        Link target = to.child(toName);
+        if (source == null || source.node.inode != stat.inode() || (exchange && target == null)) {
+            // Another client was faster. The feed takes both changes for foreign, but the kernel has moved its names.
+            outdateNames(from, fromName);
+            outdateNames(to, toName);
+            return;
+        }
+        Node moved = source.node;
+        int arrived = stat.isDirectory() ? 1 : 0;
+        int left = target != null && target.node.stat.isDirectory() ? 1 : 0;
+        expect(false, moved.inode, fromName, ticket);
+        expect(true, moved.inode, toName, ticket);
+        if (target != null && exchange) {
+            Node other = target.node;
+            expect(false, other.inode, toName, ticket);
+            expect(true, other.inode, fromName, ticket);
+            link(from, fromName, other).trusted = target.trusted && !recent.wasTold(other.inode, ticket.time());
+            other.fresh = false;
+            recent.note(other.inode);
+        } else if (target != null) {
+            lose(target, stat.ctime(), ticket);
+        }
+        link(to, toName, moved).trusted =
+                source.trusted && !recent.wasTold(moved.inode, ticket.time()) && watchable.test(to.stat);
+        if (!exchange) {
+            table.unlink(source, Fate.EXISTS);
+        }
+        for (Link link : new Link[] {from.child(fromName), to.child(toName)}) {
+            if (link != null && !link.trusted) {
+                distrust(link);
+            }
+        }
+        learn(moved, stat, ticket);
+        recent.note(moved.inode);
+        notifyAll();
+        int back = exchange ? left : 0;
+        if (from == to) {
+            touch(from, stat.ctime(), back - left, ticket);
+        } else {
+            touch(from, stat.ctime(), back - arrived, ticket);
+            touch(to, stat.ctime(), arrived - left, ticket);
+        }
+    }
+
+    /** Works out a directory's attributes after a change of its names: the kernel asks for them after each. */
+    private void touch(Node directory, Instant time, int subdirectories, Ticket ticket) {
+        Stat stat = directory.stat;
+        directory.fresh &= isCurrent(directory, ticket);
+        directory.listedVersion = -1;
+        table.setStat(directory, Stats.with(stat, time, time, stat.nlink() < 2 ? 1 : stat.nlink() + subdirectories));
+        recent.note(directory.inode);
+    }
+
+    private void expect(boolean got, long inode, Octets name, Ticket ticket) {
+        // Otherwise the echo may have been here already.
+        if (!ticket.local() && !recent.wasTold(inode, ticket.time())) {
+            echoes.merge(new Echo(got, inode, name), 1, Integer::sum);
+            if (echoes.size() > ECHOES_MAX) {
+                echoes.remove(echoes.keySet().iterator().next());
+            }
+        }
+    }
+
+    // Changes that the mount answers itself
+
+    public synchronized boolean hasFollowedTo(long revision) {
+        return following && feedRevision >= revision;
+    }
+
+    /** Waits until the feed has reached a revision, or the clock a time. */
+    public synchronized void awaitFeed(long revision, long untilNanos) throws InterruptedException {
+        while (!hasFollowedTo(revision) && untilNanos - clock.nanos() > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, untilNanos - clock.nanos());
+        }
+    }
+
+    /** Trusts a directory that was delegated when it was made, also if the feed has told of it before the answer. */
+    public synchronized Found trustNew(Found found) {
+        Node node = found.node();
+        if (!following || !isWatched(node) || !watchable.test(node.stat)) {
+            return found;
+        }
+        node.links.forEach(link -> link.trusted = true);
+        node.fresh = true;
+        node.complete = true;
+        return new Found(node, node.stat, true, true);
+    }
+
+    /** Takes the answer that a delegated directory lacks a name. */
+    public synchronized void absent(Node directory, Node.Absent absent, Ticket ticket) {
+        if (isCurrent(directory, ticket) && !absent.name().equals(NodeTable.SNAPSHOTS)) {
+            directory.absent = absent;
+        }
+    }
+
+    /** For a change that the mount answers itself, and whose revision {@link #told} never gets. */
+    public synchronized Ticket localTicket() {
+        return new Ticket(recent.now(), feedRevision, true);
+    }
+
+    /** Takes the attributes after such a change. */
+    public synchronized void setLocal(Node node, Stat stat) {
+        recent.note(node.inode);
+        table.setStat(node, stat);
+    }
+
+    // The feed
+
+    /** Takes the changes of a revision. */
+    synchronized void told(long revision, List<Change> changes) {
+        changes.forEach(this::told);
+        feedRevision = revision;
+        notifyAll();
+    }
+
+    private void told(Change change) {
+        Stat stat = change.stat();
+        MetroonPath from = change.from();
+        MetroonPath to = change.to();
+        Node node = table.live(stat.inode());
+        if (change.kind() == Change.Kind.UPDATED) {
+            updated(node, stat);
+            return;
+        }
+        if ((from != null && table.rootPath.startsWith(from)) || (to != null && table.rootPath.startsWith(to))) {
+            dropAll();
+            return;
+        }
+        if (stat.isDirectory() && from != null) {
+            table.moveStrays(from, to);
+        }
+        boolean lost = from != null && !isExpected(new Echo(false, stat.inode(), from.name()));
+        boolean got = to != null && !isExpected(new Echo(true, stat.inode(), to.name()));
+        if (from != null && lost) {
+            lostName(node, from, to == null ? Fate.GONE : Fate.EXISTS);
+        }
+        if (to != null && got) {
+            gotName(table.live(stat.inode()), table.live(change.parent()), to);
+            recent.note(change.parent());
+        }
+        if (lost || got) {
+            recent.noteTold(stat.inode());
+            if (node != null) {
+                outdate(node);
+            }
+            if (change.unlisted() && node != null) {
+                dropAll();
+            }
+        }
+    }
+
+    private boolean isExpected(Echo echo) {
+        boolean expected = echoes.containsKey(echo);
+        echoes.computeIfPresent(echo, (same, count) -> count == 1 ? null : count - 1);
+        return expected;
+    }
+
+    private void updated(@Nullable Node node, Stat stat) {
+        if (node != null && stat.version() <= node.stat.version()) {
+            // This mount has made the change, or has read its result. But the answer to an own write doesn't tell of
+            // others before it.
+            if (node.opens > 0 && stat.contentVersion() == stat.version() && stat.version() > node.pagesVersion) {
+                outdated.contentUnlessOwn(node, stat);
+            }
+            return;
+        }
+        recent.note(stat.inode());
+        if (node != null) {
+            node.toldVersion = stat.version();
+            node.fresh = false;
+            outdateKernel(node, stat);
+            if (stat.isDirectory() && watchable.test(node.stat) && !watchable.test(stat)) {
+                dropAll();
+            }
+        }
+    }
+
+    private void lostName(@Nullable Node node, MetroonPath path, Fate fate) {
+        Octets name = path.name();
+        Node directory = table.at(path.parent());
+        if (directory != null) {
+            outdateNames(directory, name);
+        }
+        if (node == null) {
+            return;
+        }
+        Link exact = directory == null ? null : directory.child(name);
+        // This mount may have moved a directory on the path since.
+        List<Link> links = exact != null && exact.node == node
+                ? List.of(exact)
+                : node.links.stream().filter(link -> link.name.equals(name)).toList();
+        for (Link link : links) {
+            outdateNames(link.directory, name);
+            if (link == exact || node.stat.nlink() <= 1 || node.stat.isDirectory()) {
+                withdraw(link, fate);
+            }
+        }
+        if (node.links.isEmpty() && node.fate == Fate.EXISTS) {
+            table.setStray(node, path, fate);
+        }
+    }
+
+    private void gotName(@Nullable Node node, @Nullable Node directory, MetroonPath path) {
+        if (directory != null) {
+            outdateNames(directory, path.name());
+        }
+        if (node != null && node.links.isEmpty() && node.fate != Fate.REMOVED_HERE) {
+            if (node.lookups > 0 && node.stat.isDirectory()) {
+                outdated.moved(node);
+            }
+            if (directory != null && directory.child(path.name()) == null) {
+                link(directory, path.name(), node);
+            } else {
+                table.setStray(node, path, Fate.EXISTS);
+            }
+        }
+    }
+
+    private void outdateNames(Node directory, Octets name) {
+        directory.onlyOurs = false;
+        doubtNames(directory, name);
+        recent.note(directory.inode);
+        outdate(directory);
+    }
+
+    private void outdate(Node node) {
+        node.fresh = false;
+        outdated.attributes(node);
+    }
+
+    /** Says whether the feed keeps up. While it doesn't, nothing is trusted. */
+    synchronized void following(boolean now) {
+        if (following && !now) {
+            dropAll();
+        } else if (!following && now) {
+            recent.noteAll();
+        }
+        following = now;
+    }
+
+    /** Trusts nothing that is known now, as when the feed has missed changes. */
+    public synchronized void dropAll() {
+        recent.noteAll();
+        echoes.clear();
+        for (Node node : table.all()) {
+            node.fresh = false;
+            node.toldVersion = 0;
+            node.complete = false;
+            node.links.forEach(link -> link.trusted = false);
+        }
+        outdated.everything();
+    }
+
+    /**
+     * Waits until the feed has told where nodes are, which the cluster has not found at these paths.
+     *
+     * @param revision at which it has not; negative if that is not known
+     * @return whether one has another path now, or may have had another since the ticket
+     */
+    public synchronized boolean awaitMove(
+            List<Node> nodes, List<MetroonPath> tried, Ticket ticket, long revision, Duration limit) {
+        long deadline = clock.nanos() + limit.toNanos();
+        try {
+            while (nodes.stream().noneMatch(this::isGone)) {
+                long left = deadline - clock.nanos();
+                boolean renamed = nodes.stream()
+                        .flatMap(node -> table.above(node).stream())
+                        .anyMatch(link -> link.made > ticket.time());
+                if (renamed || !nodes.stream().map(table::path).toList().equals(tried)) {
+                    return true;
+                }
+                if (left <= 0 || (revision >= 0 && feedRevision >= revision)) {
+                    break;
+                }
+                TimeUnit.NANOSECONDS.timedWait(this, left);
+            }
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        }
+        return false;
+    }
+
+    /** Whether it is known to have no path. */
+    public synchronized boolean isGone(Node node) {
+        List<Link> links = table.above(node);
+        return (links.isEmpty() ? node : links.get(links.size() - 1).directory).fate != Fate.EXISTS;
+    }
+
+    // The bound
+
+    public synchronized void forget(long id, long count) {
+        Node node = table.byId(id);
+        if (node != null && node != table.root) {
+            node.lookups = Math.max(0, node.lookups - count);
+            table.dropIfUnused(node);
+        }
+    }
+
+    public synchronized long bytes() {
+        return table.bytes();
+    }
+
+    public synchronized List<Node> nodes() {
+        return List.copyOf(table.all());
+    }
+
+    /** The names under which the kernel may know a node. */
+    public synchronized List<Link> kernelLinks(Node node) {
+        return node.lookups == 0 ? List.of() : List.copyOf(node.links);
+    }
+
+    /** If the table is above its bound: drops the least recently used nodes, and returns those that the kernel must forget first. */
+    synchronized List<Node> evict() {
+        if (table.bytes() <= bytesMax) {
+            return List.of();
+        }
+        List<Node> held = new ArrayList<>();
+        for (Node node : table.all().stream().limit(EVICTED_AT_ONCE).toList()) {
+            if (node != table.root && table.byId(node.id) != null) {
+                node.evicted = true;
+                if (!table.dropIfUnused(node) && node.lookups > 0) {
+                    held.add(node);
+                }
+            }
+        }
+        return held;
+    }
+
+    synchronized boolean isCrowded() {
+        return table.bytes() > bytesMax;
+    }
+
+    /** Whether a directory may be taken from the kernel, although that may disturb a program that is in it. */
+    synchronized boolean mustGo(Node directory) {
+        return directory.children == null && table.bytes() > bytesMax + bytesMax / 8;
+    }
+}

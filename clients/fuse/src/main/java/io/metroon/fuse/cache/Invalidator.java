@@ -1,0 +1,278 @@
+package io.metroon.fuse.cache;
+
+import io.metroon.client.Octets;
+import io.metroon.client.Stat;
+import io.metroon.files.OpenFiles;
+import io.metroon.fuse.cache.Node.Link;
+import io.metroon.fuse.host.Host;
+import io.metroon.fuse.kernel.KernelCache;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+
+/**
+ * Makes the kernel drop what is outdated, and forget nodes when there are too many.
+ *
+ * <p>The kernel takes a name or a page only when no request about it is open, so all this is done by other threads than
+ * those that serve, and each kind has its own lane: a directory that waits for the cluster delays no attributes. A reply
+ * that is on its way can bring back what was just dropped, so names and attributes are dropped again a moment later.
+ */
+public final class Invalidator implements Cache.Outdated {
+    /** One for each lane, one for evictions and one for moves. */
+    public static final int THREADS = 5;
+
+    private static final Duration AGAIN = Duration.ofMillis(40);
+    private static final int QUEUED_MAX = 32_768;
+
+    private final KernelCache kernel;
+    private final Host host;
+    private final OpenFiles files;
+    private final Supplier<Cache> cache;
+    private final ScheduledExecutorService threads;
+    private final BiConsumer<String, Throwable> failures;
+
+    private final Lane<Node> attributes;
+    private final Lane<Node> pages;
+    private final Lane<Name> names;
+    private final Set<Node> moved = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean walking = new AtomicBoolean();
+    private final AtomicBoolean sweepWanted = new AtomicBoolean();
+    private final AtomicBoolean evicting = new AtomicBoolean();
+
+    private record Name(long directory, Octets name, boolean gone) {}
+
+    public Invalidator(
+            KernelCache kernel,
+            Host host,
+            OpenFiles files,
+            Supplier<Cache> cache,
+            ScheduledExecutorService threads,
+            BiConsumer<String, Throwable> failures) {
+        this.kernel = kernel;
+        this.host = host;
+        this.files = files;
+        this.cache = cache;
+        this.threads = threads;
+        this.failures = failures;
+        attributes = new Lane<>((node, again) -> kernel.dropAttributes(node.id), true);
+        pages = new Lane<>((node, again) -> kernel.dropPages(node.id), false);
+        // The second time the name may be that of a new entry.
+        names = new Lane<>(
+                (name, again) -> kernel.dropName(name.directory, name.name.toBytes(), name.gone && !again), true);
+    }
+
+    @Override
+    public void attributes(Node node) {
+        if (node.lookups > 0) {
+            attributes.add(node);
+        }
+    }
+
+    @Override
+    public void content(Node node) {
+        files.invalidate(node.inode);
+        attributes(node);
+        if (node.lookups > 0) {
+            pages.add(node);
+        }
+    }
+
+    @Override
+    public void contentUnlessOwn(Node node, Stat written) {
+        if (!files.hasWritten(written)) {
+            content(node);
+        }
+    }
+
+    /** For a file whose pages may have bytes that the cluster has refused. Takes no lock of the mount. */
+    public void lostWrites(Node node) {
+        node.pagesVersion = -1;
+        later(Duration.ZERO, () -> {
+            cache.get().doubt(node);
+            pages(node);
+        });
+    }
+
+    /** For a file that was written at another offset than the kernel thinks. */
+    public void pages(Node node) {
+        pages.add(node);
+    }
+
+    @Override
+    public void name(Node directory, Octets name, boolean gone) {
+        names.add(new Name(directory.id, name, gone));
+    }
+
+    /** The time up to which the kernel has been told of all outdated names. */
+    public long namesDroppedUntil() {
+        return names.doneUntil();
+    }
+
+    /** FUSE can't tell of a move. The kernel makes it when it finds the directory under its new name, and getcwd(2) is wrong until then. */
+    @Override
+    public void moved(Node directory) {
+        if (moved.size() < QUEUED_MAX) {
+            moved.add(directory);
+        }
+        walkSoon();
+    }
+
+    private void walkSoon() {
+        if (!moved.isEmpty() && walking.compareAndSet(false, true)) {
+            later(AGAIN, () -> {
+                try {
+                    host.walk(List.copyOf(moved).stream()
+                            .filter(moved::remove)
+                            .map(cache.get()::names)
+                            .toList());
+                } finally {
+                    walking.set(false);
+                    walkSoon();
+                }
+            });
+        }
+    }
+
+    @Override
+    public void everything() {
+        files.invalidateAll();
+        if (sweepWanted.compareAndSet(false, true)) {
+            later(Duration.ZERO, this::sweep);
+        }
+    }
+
+    private void sweep() {
+        sweepWanted.set(false);
+        List<Node> nodes = cache.get().nodes();
+        nodes.forEach(node -> kernel.dropAttributes(node.id));
+        for (Node node : nodes) {
+            // An open checks the pages of a file that is closed.
+            if (node.opens > 0) {
+                kernel.dropPages(node.id);
+            }
+            dropNames(node, false);
+        }
+    }
+
+    private void dropNames(Node node, boolean gone) {
+        for (Link link : cache.get().kernelLinks(node)) {
+            kernel.dropName(link.directory.id, link.name.toBytes(), gone);
+        }
+    }
+
+    @Override
+    public void crowded() {
+        if (evicting.compareAndSet(false, true)) {
+            later(Duration.ZERO, this::evict);
+        }
+    }
+
+    /** One round. Further ones follow while they free something; what programs use can't be freed. */
+    private void evict() {
+        Cache nodes = cache.get();
+        long before = nodes.bytes();
+        try {
+            List<Node> held = nodes.evict();
+            if (!held.isEmpty()
+                    && !kernel.prune(held.stream().map(node -> node.id).toList())) {
+                // A directory that loses its name may be the working directory of a program, so it goes last.
+                held.stream()
+                        .filter(node -> node.opens == 0 && (!node.stat.isDirectory() || nodes.mustGo(node)))
+                        .forEach(node -> dropNames(node, true));
+            }
+        } finally {
+            later(Duration.ofMillis(5), () -> {
+                evicting.set(false);
+                if (nodes.isCrowded() && nodes.bytes() != before) {
+                    crowded();
+                }
+            });
+        }
+    }
+
+    private void later(Duration delay, Runnable task) {
+        Runnable guarded = () -> {
+            try {
+                task.run();
+            } catch (RuntimeException refused) {
+                failures.accept("invalidation", refused);
+            }
+        };
+        var unused = threads.schedule(guarded, delay.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Things to drop, by one thread at a time. If too many wait, everything is dropped instead. */
+    private final class Lane<T> {
+        private final BiConsumer<T, Boolean> drop;
+        private final boolean twice;
+        private Set<T> first = new LinkedHashSet<>();
+        private Set<T> second = new LinkedHashSet<>();
+        private boolean running;
+        /** While it runs: all that was added before this time has been dropped. */
+        private long doneNanos;
+
+        Lane(BiConsumer<T, Boolean> drop, boolean twice) {
+            this.drop = drop;
+            this.twice = twice;
+        }
+
+        synchronized void add(T item) {
+            if (first.size() + second.size() >= QUEUED_MAX) {
+                first.clear();
+                second.clear();
+                everything();
+            }
+            first.add(item);
+            doneNanos = doneUntil();
+            wake();
+        }
+
+        synchronized long doneUntil() {
+            return running ? doneNanos : host.clock().nanos();
+        }
+
+        private synchronized void repeat(Set<T> items) {
+            second.addAll(items);
+            wake();
+        }
+
+        private void wake() {
+            if (!running && !(first.isEmpty() && second.isEmpty())) {
+                running = true;
+                later(Duration.ZERO, this::run);
+            }
+        }
+
+        private void run() {
+            long began = host.clock().nanos();
+            Set<T> now;
+            Set<T> again;
+            synchronized (this) {
+                now = first;
+                again = second;
+                first = new LinkedHashSet<>();
+                second = new LinkedHashSet<>();
+            }
+            try {
+                now.forEach(item -> drop.accept(item, false));
+                again.forEach(item -> drop.accept(item, true));
+            } finally {
+                if (twice && !now.isEmpty()) {
+                    later(AGAIN, () -> repeat(now));
+                }
+                synchronized (this) {
+                    running = false;
+                    doneNanos = began;
+                    wake();
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,152 @@
+package io.metroon.fuse.cache;
+
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
+import io.metroon.client.Stat;
+import io.metroon.fuse.host.Moment;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** An entry that the kernel or the cache knows. Guarded by the {@link Cache}, except for what is final or volatile. */
+public final class Node {
+    /** The kernel's number for it. */
+    public final long id;
+
+    public final long inode;
+
+    /** 0 in the live tree. Snapshots show the live inode numbers: this tells those of one snapshot from all others. */
+    final long snapshot;
+
+    /** The last known attributes. */
+    public volatile Stat stat;
+
+    /** Whether the feed would have told if {@link #stat} were outdated. */
+    public boolean fresh;
+
+    /** The highest version that the feed has told of. */
+    public volatile long toldVersion;
+
+    /** The version of the content that the kernel's pages are not older than. */
+    public volatile long pagesVersion = -1;
+
+    /** Whether it may have grown without the kernel since its last open. */
+    public volatile boolean outgrewKernel;
+
+    /** The largest size that the kernel may have. It ignores a smaller one in a reply that a notification overtakes. */
+    public volatile long sizeShown;
+
+    /** How often the kernel has got it, less what it has forgotten. */
+    long lookups;
+
+    /** How many open files it has. Guarded by the node. */
+    public volatile int opens;
+
+    /** How many of them may write. */
+    public volatile int writers;
+
+    /** Whether it is to be dropped as soon as the kernel forgets it. */
+    boolean evicted;
+
+    public final List<Link> links = new ArrayList<>(1);
+
+    /** Its path while it has no link: where it was last, or where it went if that directory is not known. */
+    @Nullable MetroonPath stray;
+
+    Fate fate = Fate.EXISTS;
+
+    /** The known names of a directory; null while there are none. */
+    public @Nullable Map<Octets, Link> children;
+
+    /** Whether a directory has no other names than its trusted links. */
+    public boolean complete;
+
+    /** A version that the directory had no later than when it was listed; -1 if this mount has changed it since. */
+    long listedVersion;
+    /** When a program last began to list it; 0 for never. */
+    public volatile long listedNanos;
+
+    /** When the mount last learned that another client has taken one of its names. */
+    public volatile Moment moved = Moment.NEVER;
+    /** The same for a name in this directory. */
+    public volatile Moment lostName = Moment.NEVER;
+    /** The attributes by which the kernel checks rights; null if it has none. */
+    public volatile @Nullable Stat shownToKernel;
+    /** When the rights in those last changed. */
+    public volatile Moment rightsChanged = Moment.NEVER;
+    /** Whether this mount has made the directory, and has seen no other client's change in it. */
+    public volatile boolean onlyOurs;
+
+    /** The last name that was found missing in a directory under a delegation, which stays so until this mount makes it. */
+    public @Nullable Absent absent;
+
+    /** The delegation under which its names or its content were last read ahead. That is tried once. */
+    public long readAheadBy;
+
+    public record Absent(Octets name, long lease) {}
+
+    /** When the cluster last showed it under its name in a snapshot. */
+    volatile Moment lookedUp = Moment.NEVER;
+
+    enum Fate {
+        EXISTS,
+        /** This mount has removed its last known name. */
+        REMOVED_HERE,
+        /** Another client has, or has moved it out of the mounted directory. */
+        GONE
+    }
+
+    /** A name of a node. One that is not trusted only serves to guess the path. */
+    public static final class Link {
+        public final Node directory;
+        public final Octets name;
+        public final Node node;
+        public boolean trusted;
+        /** The time of the last request that has shown it, on the clock of {@link RecentChanges}. */
+        long seen;
+        /** When it was made, on the same clock. */
+        long made;
+
+        Link(Node directory, Octets name, Node node) {
+            this.directory = directory;
+            this.name = name;
+            this.node = node;
+        }
+    }
+
+    Node(long id, long snapshot, Stat stat) {
+        this.id = id;
+        this.snapshot = snapshot;
+        this.stat = stat;
+        inode = stat.inode();
+    }
+
+    public boolean isLive() {
+        return snapshot == 0;
+    }
+
+    /** What st_ino shows for an inode that is in the same tree as this node. */
+    public long shown(long number) {
+        return number ^ snapshot;
+    }
+
+    public @Nullable Link child(Octets name) {
+        return children == null ? null : children.get(name);
+    }
+
+    List<Link> childLinks() {
+        return children == null ? List.of() : List.copyOf(children.values());
+    }
+
+    /** The name that is most likely to be right. */
+    public @Nullable Link bestLink() {
+        int count = links.size();
+        for (int i = 0; count > 1 && i < count; i++) {
+            if (links.get(i).trusted) {
+                return links.get(i);
+            }
+        }
+        return count == 0 ? null : links.get(0);
+    }
+}

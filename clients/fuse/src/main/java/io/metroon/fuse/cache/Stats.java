@@ -1,0 +1,95 @@
+package io.metroon.fuse.cache;
+
+import io.metroon.client.Attributes;
+import io.metroon.client.EntryType;
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
+import io.metroon.client.PosixAcl;
+import io.metroon.client.Stat;
+import io.metroon.fuse.kernel.Errno;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Objects;
+
+/** Attributes as the cache keeps them, and their types and device numbers as Linux writes them. */
+public final class Stats {
+    public static final int SET_USER = 04000;
+    public static final int SET_GROUP = 02000;
+    public static final int STICKY = 01000;
+    public static final int PERMISSIONS = 07777;
+
+    private static final int TYPE = 0170000;
+    private static final int XATTR_BYTES = 128;
+
+    private Stats() {}
+
+    /** Without what the mount doesn't need, and with equal parts shared. */
+    static Stat compact(Stat stat) {
+        return with(stat, stat.mtime(), stat.ctime(), stat.nlink());
+    }
+
+    public static Stat with(Stat stat, Instant mtime, Instant ctime, int nlink) {
+        Attributes shared = Attributes.NONE
+                .owner(stat.owner().intern())
+                .group(stat.group().intern())
+                .atime(stat.atime().equals(mtime) ? mtime : stat.atime())
+                .mtime(mtime);
+        // It only matters whether there is one.
+        shared = stat.layout() == null ? shared : shared.layout(Octets.of(""));
+        return stat.with(MetroonPath.ROOT, shared, ctime.equals(mtime) ? mtime : ctime, nlink, stat.holeBytes());
+    }
+
+    /** After a change at a time. */
+    public static Stat changed(Stat stat, Attributes set, long size, Instant time) {
+        return stat.with(MetroonPath.ROOT, set.size(size), time, stat.nlink(), stat.holeBytes());
+    }
+
+    /** The heap that its parts of variable size take. */
+    public static int extraBytes(Stat stat) {
+        Octets target = stat.target();
+        int bytes = target == null ? 0 : target.length();
+        for (Map.Entry<String, Octets> xattr : stat.xattrs().entrySet()) {
+            bytes += XATTR_BYTES + xattr.getKey().length() + xattr.getValue().length();
+        }
+        return bytes;
+    }
+
+    public static boolean haveSameRights(Stat one, Stat other) {
+        String list = PosixAcl.Use.ACCESS.inNamespace;
+        return ((one.mode() ^ other.mode()) & (STICKY | 0777)) == 0
+                && one.owner().equals(other.owner())
+                && one.group().equals(other.group())
+                && Objects.equals(one.xattrs().get(list), other.xattrs().get(list));
+    }
+
+    public static int typeBits(EntryType type) {
+        return switch (type) {
+            case FIFO -> 0010000;
+            case CHARACTER_DEVICE -> 0020000;
+            case DIRECTORY -> 0040000;
+            case BLOCK_DEVICE -> 0060000;
+            case FILE -> 0100000;
+            case SYMLINK -> 0120000;
+            case SOCKET -> 0140000;
+        };
+    }
+
+    public static EntryType type(int mode) {
+        for (EntryType type : EntryType.values()) {
+            if (typeBits(type) == (mode & TYPE)) {
+                return type;
+            }
+        }
+        throw Errno.EINVAL.exception();
+    }
+
+    /** The kernel keeps 12 bits of the major number between the lower 8 and the upper 12 of the minor. */
+    public static int kernelDevice(long device) {
+        int minor = (int) device;
+        return (minor & 0xff) | ((int) (device >>> 32) & 0xfff) << 8 | (minor & ~0xff) << 12;
+    }
+
+    public static long device(int kernel) {
+        return (long) (kernel >>> 8 & 0xfff) << 32 | (kernel & 0xff) | (kernel >>> 12 & 0xfff00);
+    }
+}

@@ -1,0 +1,193 @@
+package io.metroon.fuse.delegation;
+
+import io.metroon.fuse.cache.Cache;
+import io.metroon.fuse.cache.Cache.Found;
+import io.metroon.fuse.cache.Node;
+import io.metroon.fuse.delegation.LocalFiles.LocalFile;
+import io.metroon.fuse.delegation.LocalFiles.LocalOpen;
+import io.metroon.fuse.delegation.UntoldLosses.Descriptor;
+import io.metroon.fuse.kernel.Caller;
+import io.metroon.fuse.kernel.Errno;
+import io.metroon.fuse.kernel.ErrnoException;
+import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.kernel.Operations.Created;
+import io.metroon.fuse.kernel.Operations.Lock;
+import io.metroon.fuse.kernel.Operations.NewName;
+import io.metroon.fuse.kernel.Operations.Opened;
+import io.metroon.fuse.plain.FileHandles;
+import io.metroon.fuse.plain.FileSystem;
+import io.metroon.fuse.plain.Inodes;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The kernel's open files in a mount with delegations: {@link LocalFiles} as long as possible, and otherwise ordinary ones. */
+record DelegatedFiles(
+        Cache cache,
+        Inodes inodes,
+        Delegations delegations,
+        Grants grants,
+        LocalReads reads,
+        LocalChanges local,
+        FileHandles ordinary)
+        implements Operations.Files {
+
+    @Override
+    public Opened open(Caller caller, long id, int flags, boolean clearsSetId) {
+        Node node = cache.node(id);
+        long handle = ordinary.nextHandle();
+        boolean truncates = (flags & FileHandles.O_TRUNC) != 0;
+        grants.note(node, truncates || (flags & FileHandles.O_ACCMODE) != 0);
+        reads.confirm(node);
+        if ((flags & FileHandles.O_DSYNC) == 0 && local.open(node, flags, opener(handle, flags))) {
+            return noted(node, FileHandles.opened(handle, flags, !FileHandles.hasOtherContent(node, node.stat)));
+        }
+        Supplier<Opened> open = () -> ordinary.open(caller, id, flags, clearsSetId);
+        return noted(node, truncates ? delegations.changing(node, false, open) : delegations.opening(node, open));
+    }
+
+    private Opened noted(Node node, Opened opened) {
+        delegations.losses.opened(new Descriptor(false, opened.handle()), node.shown(node.inode));
+        return opened;
+    }
+
+    @Override
+    public Created createNameless(Caller caller, NewName name, int flags) {
+        return delegations.changing(
+                inodes.writable(name.directory()), false, () -> ordinary.createNameless(caller, name, flags));
+    }
+
+    @Override
+    public Created create(Caller caller, NewName name, int flags) {
+        Node parent = inodes.writable(name.directory());
+        long handle = ordinary.nextHandle();
+        grants.note(parent, true);
+        reads.list(parent);
+        Optional<Found> made = (flags & FileHandles.O_DSYNC) != 0
+                ? Optional.empty()
+                : local.create(
+                        parent,
+                        FileSystem.name(name.name()),
+                        inodes.owners().ofNew(caller, inodes.remote().stat(parent), name),
+                        opener(handle, flags));
+        return made.map(found -> new Created(inodes.entry(found), FileHandles.opened(handle, flags, false)))
+                .orElseGet(() -> delegations.changing(parent, false, () -> ordinary.create(caller, name, flags)));
+    }
+
+    private Function<LocalFile, LocalOpen> opener(long handle, int flags) {
+        return file -> new LocalOpen(handle, file, flags, path -> ordinary.adopt(handle, file.node, path, flags));
+    }
+
+    /** Makes an open an ordinary one, if it isn't. */
+    private long handedOver(long handle) {
+        for (LocalOpen open = delegations.files.open(handle); open != null; open = delegations.files.open(handle)) {
+            delegations.files.handOver(open.file.node);
+        }
+        return handle;
+    }
+
+    /** The same for a change, which must not overtake the local ones. */
+    private long inOrder(long handle) {
+        delegations.beforeWrite(ordinary.node(handedOver(handle)));
+        return handle;
+    }
+
+    @Override
+    public void read(long handle, long offset, ByteBuffer into) {
+        LocalOpen open = delegations.files.open(handle);
+        if (open == null) {
+            ordinary.read(handle, offset, into);
+            return;
+        }
+        try {
+            reads.read(open.file, offset, into);
+        } catch (ErrnoException failed) {
+            // It was handed over meanwhile, and another client has taken its path.
+            if (delegations.files.open(handle) != null) {
+                throw failed;
+            }
+            ordinary.read(handle, offset, into);
+        }
+    }
+
+    @Override
+    public void write(Caller caller, long handle, long offset, ByteBuffer from, int flags, boolean clearsSetId) {
+        LocalOpen open = delegations.files.open(handle);
+        boolean appends = (flags & FileHandles.O_APPEND) != 0;
+        if (open != null) {
+            reads.confirm(open.file.node);
+            if ((open.flags & FileHandles.O_APPEND) != 0) {
+                // It bypasses the kernel's pages, and a local change leaves the version of the content as it is.
+                open.file.node.pagesVersion = -1;
+            }
+        }
+        if (open == null || !local.write(open.file, appends ? -1 : offset, from)) {
+            ordinary.write(caller, inOrder(handle), offset, from, flags, clearsSetId);
+        }
+    }
+
+    @Override
+    public void flush(long handle, long lockOwner) {
+        if (delegations.files.open(handle) == null) {
+            ordinary.flush(handle, lockOwner);
+        }
+    }
+
+    @Override
+    public void sync(long handle) {
+        delegations.sync(new Descriptor(false, handle));
+        if (delegations.files.open(handle) == null) {
+            ordinary.sync(handle);
+        }
+    }
+
+    @Override
+    public void release(long handle) {
+        delegations.losses.closed(new Descriptor(false, handle));
+        if (!delegations.files.release(handle)) {
+            ordinary.release(handle);
+        }
+    }
+
+    @Override
+    public void allocate(long handle, int mode, long offset, long length) {
+        ordinary.allocate(inOrder(handle), mode, offset, length);
+    }
+
+    @Override
+    public long copy(long source, long target, long length) {
+        LocalOpen open = delegations.files.open(source);
+        FileHandles.requireWorthSharing(open == null ? ordinary.size(source) : open.file.node.stat.size(), length);
+        return ordinary.copy(inOrder(source), inOrder(target), length);
+    }
+
+    @Override
+    public long seek(long handle, long offset, boolean hole) {
+        LocalOpen open = delegations.files.open(handle);
+        if (open == null) {
+            return ordinary.seek(handle, offset, hole);
+        }
+        // A local file has no holes.
+        long size = open.file.node.stat.size();
+        if (offset < 0 || offset >= size) {
+            throw Errno.ENXIO.exception();
+        }
+        return hole ? size : offset;
+    }
+
+    @Override
+    public Optional<Lock> conflict(long handle, Lock lock) {
+        return ordinary.conflict(handedOver(handle), lock);
+    }
+
+    @Override
+    public void lock(long handle, Lock lock) {
+        ordinary.lock(handedOver(handle), lock);
+    }
+
+    @Override
+    public void awaitUnlock(long handle, Lock lock) {
+        ordinary.awaitUnlock(handedOver(handle), lock);
+    }
+}

@@ -1,0 +1,66 @@
+package io.metroon.fuse.delegation;
+
+import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
+import io.metroon.client.Stat;
+import io.metroon.files.OpenFiles;
+import io.metroon.fuse.cache.Cache;
+import io.metroon.fuse.cache.Cache.Found;
+import io.metroon.fuse.cache.Node;
+import io.metroon.fuse.plain.ClusterFeatures;
+import io.metroon.fuse.plain.Remote;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Puts the reads of the plain file system behind the unstored changes that they must see. */
+public final class DelegatedRemote extends Remote {
+    private final Delegations delegations;
+
+    public DelegatedRemote(
+            BlockingMetroonClient client,
+            ClusterFeatures features,
+            OpenFiles files,
+            Cache cache,
+            Delegations delegations,
+            BiConsumer<String, Throwable> failures) {
+        super(client, features, files, cache, failures);
+        this.delegations = delegations;
+    }
+
+    @Override
+    public Stat refresh(Node node) {
+        return delegations.reading(node, Subject.ITSELF, () -> super.refresh(node));
+    }
+
+    @Override
+    public Found find(Node parent, Octets name) {
+        return delegations.reading(parent, name, () -> super.find(parent, name));
+    }
+
+    @Override
+    public <T> T list(Node directory, Function<MetroonPath, T> page) {
+        return delegations.listing(directory, () -> super.list(directory, page));
+    }
+
+    @Override
+    public <T> T readWays(Node node, Supplier<T> reads) {
+        return delegations.asking(node, reads);
+    }
+
+    @Override
+    public boolean isExclusive(Node node) {
+        return delegations.cover(node);
+    }
+
+    @Override
+    public boolean areCached(long revision) throws InterruptedException {
+        return delegations.journal.isOwn(revision);
+    }
+
+    @Override
+    public void progressed() {
+        delegations.checkSoon();
+    }
+}

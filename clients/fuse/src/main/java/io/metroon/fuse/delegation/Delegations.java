@@ -1,0 +1,562 @@
+package io.metroon.fuse.delegation;
+
+import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.LeaseOperation;
+import io.metroon.client.MetroonException;
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
+import io.metroon.client.Operation;
+import io.metroon.client.Outcome;
+import io.metroon.client.ReadMode;
+import io.metroon.client.Stat;
+import io.metroon.client.Transaction;
+import io.metroon.fuse.cache.Cache;
+import io.metroon.fuse.cache.Node;
+import io.metroon.fuse.cache.Node.Link;
+import io.metroon.fuse.cache.Stats;
+import io.metroon.fuse.kernel.Errno;
+import io.metroon.fuse.kernel.ErrnoException;
+import io.metroon.fuse.plain.ClusterFeatures;
+import io.metroon.fuse.plain.ClusterFeatures.Feature;
+import io.metroon.fuse.plain.FileSystem;
+import io.metroon.fuse.plain.Gates;
+import io.metroon.fuse.plain.Owners;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps and gives back the delegations that {@link Grants} takes, and keeps local changes in order with the requests that go to the cluster. Thread-safe.
+ *
+ * <p>Under a delegation nobody else changes anything, so what the {@link Cache} trusts there is the truth. {@link LocalChanges} answers
+ * from it what it can, and puts the change into the {@link Journal}. All else goes to the cluster as without delegations, through
+ * {@link #asking} or {@link #changing}, which first wait for the journal, or through {@link #reading}, which waits only if the journal
+ * outdates its {@link Subject}. So the cache may forget anything at any time. A change outside of all delegations waits for the journal too,
+ * or a crash could keep it and lose an earlier one.
+ *
+ * <p>The paths of such requests name the delegation. One that doesn't, or that concerns a directory above, recalls it as that of any client
+ * does. Therefore giving one back never waits for a request.
+ */
+public final class Delegations {
+
+    /** The cluster recalls a delegation when a quota has room for only a few times as much. */
+    private static final long JOURNAL_BYTES_MAX = 8 << 20;
+
+    /** While it answers changes, the mount asks so often whether room has run short. Without pushed recalls it always does. */
+    private static final long ASK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** A change waits for that answer if the last one is older. */
+    private static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** In case the feed hangs. */
+    private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long RENEW_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    final Journal journal;
+    final LocalFiles files;
+    final Demand demand;
+    final PendingGrant pending;
+    final UntoldLosses losses = new UntoldLosses();
+
+    private final ClusterFeatures features;
+
+    private final Semaphore checksWanted = new Semaphore(0);
+    private final BlockingMetroonClient client;
+    private final Cache cache;
+
+    private final BiConsumer<String, Throwable> failures;
+    private final Consumer<Loss> onLoss;
+
+    /** By the inode of their directory. */
+    private final Map<Long, Delegation> byInode = new ConcurrentHashMap<>();
+
+    private final AtomicLong recalls = new AtomicLong();
+
+    private volatile boolean on;
+
+    /** {@code bytesMax} bounds the journal, and again the content of local files. */
+    public Delegations(
+            BlockingMetroonClient client,
+            ClusterFeatures features,
+            Cache cache,
+            Owners owners,
+            long bytesMax,
+            Consumer<Loss> onLoss,
+            BiConsumer<String, Throwable> failures) {
+        this.client = client.reading(ReadMode.LINEARIZABLE);
+        this.cache = cache;
+        this.onLoss = onLoss;
+        demand = new Demand(cache, owners, cache.clock);
+        pending = new PendingGrant(cache);
+        this.features = features;
+        this.failures = failures;
+        journal = new Journal(cache.clock, this::commit, Math.min(JOURNAL_BYTES_MAX, bytesMax), this::lost);
+        files = new LocalFiles(journal, bytesMax);
+    }
+
+    boolean areWide() {
+        return features.has(Feature.WIDE_DELEGATIONS);
+    }
+
+    /** Takes two threads until they are interrupted. */
+    public void start(Executor threads) {
+        on = true;
+        cache.enterWith(node -> {
+            Delegation held = of(node);
+            return held == null ? 0 : held.lease;
+        });
+        threads.execute(journal);
+        threads.execute(this::keep);
+    }
+
+    public int count() {
+        return byInode.size();
+    }
+
+    public long recalls() {
+        return recalls.get();
+    }
+
+    List<Delegation> all() {
+        return List.copyOf(byInode.values());
+    }
+
+    /** The delegation at or above a node, as far as the links tell. */
+    @Nullable Delegation of(Node node) {
+        if (byInode.isEmpty() || !node.isLive()) {
+            return null;
+        }
+        Set<Long> delegated = byInode.keySet();
+        Node top = cache.firstOnWay(node, passed -> passed != node && delegated.contains(passed.inode));
+        return byInode.get(top == null ? node.inode : top.inode);
+    }
+
+    private void remove(Delegation held) {
+        byInode.remove(held.inode, held);
+    }
+
+    private long commit(List<Operation> operations) {
+        if (operations.size() == 1) {
+            return client.execute(operations.get(0)).revision();
+        }
+        Transaction transaction = client.transaction();
+        operations.forEach(transaction::add);
+        return transaction.commit().get(0).revision();
+    }
+
+    /** The end of the leases keeps a transaction with an unknown outcome from taking effect later. */
+    private void lost(Journal.Failure failure) {
+        // No local change may get behind the dropped ones.
+        onLoss.accept(files.atomically(() -> {
+            Set<Long> inodes = journal.changedInodes();
+            losses.add(inodes);
+            stopAnswering(node -> inodes.contains(node.inode));
+            cache.nodes().forEach(node -> node.pagesVersion = -1);
+            cache.dropAll();
+            return journal.drop(failure);
+        }));
+    }
+
+    private void stopAnswering(Predicate<Node> lost) {
+        all().forEach(Delegation::giveUp);
+        files.lose(lost);
+        checkSoon();
+    }
+
+    // Requests
+
+    /** Whether the cache is the truth about a node. */
+    boolean cover(Node node) {
+        return cache.atomically(() -> {
+            Delegation held = of(node);
+            return held != null && isUsable(held) && isCertain(held, node);
+        });
+    }
+
+    /** Whether the cache is sure of a node and of each way to it, all ways lie in a delegation, and the kernel has the same rights. */
+    boolean isCertain(Delegation held, Node node) {
+        if (!held.rooted || !node.fresh || !isAsShown(node)) {
+            return false;
+        }
+        if (node.inode == held.inode) {
+            return cache.firstOnWay(node, passed -> !isAsShown(passed)) == null;
+        }
+        for (Link name : node.links) {
+            if (!name.trusted || !leadsInto(held, name.directory)) {
+                return false;
+            }
+        }
+        return !node.links.isEmpty() && node.links.size() == (node.stat.isDirectory() ? 1 : node.stat.nlink());
+    }
+
+    private boolean leadsInto(Delegation held, Node directory) {
+        Node end = cache.firstOnWay(directory, passed -> passed.inode == held.inode || !isTrusted(passed));
+        return end != null && end.inode == held.inode && isCertain(held, end);
+    }
+
+    private static boolean isTrusted(Node directory) {
+        Link link = directory.bestLink();
+        return link != null && link.trusted && directory.fresh && isAsShown(directory);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // only a shortcut
+    private static boolean isAsShown(Node node) {
+        Stat shown = node.shownToKernel;
+        return shown == null || shown == node.stat || Stats.haveSameRights(shown, node.stat);
+    }
+
+    /** The delegation of a node, if it can be used. Waits a moment for one that is about to be. */
+    @Nullable Delegation usable(Node node) {
+        pending.await(node);
+        Delegation held = of(node);
+        // An older cluster moves the feed only with the next change.
+        if (held != null && areWide() && held.isKept() && !isUsable(held)) {
+            long deadline = held.grantedNanos + PendingGrant.WAIT_NANOS;
+            try {
+                if (pending.awaitQuiet(held.directory, deadline)) {
+                    cache.awaitFeed(held.since, deadline);
+                }
+            } catch (InterruptedException gaveUp) {
+                throw Errno.EINTR.exception();
+            }
+        }
+        return held != null && isUsable(held) ? held : null;
+    }
+
+    private boolean isUsable(Delegation held) {
+        if (!held.settled && pending.isQuiet(held.directory)) {
+            held.settled = true;
+        }
+        return on
+                && held.isKept()
+                && held.settled
+                && cache.hasFollowedTo(held.since)
+                && held.expiryNanos - cache.clock.nanos() > 0;
+    }
+
+    /** What a local call does. */
+    enum Use {
+        READS,
+        CHANGES,
+        CREATES
+    }
+
+    /**
+     * Tries to answer a call about a node or in it, in one step for the local files and the cache.
+     *
+     * @return empty if it must go to the cluster
+     */
+    <T> Optional<T> locally(Node node, Use use, Function<Delegation, Optional<T>> call) {
+        Delegation held = usable(node);
+        // A change that is part of a request to the cluster would wait for that request's turn to end.
+        if (held == null || held.turns.getReadHoldCount() > 0) {
+            return Optional.empty();
+        }
+        return Gates.holding(held.turns.writeLock(), () -> {
+            if (use != Use.READS) {
+                prepareChange(held, use);
+            }
+            held.usedNanos = cache.clock.nanos();
+            return files.atomically(() -> held.ifKept(() ->
+                    cache.atomically(() -> isUsable(held) && !(use == Use.CREATES && held.lacksNumbers())
+                            ? call.apply(held)
+                            : Optional.empty())));
+        });
+    }
+
+    /** Precedes a read that restores the cache's trust in a local file. It may have lost that to other clients' changes, after an eviction. */
+    void verify(Delegation held) {
+        ask(List.of(held), false);
+    }
+
+    private void prepareChange(Delegation held, Use use) {
+        long age = cache.clock.nanos() - held.askedNanos;
+        if (use == Use.CREATES && held.lacksNumbers()) {
+            journal.drain();
+            ask(List.of(held), true);
+        } else if (age > ANSWER_NANOS) {
+            ask(List.of(held), false);
+        } else if (age > ASK_NANOS) {
+            checkSoon();
+        }
+        journal.awaitRoom();
+    }
+
+    /** As {@link #reading}, for a page of a directory's names. */
+    <T> T listing(Node directory, Supplier<T> request) {
+        giveBack(directory, (held, path) -> held.parent().equals(path));
+        return reading(directory, Subject.LISTING, request);
+    }
+
+    /** As {@link #asking}, for a request that reads only one {@linkplain Subject subject}. */
+    <T> T reading(Node node, Octets name, Supplier<T> request) {
+        return inTurn(node, request, held -> {
+            if (journal.outdates(Subject.read(cache, node, name))) {
+                journal.drain();
+            }
+            return request.get();
+        });
+    }
+
+    /** Runs a request that reads a node, with what it does to the cache, after the changes that it must see. */
+    <T> T asking(Node node, Supplier<T> request) {
+        return inTurn(node, request, held -> {
+            journal.drain();
+            return request.get();
+        });
+    }
+
+    /** The same for an open of a file. */
+    <T> T opening(Node file, Supplier<T> request) {
+        return reading(file, Subject.ITSELF, () -> {
+            files.handOver(file);
+            return request.get();
+        });
+    }
+
+    /**
+     * The same for a change of a node or of its entries.
+     *
+     * @param disturbs whether it may take the path or the rights of files in the same delegation
+     */
+    <T> T changing(Node node, boolean disturbs, Supplier<T> request) {
+        journal.drain();
+        return inTurn(node, request, held -> {
+            journal.drain();
+            held.usedNanos = cache.clock.nanos();
+            files.handOver(node);
+            if (disturbs) {
+                files.handOver(held);
+            }
+            held.notePath(pathBytesIn(node));
+            try {
+                return request.get();
+            } catch (ErrnoException failed) {
+                // The change may still take effect, so the cache is no longer the truth.
+                if (failed.errno() == Errno.EIO) {
+                    held.giveUp();
+                }
+                checkSoon();
+                throw failed;
+            }
+        });
+    }
+
+    private long pathBytesIn(Node directory) {
+        return cache.path(directory).encoded().length() + 1L + FileSystem.NAME_BYTES_MAX;
+    }
+
+    /** Notes that the cluster moves what may be a directory into this one. Call it in the turn of that request. */
+    void movingInto(Node directory) {
+        Delegation held = of(directory);
+        if (held != null) {
+            held.lengthenPaths(pathBytesIn(directory));
+        }
+    }
+
+    private <T> T inTurn(Node node, Supplier<T> without, Function<Delegation, T> within) {
+        while (true) {
+            Delegation held = of(node);
+            // A delegation may be granted meanwhile, or a wider one may take the place of this one.
+            Optional<T> result = held == null
+                    ? pending.outside(node, () -> of(node) == null ? Optional.of(without.get()) : Optional.empty())
+                    : Gates.holding(
+                            held.turns.readLock(),
+                            () -> of(node) == held ? Optional.of(within.apply(held)) : Optional.empty());
+            if (result.isPresent()) {
+                return result.get();
+            }
+        }
+    }
+
+    /** Precedes a change through an ordinary open. */
+    void beforeWrite(Node file) {
+        journal.drain();
+        Delegation held = of(file);
+        if (held != null) {
+            held.usedNanos = cache.clock.nanos();
+        }
+    }
+
+    /** Waits for all changes so far: EIO if some were lost since the last call, or some of this descriptor's file. */
+    void sync(UntoldLosses.Descriptor descriptor) {
+        boolean first = journal.sync().isPresent();
+        if (losses.report(descriptor) || first) {
+            throw Errno.EIO.exception();
+        }
+    }
+
+    // Grants
+
+    /** Holds back the requests in a directory that the mount will ask for. False if it is asking for one already. */
+    boolean expect(Node directory) {
+        return on && pending.begin(directory);
+    }
+
+    /** Adds a delegation in the place of those inside it, which have ended. False if the mount is closed. */
+    boolean hold(Delegation held, List<Delegation> replaced) {
+        for (Delegation inner : replaced) {
+            held.countChanges(inner.work().changes());
+            files.move(inner, held);
+        }
+        byInode.put(held.inode, held);
+        replaced.forEach(Delegation::giveUp);
+        replaced.forEach(this::remove);
+        // Its recall may have overtaken the grant.
+        checkSoon();
+        return on;
+    }
+
+    /** The mount can do without each of these operations, so a failure is only an outcome. */
+    private List<Outcome> send(List<Operation> operations) {
+        try {
+            return client.batch(operations);
+        } catch (MetroonException failure) {
+            return Collections.nCopies(operations.size(), new Outcome.Failed(failure));
+        }
+    }
+
+    // Keeping and giving back
+
+    /** Wakes the thread that asks for recalls and gives delegations back. */
+    void checkSoon() {
+        checksWanted.release();
+    }
+
+    private void keep() {
+        try {
+            while (on) {
+                long pause = areWide() && cache.hasFollowedTo(0) ? CHECK_NANOS : ASK_NANOS;
+                boolean unused =
+                        checksWanted.tryAcquire(byInode.isEmpty() ? Long.MAX_VALUE : pause, TimeUnit.NANOSECONDS);
+                checksWanted.drainPermits();
+                try {
+                    ask(held(one -> one.isKept() && cache.clock.nanos() - one.renewedNanos > RENEW_NANOS), true);
+                    ask(held(one -> one.isKept()), false);
+                    held(one -> !one.isKept() || cache.clock.nanos() - one.usedNanos > IDLE_NANOS)
+                            .forEach(this::giveBack);
+                } catch (RuntimeException unexpected) {
+                    if (on) {
+                        failures.accept("keeping delegations", unexpected);
+                    }
+                }
+            }
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    List<Delegation> held(Predicate<Delegation> wanted) {
+        return all().stream().filter(wanted).toList();
+    }
+
+    /** Learns whether delegations are recalled. One that the cluster doesn't confirm is given back too. */
+    private void ask(List<Delegation> some, boolean renews) {
+        if (some.isEmpty()) {
+            return;
+        }
+        long sent = cache.clock.nanos();
+        List<Outcome> answers = send(some.stream()
+                .<Operation>map(
+                        held -> renews ? new LeaseOperation.Renew(held.lease) : new LeaseOperation.Get(held.lease))
+                .toList());
+        for (int i = 0; i < some.size(); i++) {
+            Delegation held = some.get(i);
+            held.askedNanos = cache.clock.nanos();
+            if (answers.get(i) instanceof Outcome.Done done
+                    && !done.lease().delegation().orElseThrow().recalled()) {
+                if (renews) {
+                    held.renewed(done.lease(), sent);
+                }
+            } else if (held.giveUp()) {
+                checkSoon();
+                if (answers.get(i) instanceof Outcome.Done) {
+                    recalls.incrementAndGet();
+                    demand.recalled(held.work());
+                }
+            }
+        }
+    }
+
+    /** Gives back those at and below an entry that is about to lose its name. Like the next two, it saves the time of a recall. */
+    void giveBackAt(@Nullable Node entry) {
+        giveBack(entry, MetroonPath::startsWith);
+    }
+
+    void giveBackBelow(Node directory) {
+        giveBack(directory, (held, path) -> held.startsWith(path) && !held.equals(path));
+    }
+
+    /** For a rename or link between two nodes: no entry may cross the border of a delegation. */
+    void giveBackBetween(Node one, Node other) {
+        Delegation first = of(one);
+        Delegation second = of(other);
+        if (first != second) {
+            held(held -> held == first || held == second).forEach(this::makeWay);
+        }
+    }
+
+    private void giveBack(@Nullable Node directory, BiPredicate<MetroonPath, MetroonPath> concerned) {
+        if (on && directory != null && directory.stat.isDirectory()) {
+            MetroonPath path = cache.path(directory);
+            held(held -> concerned.test(held.path, path)).forEach(this::makeWay);
+        }
+    }
+
+    private void makeWay(Delegation held) {
+        if (held.since != 0) {
+            demand.returned(held.work());
+        }
+        giveBack(held);
+    }
+
+    void giveBack(Delegation held) {
+        held.giveUp();
+        Gates.holding(held.returning, () -> {
+            if (all().contains(held)) {
+                journal.settle();
+                files.handOver(held);
+                end(held.lease);
+                files.dropAll(held);
+                remove(held);
+            }
+            return held;
+        });
+    }
+
+    /** If the cluster doesn't hear of it, the lease expires. */
+    void end(long lease) {
+        List<Outcome> unused = send(List.of(new LeaseOperation.End(lease)));
+    }
+
+    /** Stores all changes and ends the delegations. Returns a loss that no fsync has reported. */
+    public Optional<Loss> close() {
+        on = false;
+        stopAnswering(node -> true);
+        Optional<Loss> loss = journal.sync();
+        List<Delegation> all = all();
+        if (!all.isEmpty()) {
+            List<Outcome> unused = send(all.stream()
+                    .<Operation>map(held -> new LeaseOperation.End(held.lease))
+                    .toList());
+            all.forEach(this::remove);
+        }
+        return loss;
+    }
+}

@@ -1,0 +1,185 @@
+package io.metroon.fuse.delegation;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.metroon.fuse.cache.Cache;
+import io.metroon.fuse.cache.Node;
+import io.metroon.fuse.cache.Node.Link;
+import io.metroon.fuse.host.Clock;
+import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.plain.Owners;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the existing directories that are worth a delegation. Thread-safe.
+ *
+ * <p>After a few changes in a row, or one among many reads, it proposes the lowest directory above all of them, or the one from which a program
+ * has just listed its way down there. When the work goes on beside a delegation, it proposes
+ * the lowest above both. It never climbs to a directory of another owner, or to the mounted one: a mount that dies would hold up people
+ * who have nothing to do with its work.
+ *
+ * <p>A directory that is refused, or recalled before it has saved anything, is left alone for a time that doubles. So are those above it.
+ */
+public final class Demand {
+    static final int CHANGES_MIN = 4;
+    private static final int READS_A_CHANGE = 4;
+    private static final int CHANGES_MAX = 64;
+
+    /** So many local changes pay for a grant and a recall. */
+    private static final int CHANGES_THAT_PAY = 16;
+
+    private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final int DOUBLINGS_MAX = 5;
+    private static final int SETBACKS_OF_SHARED = 4;
+    private static final int SETBACKS_KEPT = 1_024;
+
+    private final Cache cache;
+    private final Owners owners;
+    private final Clock clock;
+
+    @GuardedBy("this") private final List<Work> recent = new ArrayList<>();
+
+    @GuardedBy("this") private final Map<Long, Setbacks> setbacks = new LinkedHashMap<>();
+
+    /** Grows with each refusal in a row, as near a quota, where no directory is granted. */
+    @GuardedBy("this") private int changesNeeded = CHANGES_MIN;
+
+    /** Changes at or below a directory, and the time of the last; none for a read. */
+    public record Work(Node directory, long changes, long nanos) {}
+
+    private record Setbacks(int count, long nanos) {}
+
+    public Demand(Cache cache, Owners owners, Clock clock) {
+        this.cache = cache;
+        this.owners = owners;
+        this.clock = clock;
+    }
+
+    /** Notes a change or a read in a directory that is not delegated. Returns the directory to ask for; null for none. */
+    public synchronized @Nullable Node note(Node directory, boolean changes, List<Work> delegated) {
+        long now = clock.nanos();
+        add(new Work(directory, changes ? 1 : 0, now));
+        List<Work> all = Stream.concat(recent.stream(), delegated.stream())
+                .filter(work -> now - work.nanos < RECENT_NANOS)
+                .toList();
+        if (all.stream().allMatch(work -> work.changes == 0)) {
+            return null;
+        }
+        List<Node> candidates = cache.way(directory).stream()
+                .takeWhile(above -> isCandidate(above, directory))
+                .toList();
+        int top = 0;
+        long count = 0;
+        int reads = 0;
+        for (Work work : all) {
+            int common = lowestAbove(work.directory, candidates);
+            if (common >= 0) {
+                top = Math.max(top, common);
+                count += work.changes;
+                reads += work.changes == 0 ? 1 : 0;
+            }
+        }
+        if (count == 0 || count + reads / READS_A_CHANGE < changesNeeded) {
+            return null;
+        }
+        while (top + 1 < candidates.size()
+                && wasListed(candidates.get(top), now)
+                && wasListed(candidates.get(top + 1), now)) {
+            top++;
+        }
+        recent.clear();
+        return candidates.get(top);
+    }
+
+    /** Counts the open of a directory as a read, for the next change. So a program that walks a tree to change it needs only one. */
+    synchronized void opened(Node directory) {
+        add(new Work(directory, 0, clock.nanos()));
+    }
+
+    /** Lets the work in a directory count for its parent, before it is removed. */
+    synchronized void removing(Node directory, Node parent) {
+        recent.replaceAll(work -> work.directory == directory ? new Work(parent, work.changes, work.nanos) : work);
+    }
+
+    private synchronized void add(Work work) {
+        recent.add(work);
+        recent.subList(0, Math.max(0, recent.size() - READS_A_CHANGE * changesNeeded))
+                .clear();
+    }
+
+    private static boolean wasListed(Node directory, long now) {
+        return directory.listedNanos != 0 && now - directory.listedNanos < RECENT_NANOS;
+    }
+
+    private int lowestAbove(Node directory, List<Node> candidates) {
+        return cache.way(directory).stream()
+                .filter(above -> above == directory || above.id != Operations.ROOT)
+                .mapToInt(candidates::indexOf)
+                .filter(index -> index >= 0)
+                .findFirst()
+                .orElse(-1);
+    }
+
+    private synchronized boolean isCandidate(Node above, Node directory) {
+        Link link = cache.bestLink(above);
+        Setbacks known = setbacks.get(above.inode);
+        return above.stat.owner().equals(directory.stat.owner())
+                && owners.controls(above.stat)
+                && (link != null
+                        ? owners.mayActAsOwner(link.directory.stat)
+                        : above == directory
+                                && above.id == Operations.ROOT
+                                && !cache.path(above).names().isEmpty())
+                && (known == null || age(known) > RECENT_NANOS << Math.min(known.count - 1, DOUBLINGS_MAX));
+    }
+
+    private long age(Setbacks known) {
+        return clock.nanos() - known.nanos;
+    }
+
+    /** Whether others keep recalling what is in a directory, so that they would recall a new directory there too. */
+    synchronized boolean isShared(Node directory) {
+        Setbacks known = setbacks.get(directory.inode);
+        return known != null && known.count >= SETBACKS_OF_SHARED && age(known) < RECENT_NANOS;
+    }
+
+    synchronized void granted() {
+        changesNeeded = CHANGES_MIN;
+    }
+
+    synchronized void refused(Node directory) {
+        changesNeeded = Math.min(CHANGES_MAX, 2 * changesNeeded);
+        avoid(directory);
+    }
+
+    /** For a delegation that another client has needed. The cluster grants none there for a moment in any case. */
+    public synchronized void recalled(Work done) {
+        for (Node above : cache.way(done.directory)) {
+            if (done.changes >= CHANGES_THAT_PAY) {
+                setbacks.remove(above.inode);
+            }
+            avoid(above);
+        }
+    }
+
+    /** For one that was in the way of this mount. */
+    void returned(Work done) {
+        if (done.changes < CHANGES_THAT_PAY) {
+            avoid(done.directory);
+        }
+    }
+
+    private synchronized void avoid(Node directory) {
+        Setbacks known = setbacks.remove(directory.inode);
+        int before = known == null || age(known) > 2 * (RECENT_NANOS << DOUBLINGS_MAX) ? 0 : known.count;
+        setbacks.put(directory.inode, new Setbacks(before + 1, clock.nanos()));
+        if (setbacks.size() > SETBACKS_KEPT) {
+            setbacks.remove(setbacks.keySet().iterator().next());
+        }
+    }
+}

@@ -1,0 +1,324 @@
+package io.metroon.fuse.delegation;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.metroon.client.LeaseOperation;
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Operation;
+import io.metroon.client.RefusedException;
+import io.metroon.client.UnavailableException;
+import io.metroon.fuse.host.Clock;
+import io.metroon.fuse.kernel.Errno;
+import io.metroon.fuse.kernel.ErrnoException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The changes that the mount has answered and the cluster doesn't have yet, of all delegations, and the thread that sends them.
+ *
+ * <p>They go in order, as transactions, one at a time. So the cluster always has a beginning of them. If a transaction fails, all that
+ * wait behind it are dropped, and the next {@link #sync} says so. Thread-safe.
+ */
+final class Journal implements Runnable {
+    /** A pause of the changes, after which they are sent. */
+    private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** Between two batches that are not full, and for which nobody waits. Also the longest wait for a pause. */
+    private static final long APART_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** A change has at most three operations with its stamp, a large write a few more, and a transaction 1,000. */
+    private static final int BATCH_CHANGES_MAX = 330;
+
+    private static final int BATCH_BYTES_MAX = 1 << 20;
+    /** The objects of a change. */
+    private static final int CHANGE_BYTES = 1_024;
+
+    private static final int REVISIONS_MAX = 4_096;
+    /** How long the feed waits for the answer to a transaction. */
+    private static final long ANSWER_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final Clock clock;
+    private final ToLongFunction<List<Operation>> cluster;
+    private final long bytesMax;
+    private final Consumer<Failure> onFailure;
+
+    @GuardedBy("this") private final Deque<Step> waiting = new ArrayDeque<>();
+    /** The number of the last unstored change of each. */
+    @GuardedBy("this") private final Map<Subject, Long> outdated = new HashMap<>();
+
+    /** Of the transactions that the feed has not brought yet. */
+    @GuardedBy("this") private final NavigableSet<Long> revisions = new TreeSet<>();
+
+    /** With those in flight. */
+    @GuardedBy("this") private long bytes;
+    /** How many changes were added, how many are stored or dropped, and how many somebody waits for. */
+    @GuardedBy("this") private long added;
+
+    @GuardedBy("this") private long finished;
+
+    @GuardedBy("this") private long awaited;
+    /** When the oldest and the newest of the waiting changes were added. */
+    @GuardedBy("this") private long oldestNanos;
+
+    @GuardedBy("this") private long newestNanos;
+
+    @GuardedBy("this") private long sentNanos;
+
+    @GuardedBy("this") private long losses;
+
+    @GuardedBy("this") private long reported;
+
+    @GuardedBy("this") private @Nullable Loss lastLoss;
+
+    /**
+     * One change.
+     *
+     * @param moreBytes of its content, target or second path
+     * @param operations they are made only when they are sent, since most steps are replaced before
+     */
+    record Step(LeaseOperation.Stamp stamp, MetroonPath path, int moreBytes, Supplier<List<Operation>> operations) {
+        int bytes() {
+            return CHANGE_BYTES + path.encoded().length() + moreBytes;
+        }
+    }
+
+    /** The changes of a transaction that has failed. */
+    record Failure(List<Step> batch, RuntimeException cause) {}
+
+    /**
+     * An empty journal.
+     *
+     * @param cluster executes a transaction, or a large write alone, and returns its revision
+     * @param onFailure must call {@link #drop}
+     */
+    Journal(Clock clock, ToLongFunction<List<Operation>> cluster, long bytesMax, Consumer<Failure> onFailure) {
+        this.clock = clock;
+        sentNanos = clock.nanos() - APART_NANOS;
+        this.cluster = cluster;
+        this.bytesMax = bytesMax;
+        this.onFailure = onFailure;
+    }
+
+    synchronized void add(Step step, List<Subject> subjects) {
+        newestNanos = clock.nanos();
+        if (waiting.isEmpty()) {
+            oldestNanos = newestNanos;
+        }
+
+        waiting.add(step);
+        bytes += step.bytes();
+        added++;
+        for (Subject subject : subjects) {
+            outdated.put(subject, added);
+        }
+        if (waiting.size() == 1 || fillsBatch()) {
+            notifyAll();
+        }
+    }
+
+    /** The last change doesn't count, since it may still grow. */
+    @GuardedBy("this") private boolean fillsBatch() {
+        return waiting.size() > BATCH_CHANGES_MAX || bytes - waiting.getLast().bytes() >= BATCH_BYTES_MAX;
+    }
+
+    synchronized boolean outdates(List<Subject> subjects) {
+        return !Collections.disjoint(outdated.keySet(), subjects);
+    }
+
+    /** The files and directories with unstored changes.  */
+    synchronized Set<Long> changedInodes() {
+        return outdated.keySet().stream()
+                .filter(subject -> subject.name().equals(Subject.ITSELF))
+                .map(Subject::inode)
+                .collect(Collectors.toSet());
+    }
+
+    /** The newest change, unless it is being sent. */
+    synchronized @Nullable Step last() {
+        return waiting.peekLast();
+    }
+
+    /** Replaces the newest change. False if it has been sent meanwhile: {@code joined} is then not called. */
+    @SuppressWarnings("ReferenceEquality")
+    synchronized boolean replaceLast(Step last, Supplier<Step> joined) {
+        if (waiting.peekLast() != last) {
+            return false;
+        }
+        Step step = joined.get();
+        bytes += step.bytes() - waiting.removeLast().bytes();
+        waiting.add(step);
+        return true;
+    }
+
+    private synchronized boolean hasRoom() {
+        return bytes < bytesMax;
+    }
+
+    private synchronized boolean hasFinished(long count) {
+        return finished >= count;
+    }
+
+    /** Waits until another change fits. */
+    synchronized void awaitRoom() {
+        if (bytes >= bytesMax) {
+            hurry(this::hasRoom);
+        }
+    }
+
+    /** Waits until the changes so far are stored: EIO if they are lost meanwhile. */
+    synchronized void drain() {
+        long count = added;
+        if (finished < count) {
+            hurry(() -> hasFinished(count));
+        }
+    }
+
+    @GuardedBy("this") private void hurry(BooleanSupplier done) {
+        long before = losses;
+        awaited = added;
+        notifyAll();
+        try {
+            while (!done.getAsBoolean()) {
+                wait();
+            }
+        } catch (InterruptedException gaveUp) {
+            throw Errno.EINTR.exception();
+        }
+        if (losses != before) {
+            throw Errno.EIO.exception();
+        }
+    }
+
+    /** Waits until the changes so far are stored or lost. */
+    void settle() {
+        try {
+            drain();
+        } catch (ErrnoException failed) {
+            if (failed.errno() != Errno.EIO) {
+                throw failed;
+            }
+        }
+    }
+
+    /** The same, and returns a loss that no earlier call has returned. All calls that wait when it happens get it. */
+    synchronized Optional<Loss> sync() {
+        long before = reported;
+        settle();
+        reported = losses;
+        return losses == before ? Optional.empty() : Optional.ofNullable(lastLoss);
+    }
+
+    /** Whether a revision of the feed is one of these transactions. If in doubt it says no, which only costs the cache its trust. */
+    synchronized boolean isOwn(long revision) throws InterruptedException {
+        long sent = added - waiting.size();
+        long deadline = sentNanos + ANSWER_NANOS;
+        while (finished < sent && revisions.ceiling(revision) == null && deadline - clock.nanos() > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, deadline - clock.nanos());
+        }
+        return revisions.remove(revision);
+    }
+
+    /** Sends until the thread is interrupted. */
+    @Override
+    public void run() {
+        try {
+            while (true) {
+                send(nextBatch());
+            }
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private synchronized List<Step> nextBatch() throws InterruptedException {
+        while (waiting.isEmpty()) {
+            wait();
+        }
+        while (awaited <= finished && !fillsBatch() && nanosLeft() > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, nanosLeft());
+        }
+        List<Step> batch = new ArrayList<>();
+        for (long size = 0; !waiting.isEmpty() && batch.size() < BATCH_CHANGES_MAX && size < BATCH_BYTES_MAX; ) {
+            size += waiting.element().bytes();
+            batch.add(waiting.remove());
+        }
+        sentNanos = clock.nanos();
+
+        return batch;
+    }
+
+    @GuardedBy("this") private long nanosLeft() {
+        long now = clock.nanos();
+        long gathering = Math.min(newestNanos + GATHER_NANOS - now, oldestNanos + APART_NANOS - now);
+        return Math.max(gathering, sentNanos + APART_NANOS - now);
+    }
+
+    private void send(List<Step> batch) {
+        int done = 0;
+        try {
+            List<Operation> operations = new ArrayList<>();
+            for (int i = 0; i < batch.size(); i++) {
+                LeaseOperation.Stamp stamp = batch.get(i).stamp();
+                operations.add(stamp);
+                for (Operation operation : batch.get(i).operations().get()) {
+                    if (operation instanceof Operation.Write write
+                            && write.content().remaining() > LocalFiles.CONTENT_BYTES_MAX) {
+                        stored(batch.subList(done, i), cluster.applyAsLong(operations));
+                        done = i;
+                        stored(List.of(), cluster.applyAsLong(List.of(write)));
+                        operations = new ArrayList<>(List.of(new LeaseOperation.Stamp(stamp.lease(), 0, stamp.time())));
+                    } else {
+                        operations.add(operation);
+                    }
+                }
+            }
+            stored(batch.subList(done, batch.size()), cluster.applyAsLong(operations));
+        } catch (RuntimeException failure) {
+            onFailure.accept(new Failure(batch.subList(done, batch.size()), failure));
+        }
+    }
+
+    private synchronized void stored(List<Step> batch, long revision) {
+        revisions.add(revision);
+        if (revisions.size() > REVISIONS_MAX) {
+            revisions.pollFirst();
+        }
+        bytes -= batch.stream().mapToLong(Step::bytes).sum();
+        finished += batch.size();
+        sentNanos = clock.nanos();
+        outdated.values().removeIf(this::hasFinished);
+        notifyAll();
+    }
+
+    /** Drops a failed transaction and all changes behind it. */
+    synchronized Loss drop(Failure failed) {
+        List<Step> batch = failed.batch();
+        RuntimeException failure = failed.cause();
+        String fate = failure instanceof RefusedException || failure instanceof UnavailableException
+                ? (added - finished) + " changes are lost"
+                : "the outcome of " + batch.size() + " changes is unknown, and " + waiting.size()
+                        + " later ones are lost";
+        lastLoss = new Loss("from " + batch.get(0).path() + " on, " + fate + ": " + failure.getMessage(), failure);
+        losses++;
+        waiting.clear();
+        bytes = 0;
+        finished = added;
+        notifyAll();
+        outdated.clear();
+        return lastLoss;
+    }
+}

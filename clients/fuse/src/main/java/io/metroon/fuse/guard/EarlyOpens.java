@@ -1,0 +1,161 @@
+package io.metroon.fuse.guard;
+
+import io.metroon.client.EntryType;
+import io.metroon.client.Stat;
+import io.metroon.fuse.cache.Cache;
+import io.metroon.fuse.cache.Stats;
+import io.metroon.fuse.kernel.Caller;
+import io.metroon.fuse.kernel.Errno;
+import io.metroon.fuse.kernel.ErrnoException;
+import io.metroon.fuse.kernel.Forwarding;
+import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.kernel.Operations.Changes;
+import io.metroon.fuse.kernel.Operations.Created;
+import io.metroon.fuse.kernel.Operations.Entry;
+import io.metroon.fuse.kernel.Operations.NewName;
+import io.metroon.fuse.kernel.Operations.Opened;
+import io.metroon.fuse.plain.FileHandles;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a program open a name that other machines keep replacing. After ESTALE the kernel walks only once more, and the file could be gone
+ * again between that lookup and the open. So the lookup of the second walk opens the file already, and the open gets that handle.
+ */
+public final class EarlyOpens extends Forwarding.OfFiles {
+    private static final int REPLACEMENTS_MAX = 16;
+    /** The kernel may never send the open. */
+    private static final long KEPT_SECONDS = 5;
+
+    /** The flags of open(2) that an early open leaves out. */
+    private static final int CHANGING = FileHandles.O_CREAT | FileHandles.O_TRUNC;
+
+    private final Operations names;
+    private final Cache cache;
+    private final ScheduledExecutorService threads;
+    private final Map<Caller, Early> expected = new ConcurrentHashMap<>();
+
+    /** The open that a caller will repeat. Node and handle are 0 until its lookup. */
+    private record Early(int flags, long node, long handle, long sinceNanos) {}
+
+    public EarlyOpens(Operations.Files next, Operations names, Cache cache, ScheduledExecutorService threads) {
+        super(next);
+        this.names = names;
+        this.cache = cache;
+        this.threads = threads;
+    }
+
+    /** Notes an open that has got ESTALE. */
+    void expect(Caller caller, int flags) {
+        if (caller.pid() != 0
+                && (flags & FileHandles.O_EXCL) == 0
+                && (flags & (FileHandles.O_ACCMODE | FileHandles.O_TRUNC)) != FileHandles.O_TRUNC) {
+            keep(caller, new Early(flags & ~CHANGING, 0, 0, cache.clock.nanos()));
+        }
+    }
+
+    /** For a caller who has begun another system call. */
+    void cancel(Caller caller) {
+        discard(expected.remove(caller));
+    }
+
+    private void keep(Caller caller, Early early) {
+        discard(expected.put(caller, early));
+        var unused = threads.schedule(
+                () -> discard(expected.remove(caller, early) ? early : null), KEPT_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private void discard(@Nullable Early early) {
+        if (early != null && early.handle != 0) {
+            release(early.handle);
+        }
+    }
+
+    /** Serves a lookup of a second walk. A file that the kernel will refuse to the caller is not opened. */
+    Entry lookup(Caller caller, BiPredicate<Stat, Integer> allowed, Supplier<Entry> request) {
+        Early early = expected.get(caller);
+        for (int replaced = 0; ; replaced++) {
+            Entry entry = request.get();
+            if (early == null
+                    || early.node == entry.node()
+                    || Stats.type(entry.status().mode()) != EntryType.FILE
+                    || !allowed.test(cache.node(entry.node()).stat, early.flags)) {
+                return entry;
+            }
+            try {
+                Opened opened = super.open(caller, entry.node(), early.flags, false);
+                cache.node(entry.node()).pagesVersion = -1; // the kernel has dropped nothing yet
+                keep(caller, new Early(early.flags, entry.node(), opened.handle(), early.sinceNanos));
+                return entry;
+            } catch (ErrnoException failed) {
+                if (failed.errno() != Errno.ESTALE || replaced == REPLACEMENTS_MAX) {
+                    return entry;
+                }
+                cache.forget(entry.node(), 1);
+            }
+        }
+    }
+
+    @Override
+    public Opened open(Caller caller, long node, int flags, boolean clearsSetId) {
+        Early early = expected.remove(caller);
+        if (early != null && early.node == node && early.flags == (flags & ~CHANGING)) {
+            try {
+                if ((flags & FileHandles.O_TRUNC) != 0) {
+                    names.change(
+                            caller, node, new Changes(null, null, null, 0L, null, null, clearsSetId, early.handle));
+                }
+            } catch (ErrnoException failed) {
+                discard(early);
+                throw failed;
+            }
+            return FileHandles.opened(early.handle, flags, false);
+        }
+        discard(early);
+        return super.open(caller, node, flags, clearsSetId);
+    }
+
+    /** Serves a create of a second walk. If another machine is faster again, its file is opened here, since the kernel has no third walk. */
+    Created createOrOpen(Caller caller, NewName name, int flags, Predicate<Stat> allowed) {
+        for (int replaced = 0; ; replaced++) {
+            try {
+                return replaced % 2 == 0 ? create(caller, name, flags) : openExisting(caller, name, flags, allowed);
+            } catch (ErrnoException failed) {
+                boolean overtaken =
+                        failed.errno() == Errno.ESTALE || (failed.errno() == Errno.ENOENT && replaced % 2 == 1);
+                if (!overtaken || (flags & FileHandles.O_EXCL) != 0 || replaced == REPLACEMENTS_MAX) {
+                    throw failed;
+                }
+            }
+        }
+    }
+
+    private Created openExisting(Caller caller, NewName name, int flags, Predicate<Stat> allowed) {
+        Entry entry = names.lookup(caller, name.directory(), name.name());
+        try {
+            Stat stat = cache.node(entry.node()).stat;
+            if (stat.type() != EntryType.FILE) {
+                throw (stat.isDirectory() ? Errno.EISDIR : Errno.ESTALE).exception();
+            }
+            if (!allowed.test(stat)) {
+                throw Errno.EACCES.exception();
+            }
+            Opened opened = super.open(caller, entry.node(), flags & ~FileHandles.O_CREAT, caller.uid() != 0);
+            try {
+                return new Created(new Entry(entry.node(), names.status(caller, entry.node()), 0), opened);
+            } catch (ErrnoException failed) {
+                release(opened.handle());
+                throw failed;
+            }
+        } catch (ErrnoException failed) {
+            cache.forget(entry.node(), 1);
+            throw failed;
+        }
+    }
+}

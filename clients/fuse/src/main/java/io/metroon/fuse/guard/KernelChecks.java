@@ -1,0 +1,234 @@
+package io.metroon.fuse.guard;
+
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
+import io.metroon.client.Operation;
+import io.metroon.client.Outcome;
+import io.metroon.client.PosixAcl;
+import io.metroon.client.RefusedException;
+import io.metroon.client.Stat;
+import io.metroon.fuse.cache.Cache;
+import io.metroon.fuse.cache.Cache.Ticket;
+import io.metroon.fuse.cache.Node;
+import io.metroon.fuse.cache.Node.Link;
+import io.metroon.fuse.cache.NodeTable;
+import io.metroon.fuse.cache.Stats;
+import io.metroon.fuse.guard.CurrentPaths.End;
+import io.metroon.fuse.kernel.Caller;
+import io.metroon.fuse.kernel.Errno;
+import io.metroon.fuse.kernel.KernelCache;
+import io.metroon.fuse.plain.ClusterFeatures.Feature;
+import io.metroon.fuse.plain.Inodes;
+import io.metroon.fuse.plain.Owners;
+import io.metroon.fuse.plain.Remote;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Holds the kernel's checks against the cluster. Where a mount serves several local users, the cluster knows only the mount's token, and
+ * the kernel checks each user by the attributes that it has cached.
+ *
+ * @param checksRights whether the kernel does so in this mount
+ */
+public record KernelChecks(Cache cache, Remote remote, Owners owners, KernelCache kernel, boolean checksRights) {
+    private static final int READ = 4;
+    private static final int SEARCH = 1;
+
+    private static final int BATCH_MAX = 500;
+
+    boolean concern(Caller caller) {
+        return checksRights && caller.uid() != 0;
+    }
+
+    /** Before it refuses, the kernel asks again for attributes that it has. The right may have been granted a moment ago. */
+    boolean mayBeRefusing(Caller caller, Node node) {
+        Stat shown = node.shownToKernel;
+        Stat stat = node.stat;
+        return concern(caller)
+                && shown != null
+                && shown.version() == stat.version()
+                && shown.ctime().equals(stat.ctime())
+                && node.opens == 0
+                && cache.isFresh(node)
+                && !remote.isExclusive(node)
+                && !owners.allows(caller, stat, stat.isDirectory() ? 7 : 6);
+    }
+
+    /**
+     * Checks again the rights that another client has changed: EACCES. If an invalidation overtakes a reply, the kernel discards the attributes in
+     * it, and decides by its old ones. The groups of a thread outside the mount's container are unknown, so for it only changes since a time count.
+     */
+    void repeat(Caller caller, End end, long since) {
+        if (!concern(caller)) {
+            return;
+        }
+        // Of several ways to a file, the caller needs only one.
+        for (Node node : cache.kernelLinks(end.node()).size() > 1 ? List.of(end.node()) : cache.way(end.node())) {
+            boolean changed = caller.pid() == 0 ? node.rightsChanged.isAfter(since) : node.rightsChanged.happened();
+            if ((changed || kernelIgnoresList(node.stat))
+                    && !owners.allows(caller, node.stat, node == end.node() ? end.rights() : SEARCH)
+                    && !caller.overridesRights()) {
+                throw Errno.EACCES.exception();
+            }
+        }
+    }
+
+    /** With an empty mask, Linux gives those whom a list names the rights of others. The cluster follows acl(5), and gives them none. */
+    private static boolean kernelIgnoresList(Stat stat) {
+        return (stat.mode() & 070) == 0
+                && (stat.mode() & 07) != 0
+                && stat.xattrs().containsKey(PosixAcl.Use.ACCESS.inNamespace);
+    }
+
+    /** Whether the request itself can confirm the rights that the kernel has checked, which saves the round trip of {@link #confirm}. */
+    boolean fitAnchor(Caller caller, End end) {
+        Node node = end.node();
+        if (!concern(caller)
+                || !remote.features.has(Feature.ANCHOR_RIGHTS)
+                || cache.isGone(node)
+                || cache.kernelLinks(node).size() > 1) {
+            return false;
+        }
+        // The rights of the entry itself count in a sticky directory, and if it is a directory that moves.
+        Node entry = end.name() == null ? null : cache.child(node, end.name());
+        return entry == null || ((node.stat.mode() & Stats.STICKY) == 0 && !entry.stat.isDirectory());
+    }
+
+    /** A path that the cluster refuses if the rights on it aren't those that the kernel has. */
+    MetroonPath withRights(Node node, MetroonPath path) {
+        List<Stat> checked = new ArrayList<>();
+        cache.way(node)
+                .forEach(passed -> checked.add(0, Objects.requireNonNullElse(passed.shownToKernel, passed.stat)));
+        if (checked.size() > Remote.anchor(path).depth() + 1) {
+            // It has moved just now.
+            throw Errno.ESTALE.exception();
+        }
+        return path.anchored(Remote.anchor(path).withRights(checked));
+    }
+
+    /**
+     * Asks the cluster for what the request itself will not confirm: the rights on the way, and the other names by which the kernel may have
+     * come to a file. The cache learns of names that are gone.
+     *
+     * @return false if the kernel has checked outdated rights
+     */
+    boolean confirm(Caller caller, End end) {
+        Node node = end.node();
+        List<Link> names = node.stat.nlink() > Inodes.NAMES_MAX ? List.of() : cache.kernelLinks(node);
+        if ((!concern(caller) && names.size() < 2) || cache.isGone(node) || remote.isExclusive(node)) {
+            return true;
+        }
+        return remote.readWays(node, () -> {
+            if (names.size() > 1) {
+                confirmNames(names);
+            }
+            return !concern(caller) || confirmRights(end);
+        });
+    }
+
+    private void confirmNames(List<Link> names) {
+        List<Outcome> found = remote.call(() -> stats(names.stream()
+                .map(link -> cache.path(link.directory).resolve(link.name).ofInode(link.node.inode))
+                .toList()));
+        for (int i = 0; i < names.size(); i++) {
+            if (!(found.get(i) instanceof Outcome.Done)) {
+                cache.misled(names.get(i));
+            }
+        }
+    }
+
+    private boolean confirmRights(End end) {
+        return remote.at(end.node(), path -> {
+            Set<Node> all = new LinkedHashSet<>(cache.way(end.node()));
+            cache.kernelLinks(end.node()).forEach(link -> all.addAll(cache.way(link.directory)));
+            Optional.ofNullable(end.name())
+                    .map(name -> cache.child(end.node(), name))
+                    .ifPresent(all::add);
+            List<Node> nodes = List.copyOf(all);
+            Ticket ticket = cache.ticket();
+            List<Outcome> found = stats(nodes.stream().map(cache::path).toList());
+            boolean same = isAsShown(end.node(), found.get(0).done(), ticket);
+            for (int i = 1; i < nodes.size(); i++) {
+                same &= !(found.get(i) instanceof Outcome.Done done) || isAsShown(nodes.get(i), done, ticket);
+            }
+            return same;
+        });
+    }
+
+    private boolean isAsShown(Node node, Outcome.Done now, Ticket ticket) {
+        Stat shown = node.shownToKernel;
+        if (Stats.haveSameRights(Objects.requireNonNullElse(shown, node.stat), remote.merged(node, now.entry()))) {
+            return true;
+        }
+        cache.read(node, now.entry(), ticket.answeredAt(now.revision()));
+        node.rightsChanged = cache.clock.now();
+        node.shownToKernel = null;
+        kernel.dropAttributes(node.id);
+        return shown == null;
+    }
+
+    /** An answer or a refusal for each path. */
+    private List<Outcome> stats(List<MetroonPath> paths) {
+        List<Outcome> all = new ArrayList<>();
+        while (all.size() < paths.size()) {
+            all.addAll(remote.client.batch(paths.stream()
+                    .skip(all.size())
+                    .limit(BATCH_MAX)
+                    .map(path -> new Operation.GetStat(path, false))
+                    .toList()));
+        }
+        for (Outcome one : all) {
+            if (one instanceof Outcome.Failed failed && !(failed.cause() instanceof RefusedException)) {
+                throw failed.cause();
+            }
+        }
+        return all;
+    }
+
+    /** Whoever closes a directory closes it in its snapshots too, where the kernel sees only the rights of then: EACCES. */
+    void requireOpenToday(Caller caller, Node node) {
+        if (!node.isLive()) {
+            cache.way(node).forEach(passed -> requireToday(caller, passed, passed == node ? READ | SEARCH : SEARCH));
+        }
+    }
+
+    void requireSearchableToday(Caller caller, Node directory) {
+        requireToday(caller, directory, SEARCH);
+    }
+
+    private void requireToday(Caller caller, Node node, int rights) {
+        if (!node.isLive()
+                && node.stat.isDirectory()
+                && concern(caller)
+                && !remote.at(node, path -> isOpenToday(caller, node.stat, path, rights))) {
+            throw Errno.EACCES.exception();
+        }
+    }
+
+    private boolean isOpenToday(Caller caller, Stat then, MetroonPath path, int rights) {
+        if (owners.isSuperuser()
+                && remote.features.has(Feature.SUCCESSORS)
+                && !path.name().equals(NodeTable.SNAPSHOTS)) {
+            return owners.allows(caller, remote.client.snapshots().successor(path), rights);
+        }
+        List<Octets> names = new ArrayList<>(path.names());
+        int at = names.indexOf(NodeTable.SNAPSHOTS);
+        if (at < 0) {
+            throw Errno.ESTALE.exception();
+        }
+        names.subList(at, Math.min(names.size(), at + 2)).clear();
+        MetroonPath today = MetroonPath.ROOT;
+        for (Octets name : names) {
+            today = today.resolve(name);
+        }
+        if (stats(List.of(today.ofInode(then.inode()))).get(0) instanceof Outcome.Done same) {
+            return owners.allows(caller, same.entry(), rights);
+        }
+        // It was deleted, or has moved and may be closed there.
+        return caller.uid() == owners.idOrUnknown(true, then.owner());
+    }
+}

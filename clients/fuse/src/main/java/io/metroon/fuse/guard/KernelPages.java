@@ -1,0 +1,335 @@
+package io.metroon.fuse.guard;
+
+import com.sun.jna.Platform;
+import io.metroon.client.Listing;
+import io.metroon.fuse.cache.Cache;
+import io.metroon.fuse.cache.Node;
+import io.metroon.fuse.kernel.Caller;
+import io.metroon.fuse.kernel.Errno;
+import io.metroon.fuse.kernel.ErrnoException;
+import io.metroon.fuse.kernel.Forwarding;
+import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.kernel.Operations.Changes;
+import io.metroon.fuse.kernel.Operations.Created;
+import io.metroon.fuse.kernel.Operations.Entry;
+import io.metroon.fuse.kernel.Operations.Lock;
+import io.metroon.fuse.kernel.Operations.NewName;
+import io.metroon.fuse.kernel.Operations.Opened;
+import io.metroon.fuse.kernel.Operations.Status;
+import io.metroon.fuse.plain.FileHandles;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the kernel's size of an open file in step with its pages, and does for writes that bypass the pages what the kernel leaves out.
+ *
+ * <p>The kernel fills the last page of a file with zeros. When it learns a larger size, it takes the size first and drops that page later or
+ * never, so a reader would get the zeros. Therefore the page is dropped before any reply that raises the size. A drop makes the kernel ignore
+ * the attributes in that reply, and sendfile(2) and execve(2) don't ask for any, so the size is also sent on its own.
+ *
+ * <p>A drop waits for running reads, so no lock of the mount is held here.
+ */
+public final class KernelPages extends Forwarding {
+    private static final int O_DIRECT = Platform.isARM() ? 0200000 : Platform.isPPC() ? 0400000 : 040000;
+
+    private final Cache cache;
+    private final ShortReads kernel;
+    private final Files files;
+    private final Files nextFiles;
+    private final Map<Long, Paged> byNode = new ConcurrentHashMap<>();
+    private final Map<Long, Open> byHandle = new ConcurrentHashMap<>();
+
+    /** An open file. The kernel knows a size of at least {@code end}, and has no padding before that. */
+    private record Paged(int opens, AtomicLong end, Set<Long> readers) {}
+
+    private record Open(long node, boolean direct, boolean padded) {}
+
+    public KernelPages(Operations next, Files nextFiles, Cache cache, ShortReads kernel) {
+        super(next);
+        this.cache = cache;
+        this.nextFiles = nextFiles;
+        this.kernel = kernel;
+        files = new PagedFiles(nextFiles);
+    }
+
+    private boolean outgrows(long node, long size) {
+        Paged paged = byNode.get(node);
+        return paged != null && !paged.readers.isEmpty() && size > paged.end.get();
+    }
+
+    private void announce(long node, long size) {
+        Paged paged = byNode.get(node);
+        if (paged == null || !outgrows(node, size)) {
+            return;
+        }
+        kernel.dropPagesFrom(node, paged.end.get());
+        ByteBuffer last = ByteBuffer.allocate(1);
+        for (long reader : paged.readers) {
+            try {
+                nextFiles.read(reader, size - 1, last);
+                break;
+            } catch (ErrnoException closedOrFenced) {
+                // Another may work. If none does, nobody can read the new bytes.
+            }
+        }
+        if (!last.hasRemaining()) {
+            shown(node, size);
+            kernel.grow(node, size, last.get(0));
+            paged.end.accumulateAndGet(size, Math::max);
+        }
+    }
+
+    private Status announced(long node, Supplier<Status> request) {
+        Paged paged = byNode.get(node);
+        long before = paged == null ? 0 : paged.end.get();
+        Status status = request.get();
+        if (paged != null && status.size() < before) {
+            paged.end.compareAndSet(before, status.size());
+        }
+        announce(node, status.size());
+        return status;
+    }
+
+    private void shown(long id, long size) {
+        Node node = cache.node(id);
+        node.sizeShown = Math.max(node.sizeShown, size);
+    }
+
+    /** Notes a size that the kernel sets itself. */
+    private void resized(long node, LongUnaryOperator size) {
+        Optional.ofNullable(byNode.get(node)).ifPresent(paged -> paged.end.updateAndGet(size));
+    }
+
+    @Override
+    public Entry lookup(Caller caller, long directory, byte[] name) {
+        Entry entry = super.lookup(caller, directory, name);
+        announce(entry.node(), entry.status().size());
+        return entry;
+    }
+
+    @Override
+    public Status status(Caller caller, long node) {
+        return announced(node, () -> super.status(caller, node));
+    }
+
+    @Override
+    public Status statusForSize(Caller caller, long node) {
+        return announced(node, () -> super.statusForSize(caller, node));
+    }
+
+    @Override
+    public Status change(Caller caller, long node, Changes changes) {
+        if (changes.size() == null) {
+            return announced(node, () -> super.change(caller, node, changes));
+        }
+        // A truncation holds back the writing of pages, for which a drop would wait.
+        Status status = super.change(caller, node, changes);
+        resized(node, end -> status.size());
+        cache.node(node).sizeShown = status.size();
+        return status;
+    }
+
+    @Override
+    public Files files() {
+        return files;
+    }
+
+    @Override
+    public Directories directories() {
+        return new OfDirectories(super.directories()) {
+            @Override
+            public void read(long handle, long offset, Listing into) {
+                super.read(handle, offset, new WithoutGrownFiles(into));
+            }
+        };
+    }
+
+    /** Leaves their attributes to a lookup, since a listing holds a lock. */
+    private final class WithoutGrownFiles implements Listing {
+        private final Listing into;
+
+        WithoutGrownFiles(Listing into) {
+            this.into = into;
+        }
+
+        @Override
+        public boolean fits(int nameBytes) {
+            return into.fits(nameBytes);
+        }
+
+        @Override
+        public boolean takesEntries() {
+            return into.takesEntries();
+        }
+
+        @Override
+        public void add(byte[] name, long inode, int mode, long next, @Nullable Entry entry) {
+            if (entry != null && outgrows(entry.node(), entry.status().size())) {
+                forget(entry.node(), 1);
+                into.add(name, inode, mode, next, null);
+            } else {
+                into.add(name, inode, mode, next, entry);
+            }
+        }
+    }
+
+    private final class PagedFiles extends OfFiles {
+        PagedFiles(Files next) {
+            super(next);
+        }
+
+        @Override
+        public Opened open(Caller caller, long node, int flags, boolean clearsSetId) {
+            Opened opened = super.open(caller, node, flags, clearsSetId);
+            Node file = cache.node(node);
+            add(node, opened, flags, file.outgrewKernel ? 0 : file.stat.size());
+            if ((flags & FileHandles.O_TRUNC) != 0) {
+                resized(node, end -> 0);
+                file.sizeShown = 0;
+            } else if (reads(flags)) {
+                catchUp(file);
+            }
+            return opened;
+        }
+
+        @Override
+        public Created create(Caller caller, NewName name, int flags) {
+            return added(super.create(caller, name, flags), flags);
+        }
+
+        @Override
+        public Created createNameless(Caller caller, NewName name, int flags) {
+            return added(super.createNameless(caller, name, flags), flags);
+        }
+
+        private Created added(Created created, int flags) {
+            add(
+                    created.entry().node(),
+                    created.opened(),
+                    flags,
+                    created.entry().status().size());
+            return created;
+        }
+
+        @Override
+        public void lock(long handle, Lock lock) {
+            super.lock(handle, lock);
+            Open open = byHandle.get(handle);
+            if (open != null) {
+                announce(open.node, cache.node(open.node).stat.size());
+            }
+        }
+
+        private void catchUp(Node file) {
+            if (file.outgrewKernel) {
+                long size = file.stat.size();
+                announce(file.id, size);
+                cache.announced(file, size);
+            }
+        }
+
+        private static boolean reads(int flags) {
+            return (flags & FileHandles.O_ACCMODE) != 1;
+        }
+
+        private void add(long node, Opened opened, int flags, long size) {
+            byHandle.put(opened.handle(), new Open(node, opened.direct(), !opened.direct() && (flags & O_DIRECT) == 0));
+            Paged paged = byNode.merge(
+                    node,
+                    new Paged(1, new AtomicLong(size), ConcurrentHashMap.newKeySet()),
+                    (old, first) -> new Paged(old.opens + 1, old.end, old.readers));
+            kernel.opened(node);
+            if (reads(flags)) {
+                paged.readers.add(opened.handle());
+            }
+        }
+
+        @Override
+        public void read(long handle, long offset, ByteBuffer into) {
+            Open open = Optional.ofNullable(byHandle.get(handle)).orElseThrow(Errno.EBADF::exception);
+            Node file = cache.node(open.node);
+            long began = cache.clock.nanos();
+            long before = file.sizeShown;
+            int start = into.position();
+            super.read(handle, offset, into);
+            long size = offset + into.position() - start;
+            if (open.padded && into.hasRemaining() && size < Math.min(before, file.sizeShown)) {
+                kernel.admit(open.node, began);
+                file.sizeShown = size;
+                resized(open.node, end -> Math.min(end, size));
+            }
+        }
+
+        @Override
+        public void allocate(long handle, int mode, long offset, long length) {
+            super.allocate(handle, mode, offset, length);
+            if ((mode & FileHandles.KEEP_SIZE) == 0) {
+                extended(handle, offset + length);
+            }
+        }
+
+        @Override
+        public long copy(long source, long target, long length) {
+            long copied = super.copy(source, target, length);
+            extended(target, copied);
+            return copied;
+        }
+
+        private void extended(long handle, long size) {
+            Open open = byHandle.get(handle);
+            if (open != null) {
+                resized(open.node, end -> Math.max(end, size));
+                shown(open.node, size);
+            }
+        }
+
+        @Override
+        public void write(Caller caller, long handle, long offset, ByteBuffer from, int flags, boolean clearsSetId) {
+            Open open = Optional.ofNullable(byHandle.get(handle)).orElseThrow(Errno.EBADF::exception);
+            long written = offset + from.remaining();
+            if (!open.direct || flags == 0) {
+                resized(open.node, end -> Math.max(end, written));
+                super.write(caller, handle, offset, from, flags, clearsSetId);
+                // The kernel reads a page that is partly written without a read-ahead, so a size from long ago must not
+                // fail that read.
+                Node file = cache.node(open.node);
+                Optional.ofNullable(byNode.get(open.node))
+                        .ifPresent(paged -> file.sizeShown = Math.max(file.stat.size(), paged.end.get()));
+                return;
+            }
+            super.write(caller, handle, offset, from, flags, clearsSetId);
+            shown(open.node, written);
+            Paged paged = byNode.get(open.node);
+            if (paged != null && !paged.readers.isEmpty()) {
+                kernel.dropPagesFrom(open.node, offset);
+            }
+            resized(open.node, end -> Math.max(end, written));
+            if ((flags & FileHandles.O_DSYNC) != 0) {
+                sync(handle);
+            }
+        }
+
+        @Override
+        public void release(long handle) {
+            Open open = byHandle.remove(handle);
+            if (open != null) {
+                byNode.computeIfPresent(open.node, (node, old) -> {
+                    old.readers.remove(handle);
+                    if (old.opens == 1) {
+                        kernel.closed(node);
+                    }
+                    return old.opens == 1 ? null : new Paged(old.opens - 1, old.end, old.readers);
+                });
+            }
+            super.release(handle);
+        }
+    }
+}

@@ -1,0 +1,117 @@
+package io.metroon.fuse.guard;
+
+import io.metroon.fuse.host.Clock;
+import io.metroon.fuse.host.Moment;
+import io.metroon.fuse.kernel.Errno;
+import io.metroon.fuse.kernel.KernelCache;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Makes sure that the kernel believes a read which finds that another machine has cut the file. Thread-safe.
+ *
+ * <p>The kernel pads such a read with zeros. It takes the smaller size only if nothing has touched the inode's attributes since it made the
+ * request (fuse_read_update_size), and the same cut causes notifications that do. The program would then get the zeros. So the read fails if a
+ * notification may have come in between. That costs only the read-ahead: the kernel asks again for each page that a program waits for, and
+ * notifications about the file pause meanwhile.
+ */
+public final class ShortReads implements KernelCache {
+    /** How long a request may wait in the kernel, and how long notifications pause for the second try. */
+    private static final long QUEUED_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** How long they pause for a reply. */
+    private static final long REPLY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private final KernelCache kernel;
+    private final Clock clock;
+    private final Map<Long, OfFile> open = new ConcurrentHashMap<>();
+
+    private final class OfFile {
+        private long touchedNanos = clock.nanos();
+        private long pausedUntilNanos = touchedNanos;
+        private Moment failed = Moment.NEVER;
+        private boolean retried;
+
+        synchronized void touch() {
+            try {
+                while (pausedUntilNanos - clock.nanos() > 0) {
+                    TimeUnit.NANOSECONDS.timedWait(this, pausedUntilNanos - clock.nanos());
+                }
+            } catch (InterruptedException gaveUp) {
+                Thread.currentThread().interrupt();
+            }
+            touchedNanos = clock.nanos();
+            // A second try that is slower than the pause is let through: its file may not be changing at all.
+            failed = retried ? Moment.NEVER : failed;
+        }
+
+        synchronized boolean admit(long beganNanos) {
+            boolean believed =
+                    beganNanos - touchedNanos > QUEUED_NANOS || (failed.happened() && !failed.isAfter(beganNanos));
+            retried = believed;
+            failed = believed || failed.happened() ? failed : clock.now();
+            pausedUntilNanos = clock.nanos() + (believed ? REPLY_NANOS : QUEUED_NANOS);
+            notifyAll();
+            return believed;
+        }
+    }
+
+    public ShortReads(KernelCache kernel, Clock clock) {
+        this.clock = clock;
+        this.kernel = kernel;
+    }
+
+    public void opened(long node) {
+        open.putIfAbsent(node, new OfFile());
+    }
+
+    void closed(long node) {
+        open.remove(node);
+    }
+
+    /** For a read that ends before a size which the kernel may have: ESTALE unless the kernel will believe it. */
+    public void admit(long node, long beganNanos) {
+        OfFile file = open.get(node);
+        if (file != null && !file.admit(beganNanos)) {
+            throw Errno.ESTALE.exception();
+        }
+    }
+
+    private long touched(long node) {
+        Optional.ofNullable(open.get(node)).ifPresent(OfFile::touch);
+        return node;
+    }
+
+    @Override
+    public void dropAttributes(long node) {
+        kernel.dropAttributes(touched(node));
+    }
+
+    @Override
+    public void dropPages(long node) {
+        kernel.dropPages(touched(node));
+    }
+
+    @Override
+    public void dropPagesFrom(long node, long offset) {
+        kernel.dropPagesFrom(touched(node), offset);
+    }
+
+    @Override
+    public void grow(long node, long size, byte last) {
+        kernel.grow(touched(node), size, last);
+    }
+
+    @Override
+    public void dropName(long directory, byte[] name, boolean gone) {
+        kernel.dropName(directory, name, gone);
+    }
+
+    @Override
+    public boolean prune(List<Long> nodes) {
+        return kernel.prune(nodes);
+    }
+}

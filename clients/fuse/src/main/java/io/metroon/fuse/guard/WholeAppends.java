@@ -1,0 +1,118 @@
+package io.metroon.fuse.guard;
+
+import io.metroon.fuse.kernel.Caller;
+import io.metroon.fuse.kernel.Errno;
+import io.metroon.fuse.kernel.ErrnoException;
+import io.metroon.fuse.kernel.Forwarding;
+import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.plain.FileHandles;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToLongFunction;
+
+/**
+ * Joins the pieces into which the kernel splits an append, so that no other machine's record lands between them. It splits after 256 pages
+ * or buffers, and at the end of a page if O_APPEND was set after the open. No request says that more follows, so the length comes from the
+ * program's system call. The kernel sends the pieces one after the other, and no other write of the file meanwhile.
+ */
+public final class WholeAppends extends Forwarding.OfFiles {
+    private static final int RECORD_BYTES_MAX = 1 << 20;
+    private static final int RECORDS_MAX = 16;
+    private static final int BUFFERS_MAX = 256;
+    private static final int PAGE_BYTES_MIN = 4_096;
+
+    private final ToLongFunction<Caller> lengths;
+    private final Map<Long, Begun> begun = new ConcurrentHashMap<>();
+    /** The opens that have lost pieces which the kernel counts as written. */
+    private final Map<Long, Errno> failed = new ConcurrentHashMap<>();
+
+    private record Begun(Caller caller, long offset, ByteBuffer bytes, int flags, boolean clearsSetId) {}
+
+    /** {@code lengths} tells how many bytes a caller is writing; 0 if that is not known. */
+    public WholeAppends(Operations.Files next, ToLongFunction<Caller> lengths) {
+        super(next);
+        this.lengths = lengths;
+    }
+
+    @Override
+    public void write(Caller caller, long handle, long offset, ByteBuffer from, int flags, boolean clearsSetId) {
+        requireNoLoss(handle);
+        Begun record = flags == 0 ? null : begun.remove(handle);
+        if (record != null && !(record.caller.equals(caller) && from.remaining() <= record.bytes.remaining())) {
+            send(handle, record);
+            record = null;
+        }
+        if (record == null) {
+            long length = mayBeSplit(offset, from.remaining(), flags) ? lengths.applyAsLong(caller) : 0;
+            if (length <= from.remaining() || length > RECORD_BYTES_MAX || begun.size() >= RECORDS_MAX) {
+                super.write(caller, handle, offset, from, flags, clearsSetId);
+                return;
+            }
+            record = new Begun(caller, offset, ByteBuffer.allocate((int) length), flags, clearsSetId);
+        }
+        if (record.bytes.put(from).hasRemaining()) {
+            begun.put(handle, record);
+        } else {
+            send(handle, record);
+        }
+    }
+
+    private static boolean mayBeSplit(long offset, int length, int flags) {
+        return (flags & FileHandles.O_APPEND) != 0
+                && (length >= BUFFERS_MAX || (offset + length) % PAGE_BYTES_MIN == 0);
+    }
+
+    private void send(long handle, Begun record) {
+        try {
+            super.write(record.caller, handle, record.offset, record.bytes.flip(), record.flags, record.clearsSetId);
+        } catch (ErrnoException refused) {
+            failed.put(handle, refused.errno() == Errno.EINTR ? Errno.EIO : refused.errno());
+            throw refused;
+        }
+    }
+
+    /** A call ends early at a bad address or a limit of the file's size. */
+    private void sendAbandoned(long handle) {
+        Begun record = begun.get(handle);
+        if (record != null
+                && lengths.applyAsLong(record.caller) != record.bytes.capacity()
+                && begun.remove(handle, record)) {
+            send(handle, record);
+        }
+        requireNoLoss(handle);
+    }
+
+    private void requireNoLoss(long handle) {
+        Errno errno = failed.get(handle);
+        if (errno != null) {
+            throw errno.exception();
+        }
+    }
+
+    @Override
+    public void flush(long handle, long lockOwner) {
+        try {
+            sendAbandoned(handle);
+        } finally {
+            super.flush(handle, lockOwner);
+        }
+    }
+
+    @Override
+    public void sync(long handle) {
+        sendAbandoned(handle);
+        super.sync(handle);
+    }
+
+    @Override
+    public void release(long handle) {
+        try {
+            Optional.ofNullable(begun.remove(handle)).ifPresent(record -> send(handle, record));
+        } finally {
+            failed.remove(handle);
+            super.release(handle);
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package io.metroon.fuse.plain;
+
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
+import io.metroon.client.Search;
+import io.metroon.client.Stat;
+import io.metroon.fuse.cache.Cache;
+import io.metroon.fuse.cache.Cache.Found;
+import io.metroon.fuse.cache.Node;
+import io.metroon.fuse.cache.Node.Link;
+import io.metroon.fuse.cache.NodeTable;
+import io.metroon.fuse.kernel.Caller;
+import io.metroon.fuse.kernel.Errno;
+import io.metroon.fuse.kernel.ErrnoException;
+import io.metroon.fuse.kernel.Forwarding;
+import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.kernel.Operations.Entry;
+import io.metroon.fuse.plain.ClusterFeatures.Feature;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Finds the entry of a file handle, for open_by_handle_at(2) and so for NFS servers. The kernel asks only for one that it has forgotten.
+ *
+ * <p>The cache keeps a node after the kernel has forgotten it, and knows its path. The cluster has no index by inode number, so for any other
+ * node it searches the mounted directory. That is slow in a large tree, but can't reach what the mount or its token may not.
+ */
+public final class Exports extends Forwarding {
+    private static final byte[] ITSELF = {'.'};
+    private static final byte[] PARENT = {'.', '.'};
+    /** An entry can move between the search and the walk to it. */
+    private static final int SEARCHES_MAX = 4;
+
+    private final Inodes inodes;
+    private final Cache cache;
+    private final Remote remote;
+
+    public Exports(Operations next, Inodes inodes) {
+        super(next);
+        this.inodes = inodes;
+        cache = inodes.cache();
+        remote = inodes.remote();
+    }
+
+    @Override
+    public Entry lookup(Caller caller, long directory, byte[] name) {
+        if (Arrays.equals(name, ITSELF)) {
+            return inodes.entry(find(directory));
+        }
+        if (Arrays.equals(name, PARENT)) {
+            return inodes.entry(find(parentOf(directory)));
+        }
+        return super.lookup(caller, directory, name);
+    }
+
+    private long parentOf(long id) {
+        Node directory = find(id).node();
+        try {
+            if (id != ROOT && cache.above(directory).isEmpty()) {
+                // It has moved into a directory that the cache doesn't know.
+                cache.forget(search(id).node().id, 1);
+            }
+            List<Link> above = cache.above(directory);
+            return above.isEmpty() ? ROOT : above.get(0).directory.id;
+        } finally {
+            cache.forget(id, 1);
+        }
+    }
+
+    /** Hands out a node whose place the cluster has confirmed: ESTALE if it has none. */
+    private Found find(long id) {
+        Found known = cache.find(id);
+        if (known == null) {
+            return search(id);
+        }
+        try {
+            Stat stat = remote.refresh(known.node());
+            return new Found(known.node(), stat, false, cache.isFresh(known.node()));
+        } catch (ErrnoException failed) {
+            cache.forget(id, 1);
+            if (failed.errno() != Errno.ESTALE) {
+                throw failed;
+            }
+            // It may have another name, or have come back into the mounted directory.
+            return search(id);
+        }
+    }
+
+    private Found search(long id) {
+        long inode = NodeTable.inodeOf(id).orElseThrow(Errno.ESTALE::exception);
+        MetroonPath top = cache.path(cache.node(ROOT)).anchored(null);
+        for (int searches = 0; searches < SEARCHES_MAX && remote.features.has(Feature.FIND_INODE); searches++) {
+            List<Octets> path = remote.call(() -> remote.client
+                            .find(top, Search.ALL.inode(inode), closed -> {})
+                            .findFirst())
+                    .orElseThrow(Errno.ESTALE::exception)
+                    .path()
+                    .names();
+            Optional<Found> found = walk(path.subList(top.names().size(), path.size()), id);
+            if (found.isPresent()) {
+                return found.get();
+            }
+        }
+        throw Errno.ESTALE.exception();
+    }
+
+    /** Lets the cache learn a path. Each node stays handed out until the next one holds it there. Empty if it doesn't end at the id. */
+    private Optional<Found> walk(List<Octets> path, long id) {
+        Found at = Objects.requireNonNull(cache.find(ROOT));
+        for (Octets name : path) {
+            Node directory = at.node();
+            try {
+                at = remote.find(directory, name);
+            } catch (ErrnoException failed) {
+                if (List.of(Errno.ENOENT, Errno.ENOTDIR, Errno.ESTALE).contains(failed.errno())) {
+                    return Optional.empty();
+                }
+                throw failed;
+            } finally {
+                cache.forget(directory.id, 1);
+            }
+        }
+        if (at.node().id != id) {
+            cache.forget(at.node().id, 1);
+            return Optional.empty();
+        }
+        return Optional.of(at);
+    }
+}

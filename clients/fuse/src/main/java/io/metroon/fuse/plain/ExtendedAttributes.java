@@ -1,0 +1,154 @@
+package io.metroon.fuse.plain;
+
+import io.metroon.client.Attributes;
+import io.metroon.client.Octets;
+import io.metroon.client.PosixAcl;
+import io.metroon.client.PosixAcl.Use;
+import io.metroon.client.Stat;
+import io.metroon.fuse.cache.Cache;
+import io.metroon.fuse.cache.Node;
+import io.metroon.fuse.cache.Stats;
+import io.metroon.fuse.kernel.Caller;
+import io.metroon.fuse.kernel.Errno;
+import io.metroon.fuse.kernel.ErrnoException;
+import io.metroon.fuse.kernel.Operations;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * The attributes in {@code user.}, {@code trusted.} and {@code security.}, and access control lists in the form of Linux.
+ *
+ * @param setter as {@link Inodes#update}
+ */
+public record ExtendedAttributes(Cache cache, Remote remote, Inodes inodes, Setter setter)
+        implements Operations.Xattrs {
+    private static final int XATTR_CREATE = 1;
+    private static final int XATTR_REPLACE = 2;
+    private static final int SPECIAL_BITS = 07000;
+
+    /** The namespace has names as text. One that is not UTF-8 is stored as Latin-1, with this mark at its end. */
+    private static final String LATIN_1 = "\uFFFD";
+
+    public interface Setter {
+        void accept(Node node, Function<Stat, Attributes> change, boolean atomic);
+    }
+
+    @Override
+    public byte[] get(Caller caller, long node, byte[] name) {
+        String stored = stored(name);
+        Octets value = remote.stat(cache.node(node)).xattrs().get(stored);
+        if (value == null) {
+            throw Errno.ENODATA.exception();
+        }
+        return acl(stored).isEmpty()
+                ? value.toBytes()
+                : PosixAcl.ofText(value)
+                        .orElseThrow(Errno.ENODATA::exception)
+                        .linux(inodes.owners()::id, unknown -> {});
+    }
+
+    @Override
+    public byte[] names(Caller caller, long node) {
+        return remote.stat(cache.node(node)).xattrs().keySet().stream()
+                .filter(name -> (isPlain(name) && (caller.uid() == 0 || !name.startsWith("trusted.")))
+                        || acl(name).isPresent())
+                .map(name -> acl(name).map(use -> use.inLinux).orElseGet(() -> bytesOf(name)) + '\0')
+                .sorted()
+                .collect(Collectors.joining())
+                .getBytes(StandardCharsets.ISO_8859_1);
+    }
+
+    @Override
+    public void set(Caller caller, long id, byte[] name, byte[] value, int flags, boolean clearsSetGroupId) {
+        Node node = inodes.writable(id);
+        String stored = stored(name);
+        try {
+            setter.accept(
+                    node,
+                    stat -> {
+                        if (acl(stored).isPresent()) {
+                            PosixAcl list = list(value);
+                            Attributes wanted = Attributes.NONE.xattr(stored, list.text());
+                            return clearsSetGroupId && stored.equals(Use.ACCESS.inNamespace)
+                                    ? wanted.mode((stat.mode() & SPECIAL_BITS & ~Stats.SET_GROUP) | list.mode())
+                                    : wanted;
+                        }
+                        boolean exists = stat.xattrs().containsKey(stored);
+                        if ((flags & (exists ? XATTR_CREATE : XATTR_REPLACE)) != 0) {
+                            throw (exists ? Errno.EEXIST : Errno.ENODATA).exception();
+                        }
+                        return Attributes.NONE.xattr(stored, Octets.of(value));
+                    },
+                    flags != 0);
+        } catch (ErrnoException refused) {
+            // E2BIG is for one value, which the kernel has checked.
+            throw refused.errno() == Errno.E2BIG ? Errno.ENOSPC.exception() : refused;
+        }
+    }
+
+    @Override
+    public void remove(Caller caller, long id, byte[] name) {
+        Node node = inodes.writable(id);
+        String stored = stored(name);
+        Stat stat = remote.stat(node);
+        if (stat.xattrs().containsKey(stored)) {
+            Attributes wanted = Attributes.NONE.removeXattr(stored);
+            // Linux leaves the mask as the group's bits, and the namespace would not.
+            setter.accept(node, now -> stored.equals(Use.ACCESS.inNamespace) ? wanted.mode(now.mode()) : wanted, false);
+        } else if (acl(stored).isEmpty()) {
+            throw Errno.ENODATA.exception();
+        }
+    }
+
+    private PosixAcl list(byte[] value) {
+        try {
+            return PosixAcl.ofLinux(value, inodes.owners()::name);
+        } catch (IOException malformed) {
+            throw Errno.EINVAL.exception();
+        }
+    }
+
+    /** The name that the namespace has for an attribute. */
+    private static String stored(byte[] bytes) {
+        Octets octets = Octets.of(bytes);
+        String name = new String(bytes, StandardCharsets.UTF_8);
+        for (Use use : Use.values()) {
+            if (use.inLinux.equals(name)) {
+                return use.inNamespace;
+            }
+        }
+        if (!isPlain(name)) {
+            throw Errno.EOPNOTSUPP.exception();
+        }
+        if (name.indexOf('.') == name.length() - 1) {
+            throw Errno.EINVAL.exception();
+        }
+        return octets.isUtf8() ? name : new String(bytes, StandardCharsets.ISO_8859_1) + LATIN_1;
+    }
+
+    /** The name in Linux, with a character for each byte. */
+    private static String bytesOf(String stored) {
+        if (stored.endsWith(LATIN_1)) {
+            String name = stored.substring(0, stored.length() - 1);
+            if (name.chars().allMatch(one -> one <= 0xff)
+                    && !Octets.of(name.getBytes(StandardCharsets.ISO_8859_1)).isUtf8()) {
+                return name;
+            }
+        }
+        return new String(stored.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+    }
+
+    private static boolean isPlain(String name) {
+        return name.startsWith("user.") || name.startsWith("trusted.") || name.startsWith("security.");
+    }
+
+    private static Optional<Use> acl(String stored) {
+        return Arrays.stream(Use.values())
+                .filter(use -> use.inNamespace.equals(stored))
+                .findAny();
+    }
+}

@@ -1,0 +1,474 @@
+package io.metroon.fuse.plain;
+
+import io.metroon.client.Attributes;
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
+import io.metroon.client.RangeLock;
+import io.metroon.client.RefusedException;
+import io.metroon.client.Stat;
+import io.metroon.files.OpenFile;
+import io.metroon.files.OpenFiles;
+import io.metroon.files.OpenOptions;
+import io.metroon.fuse.cache.Cache;
+import io.metroon.fuse.cache.Cache.Found;
+import io.metroon.fuse.cache.Cache.Ticket;
+import io.metroon.fuse.cache.Invalidator;
+import io.metroon.fuse.cache.Node;
+import io.metroon.fuse.kernel.Caller;
+import io.metroon.fuse.kernel.Errno;
+import io.metroon.fuse.kernel.ErrnoException;
+import io.metroon.fuse.kernel.Forwarding;
+import io.metroon.fuse.kernel.KernelCache;
+import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.kernel.Operations.Created;
+import io.metroon.fuse.kernel.Operations.Lock;
+import io.metroon.fuse.kernel.Operations.LockType;
+import io.metroon.fuse.kernel.Operations.NewName;
+import io.metroon.fuse.kernel.Operations.Opened;
+import io.metroon.fuse.plain.ClusterFeatures.Feature;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * The kernel's open files, each an {@link OpenFile} of the library, which buffers and reads ahead.
+ *
+ * <p>An open and a granted lock ask the cluster, and the kernel keeps its pages only if the content has not changed. A
+ * close and an unlock send what is buffered. So a program sees what another machine has closed or unlocked before.
+ */
+public final class FileHandles implements Operations.Files {
+    public static final int O_ACCMODE = 3;
+    public static final int O_CREAT = 0100;
+    public static final int O_EXCL = 0200;
+    public static final int O_TRUNC = 01000;
+    public static final int O_APPEND = 02000;
+    /** O_SYNC includes it. */
+    public static final int O_DSYNC = 010000;
+    /** The kernel's flag for the open of execve(2). */
+    private static final int O_EXEC = 040;
+
+    public static final int KEEP_SIZE = 1;
+    private static final int PUNCH_HOLE = 2;
+    private static final int ZERO_RANGE = 16;
+
+    private final Cache cache;
+    private final Remote remote;
+    private final Inodes inodes;
+    private final KernelCache kernel;
+    private final Invalidator invalidator;
+    private final Map<Long, Handle> open = new ConcurrentHashMap<>();
+    private final AtomicLong handles = new AtomicLong();
+
+    /** The releases that end locks, while they run; and how many there were. */
+    private final Map<Long, CompletableFuture<Handle>> unlocking = new ConcurrentHashMap<>();
+
+    private final AtomicLong unlocked = new AtomicLong();
+
+    private record Owner(long id, boolean flock) {}
+
+    /** An open file, with those who have taken locks through it. */
+    private record Handle(Node node, OpenFile file, boolean writes, Set<Owner> owners) {}
+
+    public FileHandles(Cache cache, Remote remote, Inodes inodes, KernelCache kernel, Invalidator invalidator) {
+        this.cache = cache;
+        this.remote = remote;
+        this.inodes = inodes;
+        this.kernel = kernel;
+        this.invalidator = invalidator;
+    }
+
+    @Override
+    public Opened open(Caller caller, long id, int flags, boolean clearsSetId) {
+        boolean truncates = (flags & O_TRUNC) != 0;
+        Node node = truncates || (flags & O_ACCMODE) != 0 ? inodes.writable(id) : cache.node(id);
+        if ((flags & O_EXEC) != 0
+                && !inodes.owners().servesManyUsers()
+                && !inodes.owners().allows(node.stat, 1)) {
+            throw Errno.EACCES.exception();
+        }
+        OpenOptions options = truncates ? options(flags).truncate() : options(flags);
+        if (truncates) {
+            dropPrivileges(caller, node, clearsSetId);
+        }
+        return remote.gates.opening(
+                node,
+                () -> remote.changing(() -> {
+                    Stat before = node.stat;
+                    Ticket ticket = cache.ticket();
+                    // A file without a name is opened through /proc. One that has lost it elsewhere is looked up again.
+                    Function<MetroonPath, OpenFile> opening = path -> options.writes()
+                            ? remote.files.open(path, options)
+                            : remote.files.openLasting(path, before.size());
+                    OpenFile file = cache.isRemoved(node) ? remote.atFile(node, opening) : remote.at(node, opening);
+                    Stat stat = file.stat();
+                    cache.learn(node, stat, ticket);
+                    if (stat.version() != before.version()) {
+                        kernel.dropAttributes(node.id);
+                    }
+                    return add(nextHandle(), node, file, flags, !hasOtherContent(node, stat));
+                }));
+    }
+
+    /** Whether the kernel must drop its pages, which it is taken to do. */
+    public static boolean hasOtherContent(Node node, Stat stat) {
+        boolean other = node.pagesVersion != stat.contentVersion();
+        node.pagesVersion = stat.contentVersion();
+        return other;
+    }
+
+    @Override
+    public Created createNameless(Caller caller, NewName name, int flags) {
+        if (!remote.features.has(Feature.TEMPORARY_FILES)) {
+            throw Errno.EOPNOTSUPP.exception();
+        }
+        Node parent = inodes.writable(name.directory());
+        OpenOptions options = OpenOptions.nameless(inodes.owners().ofNew(caller, remote.stat(parent), name));
+        OpenFile file = remote.at(parent, path -> remote.files.open(path, options));
+        Found found = cache.nameless(parent, file.stat());
+        return new Created(inodes.entry(found), add(nextHandle(), found.node(), file, flags, false));
+    }
+
+    @Override
+    public Created create(Caller caller, NewName wanted, int flags) {
+        Node parent = inodes.writable(wanted.directory());
+        Octets name = FileSystem.name(wanted.name());
+        Attributes attributes = inodes.owners().ofNew(caller, remote.stat(parent), wanted);
+        OpenOptions options = options(flags).create(attributes).exclusive();
+        try {
+            return remote.changingName(parent, name, () -> {
+                Ticket ticket = cache.ticket();
+                OpenFile file = remote.at(parent, path -> remote.files.open(path.resolve(name), options));
+                Found found = cache.created(parent, name, file.stat(), ticket);
+                return new Created(inodes.entry(found), add(nextHandle(), found.node(), file, flags, false));
+            });
+        } catch (ErrnoException failed) {
+            // Another machine was faster. The kernel has not checked the rights to that file, so it must begin again.
+            throw failed.errno() == Errno.EEXIST && (flags & O_EXCL) == 0 ? Errno.ESTALE.exception() : failed;
+        }
+    }
+
+    private static OpenOptions options(int flags) {
+        return switch (flags & O_ACCMODE) {
+            case 0 -> (flags & O_TRUNC) == 0 ? OpenOptions.READ : OpenOptions.READ_WRITE;
+            case 1 -> OpenOptions.WRITE;
+            default -> OpenOptions.READ_WRITE;
+        };
+    }
+
+    /** What an open needs, as bits of a mode. */
+    public static int rights(int flags) {
+        OpenOptions options = options(flags);
+        return (options.reads() ? 4 : 0) | (options.writes() ? 2 : 0) | ((flags & O_EXEC) != 0 ? 1 : 0);
+    }
+
+    public long nextHandle() {
+        return handles.incrementAndGet();
+    }
+
+    public Node node(long handle) {
+        return handle(handle).node;
+    }
+
+    public boolean hasOpenBelow(Node directory) {
+        return open.values().stream().anyMatch(handle -> cache.isAtOrBelow(handle.node, directory));
+    }
+
+    /** Opens a file in the cluster that the kernel has open already, under a delegation. */
+    public void adopt(long number, Node node, MetroonPath path, int flags) {
+        int access = flags & O_ACCMODE;
+        int mode = node.stat.mode();
+        OpenFile file = remote.call(() -> {
+            if (inodes.owners().allows(node.stat, rights(access))) {
+                return remote.files.open(path, options(access));
+            }
+            // An open keeps its rights whatever the mode is now. The file is the user's own.
+            remote.files.setAttributes(node.inode, path, Attributes.NONE.mode(mode | 0600));
+            try {
+                OpenFile granted = remote.files.open(path, options(access));
+                remote.files.keep(node.inode);
+                return granted;
+            } finally {
+                remote.files.setAttributes(node.inode, path, Attributes.NONE.mode(mode));
+            }
+        });
+        if (access == 0) {
+            file.makeLasting();
+            // Whoever has recalled the delegation may delete the file at once.
+            remote.call(Forwarding.returning(() -> remote.files.keep(node.inode)));
+        }
+        cache.learnOwn(node, file.stat());
+        Opened unused = add(number, node, file, flags, true);
+    }
+
+    private Opened add(long number, Node node, OpenFile file, int flags, boolean keepsPages) {
+        Handle handle = new Handle(node, file, (flags & O_ACCMODE) != 0, ConcurrentHashMap.newKeySet());
+        file.follow(() -> cache.path(node));
+        file.onLoss(() -> invalidator.lostWrites(node));
+        count(handle, 1);
+
+        open.put(number, handle);
+        return opened(number, flags, keepsPages);
+    }
+
+    public static Opened opened(long number, int flags, boolean keepsPages) {
+        // Through its pages, the kernel would split an append at their borders, and cache it at the wrong offset.
+        return new Opened(number, keepsPages, (flags & O_ACCMODE) != 0 && (flags & O_APPEND) != 0);
+    }
+
+    private void count(Handle handle, int more) {
+        synchronized (handle.node) {
+            handle.node.opens += more;
+            handle.node.writers += handle.writes ? more : 0;
+        }
+        // The library sends a writer's data when it likes.
+        if (handle.writes && more > 0) {
+            remote.beginChange();
+        } else if (handle.writes) {
+            remote.endChange();
+        }
+    }
+
+    private Handle handle(long number) {
+        Handle handle = open.get(number);
+        if (handle == null) {
+            throw Errno.EBADF.exception();
+        }
+        return handle;
+    }
+
+    private <T> T ask(Handle handle, Function<OpenFile, T> call) {
+        return remote.at(handle.node, path -> call.apply(handle.file));
+    }
+
+    /** Makes a call that may change the file's attributes. */
+    private void change(Handle handle, Consumer<OpenFile> call) {
+        remote.call(() -> {
+            call.accept(handle.file);
+            return handle;
+        });
+        if (handle.writes) {
+            cache.learnOwn(handle.node, handle.file.stat());
+        }
+    }
+
+    @Override
+    public void read(long handle, long offset, ByteBuffer into) {
+        int start = into.position();
+        ask(handle(handle), file -> file.read(offset, into.position(start)));
+    }
+
+    @Override
+    public void write(Caller caller, long number, long offset, ByteBuffer from, int flags, boolean clearsSetId) {
+        Handle handle = handle(number);
+        Inodes.requireSize(offset, from.remaining());
+        dropPrivileges(caller, handle.node, clearsSetId);
+        if ((flags & O_APPEND) == 0) {
+            change(handle, file -> {
+                file.write(offset, from);
+                if (flags == 0) {
+                    // Mapped pages: munmap(2) waits for this reply, and sends nothing else.
+                    file.drain();
+                }
+            });
+            return;
+        }
+        change(handle, file -> {
+            if (file.append(from) != offset) {
+                handle.node.outgrewKernel = true;
+                invalidator.pages(handle.node);
+            }
+        });
+    }
+
+    /** For ftruncate(2), which has the rights and the fence of its open. */
+    Stat truncate(long number, long size, Attributes others) {
+        Handle handle = handle(number);
+        change(handle, file -> file.truncate(size, others));
+        return handle.file.stat();
+    }
+
+    private void dropPrivileges(Caller caller, Node node, boolean clearsSetId) {
+        Attributes dropped = inodes.withoutPrivileges(caller, node.stat, clearsSetId, Attributes.NONE);
+        if (!dropped.equals(Attributes.NONE)) {
+            inodes.set(node, dropped);
+            kernel.dropAttributes(node.id);
+        }
+    }
+
+    @Override
+    public void flush(long number, long lockOwner) {
+        Handle handle = handle(number);
+        handle.owners.remove(new Owner(lockOwner, false));
+        try {
+            if (handle.writes) {
+                change(handle, OpenFile::drain);
+            }
+        } finally {
+            change(handle, file -> file.unlockAll(lockOwner, false));
+        }
+    }
+
+    @Override
+    public void sync(long number) {
+        change(handle(number), OpenFile::flush);
+    }
+
+    /** The owners that are left are the open file itself: those of flock(2) and of F_OFD_SETLK. */
+    @Override
+    public void release(long number) {
+        Handle handle = handle(number);
+        open.remove(number);
+        CompletableFuture<Handle> done = new CompletableFuture<>();
+        if (!handle.owners.isEmpty()) {
+            unlocking.put(number, done);
+        }
+        try {
+            change(handle, file -> {
+                try (file) {
+                    handle.owners.forEach(owner -> file.unlockAll(owner.id, owner.flock));
+                }
+            });
+        } finally {
+            count(handle, -1);
+            if (!handle.owners.isEmpty()) {
+                unlocked.incrementAndGet();
+                unlocking.remove(number);
+                done.complete(handle);
+            }
+        }
+    }
+
+    @Override
+    public void allocate(long number, int mode, long offset, long length) {
+        if ((mode & ~(KEEP_SIZE | PUNCH_HOLE | ZERO_RANGE)) != 0) {
+            throw Errno.EOPNOTSUPP.exception();
+        }
+        Inodes.requireSize(offset, length);
+        change(handle(number), file -> {
+            if ((mode & (PUNCH_HOLE | ZERO_RANGE)) != 0) {
+                file.punchHole(offset, length);
+            }
+            if ((mode & KEEP_SIZE) == 0) {
+                file.extend(offset + length);
+            }
+        });
+    }
+
+    public long size(long number) {
+        return handle(number).file.stat().size();
+    }
+
+    /** The cluster shares only whole contents. A small file came with its open, and a buffered write of it costs no more. */
+    public static void requireWorthSharing(long size, long length) {
+        if (size > length || size <= OpenFiles.WHOLE_BYTES_MAX) {
+            throw Errno.EOPNOTSUPP.exception();
+        }
+    }
+
+    @Override
+    public long copy(long source, long target, long length) {
+        requireWorthSharing(size(source), length);
+        Handle to = handle(target);
+        // Only a write tells whether its program may leave the privileges of a file.
+        if (size(target) > 0 || Inodes.hasPrivileges(to.node.stat)) {
+            throw Errno.EOPNOTSUPP.exception();
+        }
+        change(to, file -> {
+            if (share(handle(source).file, file) > length) {
+                // The source has grown meanwhile.
+                file.truncate(length);
+            }
+        });
+        return Math.min(length, size(target));
+    }
+
+    private static long share(OpenFile source, OpenFile target) {
+        try {
+            return target.copyFrom(source);
+        } catch (RefusedException refused) {
+            // The kernel's reads and writes succeed in an older cluster, and otherwise fail with the right error.
+            throw Errno.EOPNOTSUPP.exception();
+        }
+    }
+
+    @Override
+    public long seek(long handle, long offset, boolean hole) {
+        if (offset < 0 || offset > Inodes.SIZE_MAX) {
+            throw Errno.ENXIO.exception();
+        }
+        return ask(handle(handle), file -> hole ? file.nextHole(offset) : file.nextData(offset))
+                .orElseThrow(Errno.ENXIO::exception);
+    }
+
+    @Override
+    public Optional<Lock> conflict(long number, Lock lock) {
+        Handle handle = handle(number);
+        if (!handle.node.isLive()) {
+            return Optional.empty();
+        }
+        return ask(handle, file -> file.conflict(range(lock))).map(held -> {
+            LockType type = held.type() == RangeLock.Type.SHARED ? LockType.SHARED : LockType.EXCLUSIVE;
+            return new Lock(held.owner(), held.flock(), type, held.start(), held.end(), held.pid());
+        });
+    }
+
+    @Override
+    public void awaitUnlock(long number, Lock lock) {
+        // The refused try has given the file a handle, so the wait needs no path.
+        remote.call(Forwarding.returning(() -> handle(number).file.awaitUnlock(range(lock))));
+    }
+
+    @Override
+    public void lock(long number, Lock lock) {
+        Handle handle = handle(number);
+        Node node = handle.node;
+        if (!node.isLive()) {
+            // Nothing can change a snapshot, so a lock there has nothing to exclude.
+            return;
+        }
+        RangeLock range = range(lock);
+        if (lock.type() == LockType.NONE) {
+            ask(handle, file -> file.tryLock(range));
+            cache.learnOwn(node, handle.file.stat());
+            return;
+        }
+        handle.owners.add(new Owner(lock.owner(), lock.flock()));
+        Ticket ticket = cache.ticket();
+        if (!tryLock(handle, range)) {
+            throw Errno.EAGAIN.exception();
+        }
+        Stat stat = handle.file.stat();
+        long version = node.stat.version();
+        cache.learn(node, stat, ticket);
+        if (hasOtherContent(node, stat)) {
+            kernel.dropPages(node.id);
+        } else if (stat.version() != version) {
+            kernel.dropAttributes(node.id);
+        }
+    }
+
+    /** A close returns before its release has ended the file's locks. The next program must not find them. */
+    private boolean tryLock(Handle handle, RangeLock range) {
+        long before = unlocked.get();
+        if (ask(handle, file -> file.tryLock(range))) {
+            return true;
+        }
+        unlocking.values().forEach(CompletableFuture::join);
+        return unlocked.get() != before && ask(handle, file -> file.tryLock(range));
+    }
+
+    private static RangeLock range(Lock lock) {
+        RangeLock.Type type = switch (lock.type()) {
+            case SHARED -> RangeLock.Type.SHARED;
+            case EXCLUSIVE -> RangeLock.Type.EXCLUSIVE;
+            case NONE -> RangeLock.Type.NONE;
+        };
+        return new RangeLock(lock.owner(), lock.flock(), type, lock.start(), lock.end(), lock.pid());
+    }
+}

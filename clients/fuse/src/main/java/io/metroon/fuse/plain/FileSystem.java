@@ -1,0 +1,354 @@
+package io.metroon.fuse.plain;
+
+import io.metroon.client.Attributes;
+import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.EntryType;
+import io.metroon.client.ErrorCode;
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
+import io.metroon.client.Operation;
+import io.metroon.client.Outcome;
+import io.metroon.client.Precondition;
+import io.metroon.client.Quota;
+import io.metroon.client.RefusedException;
+import io.metroon.client.RenameMode;
+import io.metroon.client.Stat;
+import io.metroon.client.Transaction;
+import io.metroon.client.Usage;
+import io.metroon.fuse.cache.Cache;
+import io.metroon.fuse.cache.Cache.Ticket;
+import io.metroon.fuse.cache.Node;
+import io.metroon.fuse.cache.Stats;
+import io.metroon.fuse.kernel.Caller;
+import io.metroon.fuse.kernel.Errno;
+import io.metroon.fuse.kernel.ErrnoException;
+import io.metroon.fuse.kernel.Forwarding;
+import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.kernel.Operations.Changes;
+import io.metroon.fuse.kernel.Operations.Entry;
+import io.metroon.fuse.kernel.Operations.NewName;
+import io.metroon.fuse.kernel.Operations.Space;
+import io.metroon.fuse.kernel.Operations.Status;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The kernel's requests about names. Each change is one request to the cluster, and is durable when it is answered.
+ */
+public record FileSystem(
+        Cache cache, Remote remote, Inodes inodes, FileHandles files, Directories directories, Xattrs xattrs)
+        implements Operations {
+    public static final int NAME_BYTES_MAX = 255;
+    public static final int RENAME_NOREPLACE = 1;
+    private static final int RENAME_EXCHANGE = 2;
+    private static final int RENAME_WHITEOUT = 4;
+    private static final int REPLACEMENTS_MAX = 64;
+    private static final int WRITE = 2;
+    /** The namespace has no limit of entries but the disk. */
+    private static final int ENTRY_BYTES = 256;
+
+    public static Octets name(byte[] bytes) {
+        if (bytes.length > NAME_BYTES_MAX) {
+            throw Errno.ENAMETOOLONG.exception();
+        }
+        return Octets.of(bytes);
+    }
+
+    @Override
+    public Entry lookup(Caller caller, long directory, byte[] bytes) {
+        return inodes.entry(remote.find(cache.node(directory), name(bytes)));
+    }
+
+    @Override
+    public void forget(long node, long count) {
+        cache.forget(node, count);
+    }
+
+    @Override
+    public Status status(Caller caller, long id) {
+        inodes.settle(cache.node(id));
+        return statusForSize(caller, id);
+    }
+
+    @Override
+    public Status statusForSize(Caller caller, long id) {
+        Node node = cache.node(id);
+        return inodes.status(node, remote.stat(node));
+    }
+
+    @Override
+    public Status change(Caller caller, long id, Changes changes) {
+        Node node = inodes.writable(id);
+        Attributes wanted = inodes.wanted(caller, node, changes);
+        Long size = changes.size();
+        return inodes.status(
+                node,
+                size != null && changes.handle() != 0
+                        ? files.truncate(changes.handle(), size, wanted)
+                        : inodes.set(node, wanted));
+    }
+
+    @Override
+    public void access(long id, int rights) {
+        Node node = (rights & WRITE) == 0 ? cache.node(id) : inodes.writable(id);
+        if (!inodes.owners().allows(remote.stat(node), rights)) {
+            throw Errno.EACCES.exception();
+        }
+    }
+
+    @Override
+    public byte[] readLink(long node) {
+        // The target of an inode never changes.
+        Octets target = cache.node(node).stat.target();
+        if (target == null) {
+            throw Errno.EINVAL.exception();
+        }
+        return target.toBytes();
+    }
+
+    @Override
+    public Entry make(Caller caller, NewName name, int device) {
+        EntryType type = Stats.type(name.mode());
+        boolean isDevice = type == EntryType.BLOCK_DEVICE || type == EntryType.CHARACTER_DEVICE;
+        return create(caller, name, path -> switch (type) {
+            case FILE -> Operation.Create.file(path);
+            case DIRECTORY -> Operation.Create.directory(path);
+            default -> Operation.Create.special(path, type, isDevice ? Stats.device(device) : 0);
+        });
+    }
+
+    @Override
+    public Entry symlink(Caller caller, long directory, byte[] name, byte[] target) {
+        return create(caller, ofSymlink(directory, name), path -> Operation.Create.symlink(path, Octets.of(target)));
+    }
+
+    public static NewName ofSymlink(long directory, byte[] name) {
+        return new NewName(directory, name, Stats.typeBits(EntryType.SYMLINK), 0);
+    }
+
+    private Entry create(Caller caller, NewName wanted, Function<MetroonPath, Operation.Create> operation) {
+        Node parent = inodes.writable(wanted.directory());
+        Octets name = name(wanted.name());
+        Attributes attributes = inodes.owners().ofNew(caller, remote.stat(parent), wanted);
+        return add(
+                List.of(parent),
+                name,
+                paths -> operation.apply(paths.get(0).resolve(name)).with(attributes));
+    }
+
+    @Override
+    public Entry link(Caller caller, long id, long directory, byte[] bytes) {
+        Node parent = inodes.writable(directory);
+        Node node = cache.node(id);
+        if (!node.isLive()) {
+            throw Errno.EXDEV.exception();
+        }
+        Octets name = name(bytes);
+        Optional<MetroonPath> nameless = cache.isRemoved(node) ? remote.files.handlePath(node.inode) : Optional.empty();
+        if (nameless.isPresent()) {
+            // Programs use O_TMPFILE so that the file appears with its content.
+            remote.call(Forwarding.returning(() -> remote.files.flush(node.inode)));
+            return add(
+                    List.of(parent),
+                    name,
+                    paths -> new Operation.Link(nameless.get(), paths.get(0).resolve(name)));
+        }
+        return add(
+                List.of(parent, node),
+                name,
+                paths -> new Operation.Link(paths.get(1), paths.get(0).resolve(name)));
+    }
+
+    /** Adds a name to the first of the nodes. */
+    private Entry add(List<Node> nodes, Octets name, Function<List<MetroonPath>, Operation> operation) {
+        Node parent = nodes.get(0);
+        return inodes.entry(remote.changingName(parent, name, () -> {
+            Ticket ticket = cache.ticket();
+            Stat stat = remote.at(nodes, paths -> remote.client.execute(operation.apply(paths)))
+                    .entry();
+            return cache.created(parent, name, stat, ticket);
+        }));
+    }
+
+    @Override
+    public void remove(Caller caller, long directory, byte[] bytes, boolean isDirectory) {
+        Node parent = inodes.writable(directory);
+        Octets name = name(bytes);
+
+        withEntry(parent, name, node -> {
+            if (node.stat.isDirectory() != isDirectory) {
+                throw (isDirectory ? Errno.ENOTDIR : Errno.EISDIR).exception();
+            }
+            return removing(
+                    node,
+                    parent,
+                    name,
+                    () -> remote.at(
+                            parent,
+                            path -> unlessReplaced(path, name, node, entry -> {
+                                Ticket ticket = cache.ticket();
+                                List<Outcome> both = remote.client.batch(List.of(
+                                        new Operation.Delete(entry, false, Precondition.NONE),
+                                        new Operation.GetStat(path, false)));
+                                both.get(0).done();
+                                cache.removed(
+                                        parent,
+                                        name,
+                                        both.get(1) instanceof Outcome.Done after ? after.entry() : null,
+                                        ticket);
+                            })));
+        });
+    }
+
+    /** Tries a change of the entry that has a name. If that returns false, finds out which entry has the name now, and tries again. */
+    private void withEntry(Node directory, Octets name, Predicate<Node> change) {
+        Node known = cache.child(directory, name);
+        // The inode of a file with several names doesn't confirm the directory.
+        if (known != null && (known.stat.isDirectory() || known.stat.nlink() == 1) && change.test(known)) {
+            return;
+        }
+        for (int i = 0; i < REPLACEMENTS_MAX; i++) {
+            Ticket ticket = cache.ticket();
+            Outcome.Done now = remote.changingName(directory, name, () -> remote.statOf(directory, name));
+            if (change.test(cache.seen(directory, name, now.entry(), ticket.answeredAt(now.revision())))) {
+                return;
+            }
+        }
+        throw Errno.ESTALE.exception();
+    }
+
+    /** Makes a change with a path that must lead to this entry. False if it doesn't. */
+    private boolean unlessReplaced(MetroonPath directory, Octets name, Node entry, Consumer<MetroonPath> change) {
+        MetroonPath path = directory.resolve(name).ofInode(entry.inode);
+        try {
+            change.accept(path);
+            return true;
+        } catch (RefusedException refused) {
+            // A rename has a second path that can be stale.
+            if (!refused.is(ErrorCode.ESTALE)
+                    || remote.client
+                                    .batch(List.of(new Operation.GetStat(path, false)))
+                                    .get(0)
+                            instanceof Outcome.Done) {
+                throw refused;
+            }
+            return false;
+        }
+    }
+
+    /** Changes a name that a node may lose by it. The programs that have the node open can go on using it. */
+    private <T> T removing(@Nullable Node node, Node directory, Octets name, Supplier<T> change) {
+
+        if (node == null) {
+            return remote.changingName(directory, name, change);
+        }
+        if (!node.isLive()) {
+            throw Errno.EROFS.exception();
+        }
+        return remote.gates.removing(node, () -> {
+            if (node.opens > 0) {
+                remote.at(node, path -> {
+                    remote.files.keep(node.inode);
+                    return path;
+                });
+            }
+            return remote.changingName(directory, name, change);
+        });
+    }
+
+    @Override
+    public void rename(Caller caller, long directory, byte[] name, long toDirectory, byte[] toName, int flags) {
+        RenameMode mode = switch (flags & ~RENAME_WHITEOUT) {
+            case 0 -> RenameMode.REPLACE;
+            case RENAME_NOREPLACE -> RenameMode.NOREPLACE;
+            case RENAME_EXCHANGE -> RenameMode.EXCHANGE;
+            default -> throw Errno.EINVAL.exception();
+        };
+        Node from = inodes.writable(directory);
+        Node to = inodes.writable(toDirectory);
+        Octets source = name(name);
+        Octets target = name(toName);
+
+        Attributes whiteout = (flags & RENAME_WHITEOUT) == 0
+                ? null
+                : inodes.owners()
+                        .ofNew(
+                                caller,
+                                remote.stat(from),
+                                new NewName(directory, name, Stats.typeBits(EntryType.CHARACTER_DEVICE), 0));
+        Predicate<Node> move = node -> remote.at(
+                List.of(from, to),
+                paths -> remote.gates.renaming(() -> unlessReplaced(paths.get(0), source, node, entry -> {
+                    Ticket ticket = cache.ticket();
+                    Operation rename = new Operation.Rename(entry, paths.get(1).resolve(target), mode);
+                    Outcome.Done done = whiteout == null
+                            ? remote.client.execute(rename)
+                            : withWhiteout(rename, paths.get(0).resolve(source), whiteout);
+                    cache.renamed(from, source, to, target, mode == RenameMode.EXCHANGE, done.entry(), ticket);
+                })));
+        withEntry(
+                from,
+                source,
+                node -> removing(
+                        mode == RenameMode.REPLACE ? cache.child(to, target) : null,
+                        to,
+                        target,
+                        () -> move.test(node)));
+        if (whiteout != null) {
+            cache.doubtNames(from, source);
+        }
+    }
+
+    /** Leaves the device 0:0 at the old name, by which overlayfs hides a name of its lower layer. */
+    private Outcome.Done withWhiteout(Operation rename, MetroonPath source, Attributes attributes) {
+        Transaction both = remote.client.transaction();
+        both.add(rename);
+        both.add(Operation.Create.special(source, EntryType.CHARACTER_DEVICE, 0).with(attributes));
+        return both.commit().get(0);
+    }
+
+    /** For bytes and for entries, the disk or the quota at or above the node that leaves the least. */
+    @Override
+    public Space space(long node) {
+        return space(node, remote.client);
+    }
+
+    public Space space(long node, BlockingMetroonClient forQuotas) {
+        Usage usage = remote.call(remote.client::usage);
+        Room bytes = new Room(usage.bytes(), usage.freeBytes());
+        Room entries = new Room(usage.entries(), usage.freeBytes() / ENTRY_BYTES);
+        for (Quota.Standing above : quotas(cache.node(node), forQuotas)) {
+            bytes = bytes.within(above.bytes(), above.quota().bytes());
+            entries = entries.within(above.entries(), above.quota().entries());
+        }
+        return new Space(
+                bytes.used + bytes.free, bytes.free, entries.used + entries.free, entries.free, NAME_BYTES_MAX);
+    }
+
+    private List<Quota.Standing> quotas(Node node, BlockingMetroonClient client) {
+        try {
+            return remote.at(
+                    node,
+                    path -> client.quotas().limiting(node.stat.type() == EntryType.DIRECTORY ? path : path.parent()));
+        } catch (ErrnoException failed) {
+            if (failed.errno() == Errno.EIO || failed.errno() == Errno.EINTR) {
+                throw failed;
+            }
+            // A snapshot, a directory that is gone or closed to the user: statfs works for these too.
+            return List.of();
+        }
+    }
+
+    private record Room(long used, long free) {
+        Room within(long counted, OptionalLong limit) {
+            long left = Math.max(0, limit.orElse(Long.MAX_VALUE) - counted);
+            return left < free ? new Room(counted, left) : this;
+        }
+    }
+}

@@ -1,0 +1,239 @@
+package io.metroon.fuse.plain;
+
+import io.metroon.client.Attributes;
+import io.metroon.client.EntryType;
+import io.metroon.client.Operation;
+import io.metroon.client.Precondition;
+import io.metroon.client.RefusedException;
+import io.metroon.client.Stat;
+import io.metroon.fuse.cache.Cache;
+import io.metroon.fuse.cache.Cache.Found;
+import io.metroon.fuse.cache.Cache.Ticket;
+import io.metroon.fuse.cache.Node;
+import io.metroon.fuse.cache.Stats;
+import io.metroon.fuse.kernel.Caller;
+import io.metroon.fuse.kernel.Errno;
+import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.kernel.Operations.Changes;
+import io.metroon.fuse.kernel.Operations.Entry;
+import io.metroon.fuse.kernel.Operations.Status;
+import java.time.Instant;
+import java.util.function.Function;
+
+/** Shows the attributes of nodes to the kernel, and changes them. */
+public record Inodes(Cache cache, Remote remote, Owners owners) {
+    public static final long SIZE_MAX = (1L << 53) - 1;
+
+    /** The feed ends what the kernel caches. This limit is for the rare reply that overtakes it. */
+    private static final int TRUSTED_SECONDS = 60;
+
+    public static final int SNAPSHOT_SECONDS = 1;
+    /** The kernel caches no name of a file that has more, so that an open doesn't have to confirm them all. */
+    public static final int NAMES_MAX = 16;
+
+    /** As on ext4. Scripts that use {@code test -s} take a directory of size 0 for missing. */
+    public static final long DIRECTORY_BYTES = 4_096;
+
+    private static final String CAPABILITY = "security.capability";
+    private static final int BLOCK_BYTES = 512;
+
+    /** The namespace keeps nanoseconds in 64 bits. Like a local file system, the mount moves other times into its range. */
+    private static final long SECONDS_MAX = Long.MAX_VALUE / 1_000_000_000 - 1;
+
+    /** A node that a request is about to change. */
+    public Node writable(long id) {
+        Node node = cache.node(id);
+        if (!node.isLive()) {
+            throw Errno.EROFS.exception();
+        }
+        return node;
+    }
+
+    /** Stores buffered writes before a program sees the file's times. Until then the kernel may not cache its attributes. */
+    void settle(Node node) {
+        if (node.writers > 0) {
+            cache.learnOwn(node, remote.call(() -> remote.files.settle(node.stat)));
+        }
+    }
+
+    public Entry entry(Found found) {
+        Node node = found.node();
+        // The request at the end of a path confirms nothing about the symlinks that led there.
+        boolean unconfirmed = found.stat().type() == EntryType.SYMLINK
+                || (!found.stat().isDirectory() && found.stat().nlink() > NAMES_MAX);
+        // In a snapshot, each lookup checks whether its directory is still open to the caller.
+        unconfirmed |= !node.isLive() && owners.servesManyUsers();
+        return new Entry(
+                node.id,
+                status(node, remote.merged(node, found.stat()), found.fresh()),
+                unconfirmed ? 0 : seconds(node, found.trusted()));
+    }
+
+    public Status status(Node node, Stat stat) {
+        return status(node, stat, cache.isFresh(node) && stat.version() >= node.stat.version());
+    }
+
+    private Status status(Node node, Stat stat, boolean fresh) {
+        Stat shown = node.shownToKernel;
+        Stat known = node.stat;
+        if (shown != null && !Stats.haveSameRights(shown, stat)) {
+            node.rightsChanged = cache.clock.now();
+        }
+        // The cache's copy takes no more memory.
+        node.shownToKernel = Stats.haveSameRights(known, stat) ? known : stat;
+        node.sizeShown = Math.max(node.sizeShown, stat.size());
+        long stored = Math.max(0, stat.size() - stat.holeBytes());
+        return new Status(
+                node.shown(node.inode),
+                stat.isDirectory() ? DIRECTORY_BYTES : stat.size(),
+                (stored + BLOCK_BYTES - 1) / BLOCK_BYTES,
+                stat.atime(),
+                stat.mtime(),
+                stat.ctime(),
+                Stats.typeBits(stat.type()) | stat.mode(),
+                stat.nlink(),
+                owners.idOrUnknown(true, stat.owner()),
+                owners.idOrUnknown(false, stat.group()),
+                Stats.kernelDevice(stat.device()),
+                seconds(node, fresh && (node.writers == 0 || remote.files.isSettled(stat))));
+    }
+
+    private static int seconds(Node node, boolean trusted) {
+        return trusted ? TRUSTED_SECONDS : node.isLive() ? 0 : SNAPSHOT_SECONDS;
+    }
+
+    /** What the cluster must set for a request of the kernel. */
+    public Attributes wanted(Caller caller, Node node, Changes changes) {
+        Attributes wanted = Attributes.NONE;
+        if (changes.uid() != null) {
+            wanted = wanted.owner(owners.name(true, changes.uid()));
+        }
+        if (changes.gid() != null) {
+            wanted = wanted.group(owners.name(false, changes.gid()));
+        }
+        if (changes.atime() != null) {
+            wanted = wanted.atime(time(changes.atime()));
+        }
+        if (changes.mtime() != null) {
+            wanted = wanted.mtime(time(changes.mtime()));
+        }
+        if (changes.size() != null) {
+            requireSize(changes.size(), 0);
+            wanted = wanted.size(changes.size());
+            // On Linux also a truncation to the same size changes the time. Only the owner may ask the cluster for
+            // that.
+            if (changes.mtime() == null && owners.mayActAsOwner(node.stat)) {
+                wanted = wanted.mtime(Attributes.NOW);
+            }
+        }
+        if (changes.mode() != null) {
+            wanted = wanted.mode(changes.mode() & Stats.PERMISSIONS);
+        } else if (!node.stat.isDirectory()) {
+            wanted = withoutPrivileges(caller, node, changes, wanted);
+        }
+        return wanted;
+    }
+
+    private Attributes withoutPrivileges(Caller caller, Node node, Changes changes, Attributes wanted) {
+        // A request without changes is chown(2) with two ids of -1, or comes before a change of the content.
+        boolean empty = wanted.equals(Attributes.NONE);
+        if (!empty && changes.size() == null && changes.uid() == null && changes.gid() == null) {
+            return wanted;
+        }
+        Stat stat = remote.stat(node);
+        boolean mayClear =
+                caller.uid() == 0 || caller.uid() == owners.idOrUnknown(true, stat.owner()) || node.writers > 0;
+        if (empty && !mayClear && owners.clearsSetId() && owners.withoutSetId(caller, stat) != stat.mode()) {
+            throw Errno.EPERM.exception();
+        }
+        return withoutPrivileges(caller, stat, changes.clearsSetId() || (empty && mayClear), wanted);
+    }
+
+    static boolean hasPrivileges(Stat stat) {
+        return (stat.mode() & (Stats.SET_USER | Stats.SET_GROUP)) != 0
+                || stat.xattrs().containsKey(CAPABILITY);
+    }
+
+    /** Adds what a write or a new owner must take from a file: its capabilities, and perhaps its set-ID bits. */
+    Attributes withoutPrivileges(Caller caller, Stat stat, boolean clearsSetId, Attributes wanted) {
+        if (!owners.clearsSetId()) {
+            return wanted;
+        }
+        int mode = clearsSetId ? owners.withoutSetId(caller, stat) : stat.mode();
+        Attributes all = mode == stat.mode() ? wanted : wanted.mode(mode);
+        return stat.xattrs().containsKey(CAPABILITY) ? all.removeXattr(CAPABILITY) : all;
+    }
+
+    /** Changes attributes, and returns all. */
+    Stat set(Node node, Attributes wanted) {
+
+        return remote.changing(() -> {
+            Ticket ticket = cache.ticket();
+            Stat stat = remote.atFile(node, path -> {
+                if (node.stat.type() != EntryType.FILE) {
+                    return remote.client
+                            .execute(new Operation.SetAttributes(path, false, wanted, Precondition.NONE))
+                            .entry();
+                }
+                if (!owners.servesManyUsers() && (wanted.mode() != null || wanted.group() != null)) {
+                    // Those who have it open for reading keep their right.
+                    remote.files.keep(node.inode);
+                }
+                return remote.files.setAttributes(node.inode, path, wanted);
+            });
+            cache.learn(node, stat, ticket);
+            return stat;
+        });
+    }
+
+    /**
+     * Makes a change that depends on the attributes.
+     *
+     * @param atomic whether it must take effect on exactly those that it has seen
+     */
+    public void update(Node node, Function<Stat, Attributes> change, boolean atomic) {
+        if (!atomic) {
+            set(node, change.apply(remote.stat(node)));
+            return;
+        }
+        settle(node);
+        while (!setIfUnchanged(node, remote.refresh(node), change)) {
+            remote.checkGuard();
+        }
+    }
+
+    private boolean setIfUnchanged(Node node, Stat seen, Function<Stat, Attributes> change) {
+        return remote.changing(() -> remote.atFile(node, path -> {
+            Ticket ticket = cache.ticket();
+            try {
+                cache.learn(
+                        node,
+                        remote.client
+                                .execute(new Operation.SetAttributes(
+                                        path, false, change.apply(seen), Precondition.unchanged(seen)))
+                                .entry(),
+                        ticket);
+                return true;
+            } catch (RefusedException refused) {
+                if (!refused.isConditionFailed()) {
+                    throw refused;
+                }
+                return false;
+            }
+        }));
+    }
+
+    public static void requireSize(long offset, long length) {
+        if (offset > SIZE_MAX - length) {
+            throw Errno.EFBIG.exception();
+        }
+    }
+
+    private static Instant time(Instant time) {
+        if (time.equals(Operations.NOW)) {
+            return Attributes.NOW;
+        }
+        long seconds = time.getEpochSecond();
+        return Math.abs(seconds) <= SECONDS_MAX ? time : Instant.ofEpochSecond(Long.signum(seconds) * SECONDS_MAX);
+    }
+}

@@ -1,0 +1,292 @@
+package io.metroon.fuse.plain;
+
+import io.metroon.client.EntryType;
+import io.metroon.client.ErrorCode;
+import io.metroon.client.Listing;
+import io.metroon.client.Octets;
+import io.metroon.client.Page;
+import io.metroon.client.RefusedException;
+import io.metroon.client.Stat;
+import io.metroon.fuse.cache.Cache;
+import io.metroon.fuse.cache.Cache.Found;
+import io.metroon.fuse.cache.Cache.Item;
+import io.metroon.fuse.cache.Cache.Listed;
+import io.metroon.fuse.cache.Node;
+import io.metroon.fuse.cache.Stats;
+import io.metroon.fuse.host.Moment;
+import io.metroon.fuse.kernel.Caller;
+import io.metroon.fuse.kernel.Errno;
+import io.metroon.fuse.kernel.Operations;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads directories. Like the open of a file, a listing sees all that was done before it began: it comes from the cluster,
+ * or from the cache if the cluster confirms the directory's version.
+ *
+ * <p>An offset counts names from the beginning. An open directory keeps the pages that it has read, so an offset stays with its name while
+ * others are removed. If all kept pages together pass a bound, it keeps only its last two. A seek before those lists again, and fails with
+ * ESTALE if the names before them are no longer the same.
+ */
+public final class OpenDirectories implements Operations.Directories {
+    /** Set by opendir(3). */
+    public static final int O_NONBLOCK = 04000;
+
+    private static final int READ = 4;
+    private static final int READ_AND_SEARCH = 5;
+    private static final int ITEM_BYTES = 88;
+    private static final long WALK_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /** A listing that begins within this time after its open needs no second confirmation. */
+    private static final long CONFIRMED_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private final Cache cache;
+    private final Remote remote;
+    private final Inodes inodes;
+    private final Map<Long, Reading> open = new ConcurrentHashMap<>();
+    private final AtomicLong handles = new AtomicLong();
+
+    private final AtomicLong freeBytes;
+
+    public OpenDirectories(Cache cache, Remote remote, Inodes inodes, long bytesMax) {
+        freeBytes = new AtomicLong(bytesMax);
+        this.cache = cache;
+        this.remote = remote;
+        this.inodes = inodes;
+    }
+
+    @Override
+    public long open(Caller caller, long id, int flags) {
+        Node node = cache.node(id);
+        boolean asks = !remote.isExclusive(node) && !cache.isRemoved(node);
+        remote.checkGuard();
+        Reading reading = new Reading(node);
+        // An open must confirm its path, which the first page does too.
+        boolean lists = asks
+                && (flags & O_NONBLOCK) != 0
+                && isInTreeWalk(node)
+                && !cache.isListed(node)
+                && inodes.owners().allows(node.stat, READ_AND_SEARCH);
+        Stat stat = lists ? reading.readAhead() : asks ? remote.refresh(node) : remote.stat(node);
+        reading.confirmed = asks ? cache.clock.now() : Moment.NEVER;
+        if (!inodes.owners().servesManyUsers() && !inodes.owners().allows(stat, READ)) {
+            throw Errno.EACCES.exception();
+        }
+        long handle = handles.incrementAndGet();
+        open.put(handle, reading);
+        return handle;
+    }
+
+    @Override
+    public void read(long handle, long offset, Operations.Listing into) {
+        Reading reading = open.get(handle);
+        if (reading == null) {
+            throw Errno.EBADF.exception();
+        }
+        reading.read(offset, into);
+    }
+
+    @Override
+    public void sync(long handle) {
+        // Each change of a name was durable when it was answered.
+    }
+
+    @Override
+    public void release(long handle) {
+        Optional.ofNullable(open.remove(handle)).ifPresent(Reading::clear);
+    }
+
+    /** Other programs may open a directory only to sync it or to work in it, and a listing would recall the delegations there. */
+    private boolean isInTreeWalk(Node directory) {
+        return cache.kernelLinks(directory).stream()
+                .anyMatch(link -> link.directory.listedNanos != 0
+                        && cache.clock.nanos() - link.directory.listedNanos < WALK_NANOS);
+    }
+
+    private static long bytes(List<Item> page) {
+        return page.stream()
+                .mapToLong(item -> ITEM_BYTES + item.name().length())
+                .sum();
+    }
+
+    private static long hash(long before, List<Item> page) {
+        return page.stream()
+                .mapToLong(item -> item.name().hashCode())
+                .reduce(before, (all, one) -> all * 0x9E3779B97F4A7C15L + one);
+    }
+
+    private final class Reading {
+        private final Node directory;
+        /** By the offset of their first name. */
+        private final NavigableMap<Long, List<Item>> pages = new TreeMap<>();
+        /** The offset behind the last page; 0 before the first. */
+        private long end;
+        /** How many names are no longer kept, and a hash of them. */
+        private long dropped;
+
+        private long droppedHash;
+        private Moment confirmed = Moment.NEVER;
+        /** The directory's attributes when its open read the first page. */
+        private @Nullable Stat readAheadAt;
+
+        private @Nullable Listed listed;
+        private @Nullable String cursor;
+        private @Nullable Octets lastName;
+
+        Reading(Node directory) {
+            this.directory = directory;
+        }
+
+        synchronized Stat readAhead() {
+            Stat before = directory.stat;
+            begin();
+            readAheadAt = before;
+            return before;
+        }
+
+        private boolean isConfirmed() {
+            return confirmed.isAfter(cache.clock.nanos() - CONFIRMED_NANOS);
+        }
+
+        synchronized void read(long offset, Operations.Listing into) {
+            if (offset < 0) {
+                throw Errno.EINVAL.exception();
+            }
+            if (offset > 0 && offset < dropped) {
+                requireSameBeginning();
+            }
+            boolean ready = isConfirmed() && directory.stat.equals(readAheadAt);
+            readAheadAt = null;
+            if ((offset == 0 && !ready) || end == 0 || offset < dropped) {
+                begin();
+            }
+            confirmed = Moment.NEVER;
+            // Not after names were added: a failure would lose the kernel's count of them.
+            while (offset >= end && cursor != null) {
+                add(next());
+            }
+            if (offset >= end) {
+                // Programs keep the directories above them open.
+                shrink(0);
+                return;
+            }
+            long first = pages.floorKey(offset);
+            List<Item> page = Objects.requireNonNull(pages.get(first));
+            for (long at = offset; at < first + page.size(); at++) {
+                Item item = page.get((int) (at - first));
+                if (!into.fits(item.name().length())) {
+                    break;
+                }
+                Found found = into.takesEntries() ? cache.find(directory, item.name()) : null;
+                into.add(
+                        item.name().toBytes(),
+                        found == null ? item.shownInode() : found.node().inode,
+                        Stats.typeBits(
+                                found == null ? item.type() : found.stat().type()),
+                        at + 1,
+                        found == null ? null : inodes.entry(found));
+            }
+        }
+
+        private void add(List<Item> page) {
+            if (!page.isEmpty()) {
+                pages.put(end, page);
+                end += page.size();
+                freeBytes.addAndGet(-bytes(page));
+                shrink(2);
+            }
+        }
+
+        private void shrink(int pagesMin) {
+            while (freeBytes.get() < 0 && pages.size() > pagesMin) {
+                List<Item> oldest = pages.pollFirstEntry().getValue();
+                freeBytes.addAndGet(bytes(oldest));
+                dropped += oldest.size();
+                droppedHash = hash(droppedHash, oldest);
+            }
+        }
+
+        synchronized void clear() {
+            pages.values().forEach(page -> freeBytes.addAndGet(bytes(page)));
+            pages.clear();
+            end = 0;
+            dropped = 0;
+            droppedHash = 0;
+        }
+
+        private void requireSameBeginning() {
+            Reading again = new Reading(directory);
+            long hash = 0;
+            long left = dropped;
+            for (List<Item> page = again.first(); ; page = again.next()) {
+                hash = hash(hash, page.subList(0, (int) Math.min(left, page.size())));
+                left -= page.size();
+                if (left <= 0 || again.cursor == null) {
+                    break;
+                }
+            }
+            if (hash != droppedHash) {
+                throw Errno.ESTALE.exception();
+            }
+        }
+
+        private void begin() {
+            clear();
+            add(first());
+        }
+
+        private List<Item> first() {
+            cursor = null;
+            lastName = null;
+            directory.listedNanos = cache.clock.nanos();
+            List<Item> items = remote.isExclusive(directory) ? cache.knownItems(directory) : null;
+            if (items == null && cache.isListed(directory)) {
+                if (!isConfirmed()) {
+                    remote.refresh(directory);
+                }
+                items = cache.items(directory);
+            }
+            List<Item> all = new ArrayList<>();
+            all.add(new Item(Octets.of("."), directory.shown(directory.inode), EntryType.DIRECTORY));
+            all.add(new Item(Octets.of(".."), cache.shownParent(directory), EntryType.DIRECTORY));
+            all.addAll(items == null ? next() : items);
+            return all;
+        }
+
+        private List<Item> next() {
+            return remote.list(directory, path -> {
+                Page answer = null;
+                if (cursor != null) {
+                    try {
+                        answer = remote.client.list(path, Listing.FIRST.after(cursor));
+                    } catch (RefusedException refused) {
+                        // The program was slow, the node that held the listing is gone, or the directory has moved.
+                        if (!refused.is(ErrorCode.ESTALE) && !refused.is(ErrorCode.EINVAL)) {
+                            throw refused;
+                        }
+                    }
+                }
+                if (answer == null || listed == null) {
+                    listed = new Listed(directory.stat.version(), cache.ticket());
+                    answer = remote.client.list(path, Listing.FIRST);
+                }
+                cursor = answer.cursor();
+                Octets done = lastName;
+                List<Item> items =
+                        cache.listed(directory, listed, answer.entries(), answer.revision(), cursor == null).stream()
+                                .filter(item -> done == null || item.name().compareTo(done) > 0)
+                                .toList();
+                lastName = items.isEmpty() ? done : items.get(items.size() - 1).name();
+                return items;
+            });
+        }
+    }
+}

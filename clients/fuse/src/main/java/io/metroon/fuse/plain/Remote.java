@@ -1,0 +1,307 @@
+package io.metroon.fuse.plain;
+
+import io.metroon.client.Anchor;
+import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.MetroonException;
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
+import io.metroon.client.Operation;
+import io.metroon.client.Outcome;
+import io.metroon.client.RefusedException;
+import io.metroon.client.Stat;
+import io.metroon.client.UnavailableException;
+import io.metroon.files.OpenFiles;
+import io.metroon.fuse.cache.Cache;
+import io.metroon.fuse.cache.Cache.Found;
+import io.metroon.fuse.cache.Cache.Ticket;
+import io.metroon.fuse.cache.Feed;
+import io.metroon.fuse.cache.Node;
+import io.metroon.fuse.cache.Stats;
+import io.metroon.fuse.kernel.Errno;
+import io.metroon.fuse.kernel.ErrnoException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Calls the cluster about nodes, and turns its failures into errnos.
+ *
+ * <p>A node is addressed by its path, anchored at its inode. If another client has moved it, the cluster answers ESTALE,
+ * and the call is repeated when the feed has told the new path. If there is none, the kernel gets ESTALE, which makes it
+ * look up the program's path again.
+ *
+ * <p>A mount that answers changes before they are stored overrides the reads, to put them behind those changes.
+ */
+public class Remote implements Feed.OwnChanges {
+    private static final Duration FEED_WAIT = Duration.ofSeconds(5);
+    private static final int MOVES_MAX = 64;
+    private static final Guard UNGUARDED = (node, path) -> path;
+
+    public final BlockingMetroonClient client;
+    public final ClusterFeatures features;
+
+    public final OpenFiles files;
+    final Gates gates = new Gates();
+    private final Cache cache;
+    private final BiConsumer<String, Throwable> failures;
+    private final ThreadLocal<Guard> guard = ThreadLocal.withInitial(() -> UNGUARDED);
+    private final AtomicInteger changing = new AtomicInteger();
+
+    public Remote(
+            BlockingMetroonClient client,
+            ClusterFeatures features,
+            OpenFiles files,
+            Cache cache,
+            BiConsumer<String, Throwable> failures) {
+        this.client = client;
+        this.features = features;
+        this.files = files;
+        this.cache = cache;
+        this.failures = failures;
+    }
+
+    /** Sees each path that a request is about to send. It may add to the anchor, or end the request by throwing. */
+    public interface Guard {
+        MetroonPath pass(Node node, MetroonPath path);
+
+        /** Takes the place of {@link #pass} for a request that the mount answers itself. */
+        default void check() {}
+    }
+
+    /** Serves a request of the kernel under a guard. */
+    public <T> T guarded(Guard check, Supplier<T> request) {
+        guard.set(check);
+        try {
+            return request.get();
+        } finally {
+            guard.set(UNGUARDED);
+        }
+    }
+
+    /** See {@link Guard#check}. */
+    public void checkGuard() {
+        guard.get().check();
+    }
+
+    /** Calls with the anchored path of a node. */
+    public <T> T at(Node node, Function<MetroonPath, T> call) {
+        return at(List.of(node), paths -> call.apply(paths.get(0)));
+    }
+
+    /** Calls with the anchored paths of nodes. */
+    public <T> T at(List<Node> nodes, Function<List<MetroonPath>, T> call) {
+        for (int moves = 0; ; moves++) {
+            Ticket ticket = cache.ticket();
+            List<MetroonPath> paths = new ArrayList<>();
+            Supplier<T> attempt = () -> {
+                nodes.forEach(node -> paths.add(guard.get().pass(node, cache.path(node))));
+                if (paths.size() > 1
+                        && anchor(paths.get(0)).delegation()
+                                != anchor(paths.get(1)).delegation()) {
+                    // It has been granted just now. An entry crosses its border only after a recall.
+                    paths.replaceAll(path -> path.ofInode(anchor(path).number(), 0));
+                }
+
+                return call.apply(paths);
+            };
+            try {
+                return moves == 0 ? attempt.get() : gates.withoutRenames(attempt);
+            } catch (MetroonException failure) {
+                if (failure instanceof RefusedException refused
+                        && refused.isConditionFailed()
+                        && paths.stream()
+                                .anyMatch(path -> path.anchor() instanceof Anchor.Inode inode && inode.rights() != 0)) {
+                    throw Errno.ESTALE.exception();
+                }
+                ErrnoException error = errno(failure);
+                if (error.errno() != Errno.ESTALE || !(failure instanceof RefusedException refused)) {
+                    throw error;
+                }
+                if (moves == MOVES_MAX || !cache.awaitMove(nodes, paths, ticket, refused.revision(), FEED_WAIT)) {
+                    nodes.stream().filter(node -> !cache.isRemoved(node)).forEach(cache::doubt);
+                    throw error;
+                }
+            }
+        }
+    }
+
+    public static Anchor.Inode anchor(MetroonPath path) {
+        return (Anchor.Inode) Objects.requireNonNull(path.anchor());
+    }
+
+    /** As {@link #at}, but a file that is open is reached through its handle if it has no name. */
+    <T> T atFile(Node node, Function<MetroonPath, T> call) {
+        if (!cache.isGone(node)) {
+            try {
+                return at(node, call);
+            } catch (ErrnoException failed) {
+                if (failed.errno() != Errno.ESTALE || !hasHandle(node)) {
+                    throw failed;
+                }
+            }
+        }
+        return at(
+                node,
+                path -> call.apply(
+                        hasHandle(node) ? files.handlePath(node.inode).orElse(path) : path));
+    }
+
+    private boolean hasHandle(Node node) {
+        return node.isLive() && files.handlePath(node.inode).isPresent();
+    }
+
+    /** Runs a change together with what it does to the cache. */
+    <T> T changing(Supplier<T> change) {
+        beginChange();
+        try {
+            return change.get();
+        } finally {
+            endChange();
+        }
+    }
+
+    /** The same for a change of a name. If the name turns out to be other than the kernel thought, it is doubted. */
+    public <T> T changingName(Node directory, Octets name, Supplier<T> change) {
+        try {
+            return changing(change);
+        } catch (ErrnoException failed) {
+            if (failed.errno() == Errno.EEXIST || failed.errno() == Errno.ENOENT || failed.errno() == Errno.EIO) {
+                cache.doubtNames(directory, name);
+            }
+            throw failed;
+        }
+    }
+
+    void beginChange() {
+        changing.incrementAndGet();
+    }
+
+    void endChange() {
+        changing.decrementAndGet();
+    }
+
+    @Override
+    public boolean mayBeChanging() {
+        return changing.get() > 0;
+    }
+
+    /** The attributes of a node, from the cache if possible, with what this mount has written and not yet sent. */
+    public Stat stat(Node node) {
+        // A directory or FIFO without a name can still be in use, and nothing can change it.
+        boolean last = cache.isRemoved(node) && !hasHandle(node);
+        if (last || cache.isFresh(node)) {
+            return merged(node, node.stat);
+        }
+        try {
+            return refresh(node);
+        } catch (ErrnoException failed) {
+            if (failed.errno() != Errno.ESTALE || node.opens == 0) {
+                throw failed;
+            }
+            // Another machine has deleted or replaced it. What was read ahead, all of a small file, can still be read.
+            Stat stat = merged(node, node.stat);
+            return Stats.with(stat, stat.mtime(), stat.ctime(), 0);
+        }
+    }
+
+    /** The same, from the cluster. */
+    public Stat refresh(Node node) {
+        Ticket ticket = cache.ticket();
+        Outcome.Done done = atFile(node, path -> client.execute(new Operation.GetStat(path, false)));
+        cache.read(node, done.entry(), ticket.answeredAt(done.revision()));
+        return merged(node, done.entry());
+    }
+
+    /** Asks the cluster for an entry, and hands it out. */
+    public Found find(Node parent, Octets name) {
+        Ticket ticket = cache.ticket();
+        try {
+            Outcome.Done done = statOf(parent, name);
+            return cache.found(parent, name, done.entry(), ticket.answeredAt(done.revision()));
+        } catch (ErrnoException failed) {
+            if (failed.errno() == Errno.ENOENT) {
+                cache.missing(parent, name);
+            }
+            throw failed;
+        }
+    }
+
+    Outcome.Done statOf(Node parent, Octets name) {
+        return at(parent, path -> client.execute(new Operation.GetStat(path.resolve(name), false)));
+    }
+
+    /** As {@link #at}, for a page of a directory's names. */
+    public <T> T list(Node directory, Function<MetroonPath, T> page) {
+        return at(directory, page);
+    }
+
+    /** Runs reads of the names and rights on the ways to a node. */
+    public <T> T readWays(Node node, Supplier<T> reads) {
+        return reads.get();
+    }
+
+    /** Whether no other client can have changed a node, so that the cache needs no confirmation by the cluster. */
+    public boolean isExclusive(Node node) {
+        return false;
+    }
+
+    public Stat merged(Node node, Stat stat) {
+        return node.isLive() && node.opens > 0 ? files.merge(stat) : stat;
+    }
+
+    /** Calls without a path. */
+    public <T> T call(Supplier<T> call) {
+        try {
+            return call.get();
+        } catch (MetroonException failure) {
+            throw errno(failure);
+        }
+    }
+
+    private ErrnoException errno(MetroonException failure) {
+        Errno errno = Errno.EIO;
+        if (failure instanceof RefusedException refused) {
+            errno = switch (refused.error()) {
+                case EAUTH -> Errno.EACCES;
+                // A lock of WebDAV or "metroon lock".
+                case ELOCKED -> Errno.EBUSY;
+                case EAGAIN, EIO, EFENCED, ECONDITION, EKEYREUSED, EKEYEXPIRED, ENOTSUP, OTHER -> Errno.EIO;
+                case EINVAL,
+                        ENAMETOOLONG,
+                        ENOENT,
+                        EEXIST,
+                        ENOTEMPTY,
+                        ENOTDIR,
+                        EISDIR,
+                        EBUSY,
+                        ELOOP,
+                        EMLINK,
+                        ENODATA,
+                        EFBIG,
+                        E2BIG,
+                        ESTALE,
+                        EPERM,
+                        EACCES,
+                        ENOSPC,
+                        EBADF,
+                        ENOLCK,
+                        EDEADLK,
+                        EDQUOT,
+                        EPROTO,
+                        ENOSYS -> Errno.valueOf(refused.code());
+            };
+        } else if (failure instanceof UnavailableException
+                && Thread.currentThread().isInterrupted()) {
+            errno = Errno.EINTR;
+        }
+        if (errno == Errno.EIO || (failure instanceof RefusedException refused && refused.status() == 401)) {
+            failures.accept("a request", failure);
+        }
+        return errno.exception();
+    }
+}

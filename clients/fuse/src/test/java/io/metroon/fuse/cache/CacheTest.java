@@ -1,0 +1,250 @@
+package io.metroon.fuse.cache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.metroon.client.Change;
+import io.metroon.client.Change.Kind;
+import io.metroon.client.Entry;
+import io.metroon.client.EntryType;
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
+import io.metroon.client.Stat;
+import io.metroon.fuse.cache.Cache.Found;
+import io.metroon.fuse.cache.Cache.Listed;
+import io.metroon.fuse.cache.Cache.Ticket;
+import io.metroon.fuse.host.Clock;
+import io.metroon.fuse.kernel.Operations;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Answers and events in the orders that a real mount meets only by chance. */
+class CacheTest {
+    private static final Octets A = Octets.of("a");
+    private static final Octets B = Octets.of("b");
+    private static final int BYTES_MAX = 100_000;
+
+    private final List<String> dropped = new ArrayList<>();
+    private final Cache cache = new Cache(
+            MetroonPath.of("/m"),
+            directory(1),
+            10,
+            BYTES_MAX,
+            stat -> true,
+            new Cache.Outdated() {
+                @Override
+                public void attributes(Node node) {
+                    dropped.add("attributes " + node.inode);
+                }
+
+                @Override
+                public void content(Node node) {
+                    dropped.add("content " + node.inode);
+                }
+
+                @Override
+                public void name(Node directory, Octets name, boolean gone) {
+                    dropped.add("name " + name);
+                }
+
+                @Override
+                public void contentUnlessOwn(Node node, Stat written) {}
+
+                @Override
+                public void moved(Node directory) {}
+
+                @Override
+                public void everything() {
+                    dropped.add("everything");
+                }
+
+                @Override
+                public void crowded() {}
+            },
+            Clock.SYSTEM);
+    private final Node root = cache.node(Operations.ROOT);
+    private long revision = 10;
+
+    private static Stat stat(long inode, EntryType type, long version, int nlink) {
+        Instant time = Instant.ofEpochSecond(version);
+        return new Stat(
+                MetroonPath.ROOT,
+                inode,
+                type,
+                0,
+                0755,
+                "u",
+                "g",
+                time,
+                time,
+                time,
+                version,
+                version,
+                nlink,
+                false,
+                null,
+                Map.of(),
+                null);
+    }
+
+    private static Stat directory(long inode) {
+        return stat(inode, EntryType.DIRECTORY, 1, 2);
+    }
+
+    private static Stat file(long inode, long version) {
+        return stat(inode, EntryType.FILE, version, 1);
+    }
+
+    private void tell(Kind kind, @Nullable String from, @Nullable String to, long parent, Stat stat) {
+        cache.told(
+                ++revision,
+                List.of(new Change(
+                        kind,
+                        from == null ? null : MetroonPath.of(from),
+                        to == null ? null : MetroonPath.of(to),
+                        parent,
+                        stat,
+                        false)));
+    }
+
+    private Node made(Octets name, long inode) {
+        return cache.created(root, name, directory(inode), cache.ticket()).node();
+    }
+
+    @Test
+    void echoesOfOwnChanges_dropNothing_howeverLateTheyCome() {
+        Node directory = made(A, 2);
+        cache.created(directory, A, file(3, 1), cache.ticket());
+        cache.renamed(directory, A, directory, B, false, file(3, 2), cache.ticket());
+        cache.renamed(root, A, root, B, false, stat(2, EntryType.DIRECTORY, 4, 2), cache.ticket());
+
+        tell(Kind.CREATED, null, "/m/a", 1, directory(2));
+        tell(Kind.CREATED, null, "/m/a/a", 2, file(3, 1));
+        tell(Kind.MOVED, "/m/a/a", "/m/a/b", 2, file(3, 2));
+        tell(Kind.MOVED, "/m/a", "/m/b", 1, stat(2, EntryType.DIRECTORY, 4, 2));
+
+        assertThat(dropped).isEmpty();
+        assertThat(cache.lacks(directory, A)).isTrue();
+        assertThat(cache.find(directory, B)).isNotNull();
+        assertThat(cache.path(directory)).hasToString("/m/b");
+        assertThat(root.stat.nlink()).isEqualTo(3);
+    }
+
+    @Test
+    void equalRenamesOfABusyDirectory_areAllKnownAsEchoes() {
+        Node directory = made(A, 2);
+        tell(Kind.CREATED, null, "/m/a", 1, directory(2));
+        for (int i = 0; i < 3; i++) {
+            Ticket ticket = cache.ticket();
+            cache.created(directory, Octets.of("f" + i), file(3 + i, 1), cache.ticket());
+            cache.renamed(root, i == 1 ? B : A, root, i == 1 ? A : B, false, directory(2), ticket);
+        }
+
+        for (int i = 0; i < 3; i++) {
+            tell(Kind.MOVED, i == 1 ? "/m/b" : "/m/a", i == 1 ? "/m/a" : "/m/b", 1, directory(2));
+            assertThat(cache.path(directory)).hasToString("/m/b");
+        }
+        assertThat(dropped).isEmpty();
+    }
+
+    @Test
+    void anAnswerThatAnEventHasOvertaken_isNotTrusted() {
+        Ticket ticket = cache.ticket();
+        tell(Kind.UPDATED, "/m/a", "/m/a", 1, file(2, 2));
+
+        Found found = cache.found(root, A, file(2, 1), ticket);
+
+        assertThat(found.fresh() || found.trusted()).isFalse();
+        assertThat(cache.find(root, A)).isNull();
+        assertThat(cache.found(root, A, file(2, 2), cache.ticket()).fresh()).isTrue();
+    }
+
+    @Test
+    void anAnswerOfANodeThatLagsBehindTheFeed_isNotTrusted() {
+        assertThat(cache.found(root, A, file(2, 1), cache.ticket().answeredAt(9))
+                        .trusted())
+                .isFalse();
+    }
+
+    @Test
+    void aChangeThatIsReadBeforeItsEvent_stillDropsTheKernelsPages() {
+        Node node = cache.found(root, A, file(2, 1), cache.ticket()).node();
+
+        cache.read(node, file(2, 2), cache.ticket());
+        tell(Kind.UPDATED, "/m/a", "/m/a", 1, file(2, 2));
+
+        assertThat(dropped).containsExactly("content 2");
+    }
+
+    @Test
+    void aListingThatAChangeHasOvertaken_isNotComplete() {
+        Listed overtaken = new Listed(1, cache.ticket());
+        tell(Kind.CREATED, null, "/m/b", 1, file(3, 1));
+        cache.listed(root, overtaken, List.of(new Entry(A, file(2, 1))), 10, true);
+        assertThat(cache.lacks(root, B)).isFalse();
+
+        cache.listed(root, new Listed(1, cache.ticket()), List.of(new Entry(B, file(3, 1))), revision, true);
+        assertThat(cache.lacks(root, Octets.of("c"))).isTrue();
+        assertThat(cache.find(root, A)).isNull();
+    }
+
+    @Test
+    void aNewDirectoryThatAnotherClientHasFilledFirst_isNotComplete() {
+        Ticket ticket = cache.ticket();
+        tell(Kind.CREATED, null, "/m/a/b", 2, file(3, 1));
+
+        assertThat(cache.lacks(cache.created(root, A, directory(2), ticket).node(), B))
+                .isFalse();
+    }
+
+    @Test
+    void aNode_isFollowedIntoDirectoriesThatAreNotKnown() {
+        Node node = cache.found(root, A, file(2, 1), cache.ticket()).node();
+
+        tell(Kind.MOVED, "/m/a", "/m/x/y/a", 8, file(2, 2));
+        tell(Kind.MOVED, "/m/x", "/m/z", 1, directory(7));
+
+        assertThat(cache.path(node)).hasToString("/m/z/y/a");
+        assertThat(dropped).contains("name a");
+        tell(Kind.DELETED, "/m/z", null, 0, directory(7));
+        assertThat(cache.isGone(node)).isTrue();
+    }
+
+    @Test
+    void whileTheFeedIsBroken_nothingIsTrusted() {
+        Node directory = made(A, 2);
+
+        cache.following(false);
+        Ticket during = cache.ticket();
+
+        assertThat(dropped).containsExactly("everything");
+        assertThat(cache.lacks(directory, A)).isFalse();
+        assertThat(cache.found(root, A, directory(2), during).trusted()).isFalse();
+        cache.following(true);
+        assertThat(cache.found(root, A, directory(2), during).trusted()).isFalse();
+        assertThat(cache.found(root, A, directory(2), cache.ticket()).trusted()).isTrue();
+    }
+
+    @Test
+    void aLargeDirectory_doesNotFillTheTable_andTheKernelIsAskedToForget() {
+        List<Entry> entries = new ArrayList<>();
+        for (int i = 0; i < 1_000; i++) {
+            entries.add(new Entry(Octets.of("f" + i), file(100 + i, 1)));
+        }
+        long empty = cache.bytes();
+
+        assertThat(cache.listed(root, new Listed(1, cache.ticket()), entries, revision, true))
+                .hasSize(1_000);
+        assertThat(cache.bytes()).isBetween((long) BYTES_MAX, BYTES_MAX * 13L / 10);
+        assertThat(cache.lacks(root, Octets.of("f999"))).isFalse();
+
+        Node used =
+                cache.found(root, Octets.of("f0"), file(100, 1), cache.ticket()).node();
+        assertThat(cache.evict()).containsExactly(used);
+        cache.forget(used.id, 1);
+        assertThat(cache.bytes()).isEqualTo(empty);
+    }
+}
