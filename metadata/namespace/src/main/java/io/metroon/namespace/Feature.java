@@ -84,7 +84,9 @@ public enum Feature {
     /** Clients tell which advisory locks they wait for, and a wait that would be a deadlock is refused. */
     LOCK_WAITS(12),
     /** The log has each member's settings of retention, and the end of a move to a bucket. */
-    AGREED_RETENTION(13);
+    AGREED_RETENTION(13),
+    /** A stored batch renews its delegation. Reads pass one that has lapsed, and only a change that succeeds there ends it. */
+    LASTING_DELEGATIONS(13);
 
     private final int level;
 

@@ -19,6 +19,7 @@ import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.codec.CommandCodec;
 import io.metroon.namespace.delegation.DelegatedException;
+import io.metroon.namespace.lease.Leases;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.machine.Tester;
 import io.metroon.namespace.model.Lease;
@@ -46,8 +47,8 @@ import org.junit.jupiter.api.Test;
  *
  * <p>The simulator checks that all replies are linearizable by the log. This test adds the changes that the log doesn't have yet: each takes
  * effect in an ideal file when the mount answers it. At every moment, a read of the newest state must wait or show the ideal file, and an
- * append must land at its end. Only a lease that expires may take an end of the mount's changes along, and only a sum above a mount
- * that has ignored four recalls may show the stored file. One seed again:
+ * append must land at its end. Only an append after the lease has run out may take an end of the mount's changes along. Only a read after that time,
+ * or a sum above a mount that has ignored four recalls, may show the stored file. One seed again:
  * {@code -Dsimulation.seed=N}; more: {@code -Dsimulation.seeds=N}.
  */
 @Tag("full")
@@ -190,6 +191,7 @@ class DelegationSimulationTest {
             if (slot <= newest.namespace.revision()) {
                 return;
             }
+            boolean lapsed = hasLapsed();
             RevisionedReply answer = newest.namespace.apply(slot, stampMillis, bytes);
             Command command = CommandCodec.decode(bytes).command();
             inFlight = Arrays.equals(inFlight, bytes) ? null : inFlight;
@@ -205,6 +207,10 @@ class DelegationSimulationTest {
                 wanted = stopped.recall();
                 seen.add(Event.WAITED);
             } else if (command instanceof Command.Write) {
+                if (lease != 0) {
+                    require(lapsed, "an append has passed a living holder");
+                    ended(true, newest.read(FILE).replaceFirst("-$", ""));
+                }
                 ideal += "-";
                 require(newest.read(FILE).equals(ideal), "an append has made " + newest.read(FILE));
                 seen.add(Event.APPENDED);
@@ -212,13 +218,16 @@ class DelegationSimulationTest {
                 lease = taken.leases().get(0).id();
                 granted = ideal;
             } else if (lease != 0 && newest.ask(new Query.GetLease(lease)) instanceof Refusal) {
-                ended(command instanceof Command.Reclaim);
+                ended(false, newest.read(FILE));
             }
             check();
         }
 
-        private void ended(boolean expired) {
-            String stored = newest.read(FILE);
+        private boolean hasLapsed() {
+            return new Leases(newest.namespace.state().view()).yields(lease);
+        }
+
+        private void ended(boolean expired, String stored) {
             require(
                     expired ? ideal.startsWith(stored) && stored.startsWith(granted) : stored.equals(ideal),
                     "the lease has left " + stored);
@@ -233,8 +242,9 @@ class DelegationSimulationTest {
 
         private void check() {
             for (Query read : READS) {
-                String expected =
-                        ignoredRecalls >= 4 && read instanceof Query.GetDirectoryUsage ? newest.read(FILE) : ideal;
+                String expected = hasLapsed() || (ignoredRecalls >= 4 && read instanceof Query.GetDirectoryUsage)
+                        ? newest.read(FILE)
+                        : ideal;
                 size(newest.namespace, read)
                         .ifPresent(size -> require(size == expected.length(), read + " shows " + size + " bytes"));
             }

@@ -34,6 +34,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +45,7 @@ import org.jspecify.annotations.Nullable;
  * @param concerned which of the delegations within the reach matter to the request
  * @param snapshotted a path that a restore opens only to take a snapshot there
  * @param stamped the delegation whose holder has answered the request; absent for any other request
+ * @param overridden gets each lapsed delegation that a path passes and may contradict
  */
 public record Barrier(
         View view,
@@ -50,7 +53,8 @@ public record Barrier(
         Reach reach,
         Predicate<DelegationRow> concerned,
         @Nullable FilePath snapshotted,
-        @Nullable DelegationRow stamped)
+        @Nullable DelegationRow stamped,
+        ObjLongConsumer<FilePath> overridden)
         implements PathGuard {
     private static final int DIRECTORIES_MAX = 4_096;
 
@@ -64,7 +68,7 @@ public record Barrier(
         BELOW(1, LeaseChange.Recall.ALL),
         /** Also that of the directory itself, even if the request is its holder's. */
         WHOLE(0, LeaseChange.Recall.ALL),
-        /** As {@link #BELOW}, for a sum, which takes what a silent holder has sent so far. */
+        /** As {@link #BELOW}, for a sum or a change of times, which go on with what a silent holder has sent so far. */
         ANSWERING_BELOW(1, LeaseChange.Recall.ALL),
         /** As {@link #WHOLE}, for a snapshot, a pinned revision or a quota. These change nothing in a silent holder's tree. */
         ANSWERING(0, LeaseChange.Recall.ALL);
@@ -83,7 +87,7 @@ public record Barrier(
     }
 
     /** The barrier for the paths of a command. One that concerns all delegations is stopped at once. */
-    static Barrier of(Command command, Tree tree, @Nullable DelegationRow stamped) {
+    static Barrier of(Command command, Tree tree, @Nullable DelegationRow stamped, LongConsumer overridden) {
         // Whether a replica looks at all depends on what it remembers, so these reads must not count.
         View view = tree.rows().uncounted();
         Quota.Owner owner =
@@ -98,11 +102,45 @@ public record Barrier(
                 ? mayWriteAs(view, owner.name())
                 : held -> true;
         Barrier barrier = new Barrier(
-                view, tree.permissions(), command.dispatch(new CommandReach()), concerned, snapshotted, stamped);
+                view,
+                tree.permissions(),
+                setsOnlyTimes(command) && tree.has(Feature.LASTING_DELEGATIONS)
+                        ? Reach.ANSWERING_BELOW
+                        : command.dispatch(new CommandReach()),
+                concerned,
+                snapshotted,
+                stamped,
+                (path, lease) -> {
+                    if (!onlyReads(command, path)) {
+                        overridden.accept(lease);
+                    }
+                });
         if (owner != null) {
-            barrier.requireNoneAt(TreeView.ROOT, barrier.reach);
+            barrier.requireNoneAt(FilePath.ROOT, TreeView.ROOT, barrier.reach);
         }
         return barrier;
+    }
+
+    private static void overridesNone(FilePath path, long lease) {}
+
+    /** Whether a command leaves the entries at one of its paths as they are. */
+    private static boolean onlyReads(Command command, FilePath path) {
+        if (command instanceof Command.Lease lease) {
+            return lease.change() instanceof LeaseChange.Open open
+                    && open.access() == LeaseChange.Access.READ
+                    && open.create() == null
+                    && !open.truncate();
+        }
+        return (command instanceof Command.Copy copy && path.equals(copy.from()))
+                || (command instanceof Command.Snapshot snapshot && snapshot.change() instanceof SnapshotChange.Create);
+    }
+
+    private static boolean setsOnlyTimes(Command command) {
+        return command instanceof Command.SetAttributes set
+                && set.attributes().mode() == null
+                && set.attributes().owner() == null
+                && set.attributes().group() == null
+                && set.attributes().xattrs().isEmpty();
     }
 
     /** Stops a query whose answer a holder may have changed. Later pages and earlier revisions show the past, and pass. */
@@ -129,8 +167,8 @@ public record Barrier(
                     query instanceof Query.GetOwnerUsage usage && !usage.group() && usage.only() != null
                             ? mayWriteAs(tree.view(), usage.only())
                             : openTo(tree);
-            new Barrier(tree.view(), tree.permissions(), Reach.ANSWERING, concerned, null, null)
-                    .requireNoneAt(tree.permissions().scope(), Reach.ANSWERING);
+            new Barrier(tree.view(), tree.permissions(), Reach.ANSWERING, concerned, null, null, Barrier::overridesNone)
+                    .requireNoneAt(FilePath.ROOT, tree.permissions().scope(), Reach.ANSWERING);
             if (query instanceof Query.At now) {
                 check(now.query(), tree);
             }
@@ -174,7 +212,10 @@ public record Barrier(
     private static void walk(VisibleTree tree, FilePath path, boolean follow, Reach reach) {
         try {
             PathWalk.Found unused = tree.find(
-                    path, follow, new Barrier(tree.view(), tree.permissions(), reach, openTo(tree), null, null));
+                    path,
+                    follow,
+                    new Barrier(
+                            tree.view(), tree.permissions(), reach, openTo(tree), null, null, Barrier::overridesNone));
         } catch (RefusedException leftToTheQuery) {
             // The path ends before any delegation, or is that of a handle.
         }
@@ -186,16 +227,21 @@ public record Barrier(
             return;
         }
         long lease = view.number(new LeaseKey.Delegated(directory));
-        if (lease == 0) {
+        if (lease == 0 || isHolders(path, lease)) {
             return;
         }
-        if (!(path.anchor() instanceof Anchor.Inode anchor && anchor.delegation() == lease)) {
+        if (!new Delegations(view).yields(lease)) {
             throw new DelegatedException(new LeaseChange.Recall(directory, 0));
+        }
+        overridden.accept(path, lease);
+    }
+
+    private boolean isHolders(FilePath path, long lease) {
+        if (!(path.anchor() instanceof Anchor.Inode anchor && anchor.delegation() == lease)) {
+            return false;
         }
         LeaseRow holder = new Leases(view).require(lease);
-        if (!holder.user().equals(caller.user()) || holder.scope() != caller.scope()) {
-            throw new DelegatedException(new LeaseChange.Recall(directory, 0));
-        }
+        return holder.user().equals(caller.user()) && holder.scope() == caller.scope();
     }
 
     @Override
@@ -204,7 +250,8 @@ public record Barrier(
             throw Checks.refused(ErrorCode.EINVAL, place.path(), "not in the directory of lease " + stamped.lease());
         }
         if (reach != Reach.NONE && place.dentry() != null && place.dentry().isDirectory()) {
-            requireNoneAt(place.dentry().inode(), place.path().equals(snapshotted) ? Reach.ANSWERING : reach);
+            requireNoneAt(
+                    place.path(), place.dentry().inode(), place.path().equals(snapshotted) ? Reach.ANSWERING : reach);
         } else if (reach == Reach.OTHER_NAMES && place.dentry() != null) {
             passOtherNames(place.path(), place.dentry());
         }
@@ -218,7 +265,7 @@ public record Barrier(
         Set<Long> passed = new HashSet<>(List.of(TreeView.ROOT));
         for (LookupResult name : new FileNames(view).of(path, file.inode())) {
             if (passed.size() > DIRECTORIES_MAX) {
-                requireNoneAt(TreeView.ROOT, Reach.WHOLE);
+                requireNoneAt(path, TreeView.ROOT, Reach.WHOLE);
                 return;
             }
             for (long at = name.directory(); passed.add(at) && !tree.isDetached(at); at = tree.parent(at)) {
@@ -237,7 +284,7 @@ public record Barrier(
     }
 
     /** Recalls all holders that still answer at once, and then waits for each silent one that the request needs. */
-    private void requireNoneAt(long directory, Reach wanted) {
+    private void requireNoneAt(FilePath path, long directory, Reach wanted) {
         LeaseChange.Recall recall = new LeaseChange.Recall(directory, wanted.to);
         DelegationRow silent = null;
         for (Iterator<DelegationRow> all = new Delegations(view)
@@ -246,6 +293,12 @@ public record Barrier(
                         .iterator();
                 all.hasNext(); ) {
             DelegationRow held = all.next();
+            if (new Delegations(view).yields(held.lease())) {
+                if (!wanted.passesSilent()) {
+                    overridden.accept(path, held.lease());
+                }
+                continue;
+            }
             if (!held.isSilent() || held.directory() == directory) {
                 throw new DelegatedException(recall);
             }

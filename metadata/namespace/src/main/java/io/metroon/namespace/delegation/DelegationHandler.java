@@ -7,14 +7,17 @@ import io.metroon.namespace.Feature;
 import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
+import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.account.Pool;
 import io.metroon.namespace.account.Shares;
 import io.metroon.namespace.lease.LeaseKey;
+import io.metroon.namespace.lease.LeaseRow;
 import io.metroon.namespace.lease.Leases;
 import io.metroon.namespace.lock.LockRules;
 import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Lease;
 import io.metroon.namespace.model.Name;
 import io.metroon.namespace.snapshot.VisibleTree;
 import io.metroon.namespace.store.Rows;
@@ -30,6 +33,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -80,9 +85,24 @@ public final class DelegationHandler implements TreeObserver {
 
     /** Executes a command, unless it must wait: {@link DelegatedException}. */
     public Reply execute(Command command, Command.Handler<Reply> handler) {
-        return mayExistAt(rows.revision())
-                ? tree.guarded(Barrier.of(command, tree, null), () -> command.dispatch(handler))
-                : command.dispatch(handler);
+        return mayExistAt(rows.revision()) ? guarded(command, null, handler) : command.dispatch(handler);
+    }
+
+    /** A command that is refused ends no lapsed delegation, so nobody can destroy unsent changes without the right to change that tree. */
+    private Reply guarded(Command command, @Nullable DelegationRow stamped, Command.Handler<Reply> handler) {
+        Set<Long> overridden = new TreeSet<>();
+        Reply reply =
+                tree.guarded(Barrier.of(command, tree, stamped, overridden::add), () -> command.dispatch(handler));
+        if (overridden.isEmpty() || reply instanceof Refusal) {
+            return reply;
+        }
+        return rows.counted(false, () -> {
+            for (long lease : overridden) {
+                new Leases(rows).require(lease).revoke(rows);
+                end(lease);
+            }
+            return reply;
+        });
     }
 
     /** Stops a query of a batch that must wait. */
@@ -121,11 +141,17 @@ public final class DelegationHandler implements TreeObserver {
                     if (!(tree.has(Feature.WIDE_DELEGATIONS) && linksOrWritesInPlace(change, held.lease()))) {
                         requireStampable(change);
                     }
-                    tree.guarded(Barrier.of(change, tree, held), () -> change.dispatch(handler));
+                    guarded(change, held, handler);
                 }
             });
         }
         used.values().forEach(this::save);
+        if (tree.has(Feature.LASTING_DELEGATIONS)) {
+            used.keySet()
+                    .forEach(lease -> new Leases(rows)
+                            .require(lease)
+                            .enter(rows, LeaseRow.Phase.ACTIVE, tree.clockMillis() + Lease.LIFE_MILLIS));
+        }
     }
 
     private DelegationRow requireOwn(long lease) {

@@ -1,7 +1,9 @@
 package io.metroon.namespace.delegation;
 
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.lease.LeaseKey;
+import io.metroon.namespace.lease.Leases;
 import io.metroon.namespace.model.Lease;
 import io.metroon.namespace.model.Usage;
 import io.metroon.namespace.run.Row;
@@ -36,7 +38,14 @@ public record Delegations(View view) {
 
     /** Whether a recall has anything to wait for. It waits for a silent holder only if it names that holder's directory. */
     public boolean holdUp(LeaseChange.Recall recall) {
-        return within(recall, 0).anyMatch(held -> !held.isSilent() || held.directory() == recall.directory());
+        return within(recall, 0)
+                .anyMatch(
+                        held -> !yields(held.lease()) && (!held.isSilent() || held.directory() == recall.directory()));
+    }
+
+    /** Whether requests go on without the holder, whose lease has lapsed. */
+    boolean yields(long lease) {
+        return new Leases(view).yields(lease) && new TreeView(view).has(Feature.LASTING_DELEGATIONS);
     }
 
     /** A lease with its delegation, if it has one. */

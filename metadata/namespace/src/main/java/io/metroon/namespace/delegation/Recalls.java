@@ -67,7 +67,7 @@ public final class Recalls {
             if (!free || left <= 0) {
                 throw new ServiceException(
                         ServiceException.Kind.UNAVAILABLE,
-                        "a mount has not given back its delegation of a directory yet; that of a dead mount ends after 30 s");
+                        "a mount has not given back its delegation of a directory yet; requests pass that of a dead mount after 30 s");
             }
             return Duration.ofNanos(left);
         });

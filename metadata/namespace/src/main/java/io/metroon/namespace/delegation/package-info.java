@@ -4,8 +4,11 @@
  *
  * <p>So the rows of a delegated tree may be behind, and nobody else may act on them. Every path into the tree passes its directory, where a
  * {@link Barrier} stops the walk. So it does at a directory above, if the request concerns what is below that. The request is then neither
- * executed nor refused: its node sends a recall, waits until the lease has ended, and tries again ({@link Recalls}). A recalled lease can't be
- * renewed, which bounds the wait.
+ * executed nor refused: its node sends a recall, waits until the lease has ended, and tries again ({@link Recalls}). Only a stored batch
+ * renews a recalled lease, so the holder's journal bounds the wait.
+ *
+ * <p>A lease that has lapsed stops nobody. Reads get the stored rows, and the holder can still add its changes when it is back. The first
+ * change by another client that could contradict them revokes the lease.
  *
  * <p>Only who needs the tree waits that long. Reads ignore delegations behind directories that are closed to their caller. A holder that sends
  * nothing through three seconds of recalls is silent: sums, quotas and snapshots above it go on with the stored rows, as after its crash.
@@ -13,7 +16,7 @@
  * <p>The holder passes by naming its lease: in a stamp for the changes that it has answered, and in an anchor for any other request.
  *
  * <p>Invariants: delegations don't nest; a delegated directory and those above it keep their places and attributes, apart from what the holder
- * sets; no other client has a handle of a file in the tree ({@link Obstacles}). In a wide delegation a file may have names outside, by which others
+ * sets; no other client has a handle of a file in the tree, except for reading after a lapse ({@link Obstacles}). In a wide delegation a file may have names outside, by which others
  * change it without a recall. So the holder answers for a file only while it knows that all its names are inside.
  */
 @NullMarked

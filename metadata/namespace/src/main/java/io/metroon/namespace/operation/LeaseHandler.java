@@ -72,7 +72,7 @@ public final class LeaseHandler {
             return reply(lease);
         } else if (change instanceof LeaseChange.Recall recall) {
             for (long id : delegations.recall(recall)) {
-                if (tree.has(Feature.LAPSED_LEASES) && leases.yields(id)) {
+                if (tree.has(Feature.LAPSED_LEASES) && !tree.has(Feature.LASTING_DELEGATIONS) && leases.yields(id)) {
                     leases.require(id).revoke(rows);
                 }
             }
@@ -325,6 +325,10 @@ public final class LeaseHandler {
 
     /** Dead clients must not use up what the living need. */
     private boolean mayLapse(LeaseRow late) {
+        if (tree.has(Feature.LASTING_DELEGATIONS) && rows.contains(new LeaseKey.Delegation(late.id()))) {
+            // Mounts can do without new delegations, and this one may have unsent changes. It lapses hour after hour.
+            return late.phase() == Phase.OVERDUE || (late.phase() == Phase.LAPSED && shares.isAmple(Pool.DELEGATIONS));
+        }
         return tree.has(Feature.LAPSED_LEASES)
                 && late.phase() == Phase.OVERDUE
                 && (rows.contains(new LeaseKey.Delegation(late.id()))

@@ -47,6 +47,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DelegationTest {
@@ -176,14 +177,81 @@ class DelegationTest {
     }
 
     @Test
-    void aRecalledLease_endsAlthoughItIsRenewed() {
+    void aRecalledLease_isRenewedOnlyByStoredChanges() {
         tester.must(new Command.Lease(((Reply.Delegated) tester.run(file("/a/b/d/f"))).recall()));
+        for (int batch = 0; batch < 3; batch++) {
+            tester.pass(Lease.LIFE_MILLIS);
+            tester.must(stamped(lease, inode + batch, 0, file("/a/b/d/" + batch)));
+        }
         tester.pass(Lease.LIFE_MILLIS);
+        assertThat(tester.run(file("/a/b/d/f"))).isInstanceOf(Reply.Delegated.class);
+
         assertThat(state(renew()).recalled()).isTrue();
-        tester.must(stamped(lease, inode, 0, file("/a/b/d/last")));
         tester.pass(Lease.GRACE_MILLIS);
 
         tester.must(file("/a/b/d/f"));
+        assertThat(tester.refused(stamped(lease, 0, 0, file("/a/b/d/late"))).code())
+                .isEqualTo(ErrorCode.EFENCED);
+    }
+
+    @Test
+    void aLapsedHolder_outlastsReaders_refusedChanges_andHours() throws IOException {
+        tester.must(stamped(lease, inode, 0, content("/a/b/d/f", "text")));
+        recall(1, 1);
+        List.of(Lease.LIFE_MILLIS, Lease.GRACE_MILLIS, Lease.LAPSED_MILLIS, Lease.LAPSED_MILLIS)
+                .forEach(tester::pass);
+        recall(1, 1);
+        tester.load(tester.snapshot());
+        Anchor.Handle reader = new Anchor.Handle(
+                lease(tester.run(new Command.Lease(new LeaseChange.Acquire("reader"))))
+                        .id(),
+                1);
+
+        assertThat(holdsUp(EVERYTHING)).isFalse();
+        assertThat(Stream.<Query>of(
+                                new Query.GetPage(path("/a/b"), 9, null, null),
+                                new Query.GetContent(path("/way/f")),
+                                new Query.Find(path("/"), Search.ALL, 9, null))
+                        .map(tester::askFresh))
+                .doesNotHaveAnyElementsOfTypes(Reply.Delegated.class, Refusal.class);
+        assertThat(Stream.<Command>of(
+                                new Command.Lease(new LeaseChange.Open(
+                                        reader, path("/way/f"), LeaseChange.Access.READ, null, false, false)),
+                                new Command.Copy(path("/way/f"), true, path("/copy"), false),
+                                Tester.change("/a", new Attributes(null, null, null, 1L, 1L, null, Map.of(), null)),
+                                take("/a/b/d", "s"),
+                                take("/", "s"))
+                        .map(tester::run))
+                .doesNotHaveAnyElementsOfTypes(Reply.Delegated.class, Refusal.class);
+        assertThat(Stream.<Command>of(
+                                file("/a/b/d/f"),
+                                by("ada", file("/a/b/d/g")),
+                                delegate("/a/b/d"),
+                                new Command.Transaction(List.of(file("/a/b/d/g"), file("/copy"))))
+                        .map(tester::run))
+                .hasOnlyElementsOfType(Refusal.class);
+
+        tester.must(stamped(lease, inode + 1, 0, file("/a/b/d/late")));
+        assertThat(tester.askFresh(new Query.GetContent(path("/way/late")))).isInstanceOf(Reply.Delegated.class);
+    }
+
+    static Stream<Command> conflictingChanges() {
+        return Stream.of(
+                file("/way/f"),
+                chmod("/a", 0),
+                deleteAll("/a/b"),
+                rename("/a/b", "/z", Command.RenameMode.REPLACE),
+                new Command.Snapshot(new SnapshotChange.Rollback(path("/a"), Name.of("s"), Name.of("kept"))));
+    }
+
+    @ParameterizedTest
+    @MethodSource("conflictingChanges")
+    void aConflictingChange_fencesALapsedHolder(Command change) throws IOException {
+        List.of(Lease.LIFE_MILLIS, Lease.GRACE_MILLIS).forEach(tester::pass);
+
+        assertThat(tester.run(change)).isNotInstanceOfAny(Reply.Delegated.class, Refusal.class);
+
+        tester.load(tester.snapshot());
         assertThat(tester.refused(stamped(lease, 0, 0, file("/a/b/d/late"))).code())
                 .isEqualTo(ErrorCode.EFENCED);
     }
