@@ -106,7 +106,7 @@ final class FileReader {
     private void fetch(MetroonPath path, Block block) {
         long invalidations = file.invalidations();
 
-        calls.start(() -> request(path, block), (fetched, failure) -> {
+        calls.start(() -> request(path, block).thenApply(this::ofThisFile), (fetched, failure) -> {
             if (fetched == null) {
                 cache.remove(block);
                 block.fetched.completeExceptionally(failure);
@@ -118,6 +118,11 @@ final class FileReader {
                 block.fetched.complete(fetched);
             }
         });
+    }
+
+    private Bytes ofThisFile(Bytes fetched) {
+        file.requireSame(fetched.stat());
+        return fetched;
     }
 
     /**

@@ -132,6 +132,7 @@ public final class OpenFile implements AutoCloseable {
             invalidations = file.invalidations();
         }
         Stat stat = unfenced(() -> ask(new Operation.GetStat(path(), false))).entry();
+        file.requireSame(stat);
         synchronized (calls.monitor) {
             file.learn(stat, invalidations);
             return stat();
@@ -406,6 +407,7 @@ public final class OpenFile implements AutoCloseable {
         files.flush(file);
         for (long at = offset; ; ) {
             DataRanges found = ranges(at);
+            file.requireSame(found.stat());
             long size = found.stat().size();
             if (at >= size) {
                 return data || at == offset ? OptionalLong.empty() : OptionalLong.of(size);

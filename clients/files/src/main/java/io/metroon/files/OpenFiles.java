@@ -335,7 +335,7 @@ public final class OpenFiles implements AutoCloseable {
     }
 
     private SharedFile unshared(Stat stat) {
-        SharedFile file = new SharedFile(stat, calls, budget, cache);
+        SharedFile file = new SharedFile(stat, false, calls, budget, cache);
         file.queue.keepOrder();
         sole.add(file);
         return file;
@@ -353,9 +353,10 @@ public final class OpenFiles implements AutoCloseable {
     private SharedFile shared(MetroonPath path, Stat stat) {
         // A file in a snapshot shows the number of the live one.
         if (path.isInSnapshot()) {
-            return new SharedFile(stat, calls, budget, cache);
+            return new SharedFile(stat, true, calls, budget, cache);
         }
-        SharedFile file = byInode.computeIfAbsent(stat.inode(), inode -> new SharedFile(stat, calls, budget, cache));
+        SharedFile file =
+                byInode.computeIfAbsent(stat.inode(), inode -> new SharedFile(stat, false, calls, budget, cache));
         file.learn(stat);
         return file;
     }

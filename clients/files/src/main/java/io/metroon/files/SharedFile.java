@@ -2,8 +2,10 @@ package io.metroon.files;
 
 import io.metroon.client.Attributes;
 import io.metroon.client.Bytes;
+import io.metroon.client.ErrorCode;
 import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
+import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -25,6 +27,8 @@ final class SharedFile implements WriteQueue.Listener {
     final ReadCache.OfFile cache;
     final FileLocks locks = new FileLocks();
 
+    private final boolean inSnapshot;
+    private final long openedVersion;
     private Stat known;
     /** The times and the mode that go with unstored writes. */
     private Attributes shown = Attributes.NONE;
@@ -38,8 +42,10 @@ final class SharedFile implements WriteQueue.Listener {
     /** The content of a small file without a handle, in case it is deleted. It outlives invalidations. */
     @Nullable Bytes whole;
 
-    SharedFile(Stat stat, Calls calls, WriteBuffer.Budget budget, ReadCache cache) {
+    SharedFile(Stat stat, boolean inSnapshot, Calls calls, WriteBuffer.Budget budget, ReadCache cache) {
         this.known = stat;
+        this.openedVersion = stat.contentVersion();
+        this.inSnapshot = inSnapshot;
         this.queue = new WriteQueue(calls, budget, this);
         this.cache = cache.new OfFile();
     }
@@ -47,6 +53,13 @@ final class SharedFile implements WriteQueue.Listener {
     @Override
     public Stat known() {
         return known;
+    }
+
+    /** ESTALE for an answer from a later snapshot of the same name, in which the file has the same number and other content. */
+    void requireSame(Stat stat) {
+        if (inSnapshot && stat.contentVersion() != openedVersion) {
+            throw new RefusedException(ErrorCode.ESTALE, 410, stat.path(), stat.path() + ": its snapshot was replaced");
+        }
     }
 
     /** Takes attributes from the cluster, unless newer ones are known. */

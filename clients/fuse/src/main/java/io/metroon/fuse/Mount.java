@@ -178,6 +178,11 @@ public final class Mount {
         return ended.isDone() && !ended.isCompletedExceptionally();
     }
 
+    /** Waits until the changes that delegations have answered so far are stored, however long the cluster is away. */
+    public void awaitStored() throws LostChangesException {
+        Objects.requireNonNull(volume).awaitStored();
+    }
+
     /** Waits until the directory is unmounted. Then sends what is left, and ends the lease. */
     public void awaitEnd() throws IOException {
         try {
@@ -192,7 +197,7 @@ public final class Mount {
     /**
      * Sends what is buffered and ends the leases. Programs that still have files open get errors. Idempotent.
      *
-     * @throws LostChangesException for a loss that no fsync has reported
+     * @throws LostChangesException if the mount has ever lost changes
      */
     public void close() throws LostChangesException {
         Objects.requireNonNull(volume).close();

@@ -14,6 +14,7 @@ import io.metroon.fuse.delegation.Grants;
 import io.metroon.fuse.delegation.Loss;
 import io.metroon.fuse.guard.CurrentPaths;
 import io.metroon.fuse.guard.EarlyOpens;
+import io.metroon.fuse.guard.GracePeriods;
 import io.metroon.fuse.guard.KernelChecks;
 import io.metroon.fuse.guard.KernelPages;
 import io.metroon.fuse.guard.ShortReads;
@@ -59,8 +60,8 @@ final class Volume {
     /** With delegations: for changes to send, and as much for the content of small files. */
     private static final double DELEGATED_SHARE = 0.05;
 
-    /** The feed, the journal, the keeper of delegations, the request for one, and the request for features. */
-    private static final int LOOPS = 5;
+    /** The feed, the journal, the keeper of delegations, the request for one, the request for features, and the ticks. */
+    private static final int LOOPS = 6;
 
     final Cache cache;
     final Operations operations;
@@ -101,7 +102,7 @@ final class Volume {
                 host.clock());
         delegations = settings.delegates()
                 ? new Delegations(
-                        client.blocking(),
+                        client,
                         features,
                         cache,
                         owners,
@@ -154,11 +155,14 @@ final class Volume {
                 inodes.owners().servesManyUsers() || settings.flags().contains(MountPoint.Flag.ALLOW_OTHER);
         KernelChecks checks = new KernelChecks(cache, plain.remote(), inodes.owners(), kernel, checksRights);
 
+        GracePeriods periods = new GracePeriods(invalidator::namesDroppedUntil);
+        host.everyTick(threads, periods::tick);
+
         WholeAppends appends = new WholeAppends(inner.files(), WriteCalls::length);
-        KernelPages pages = new KernelPages(inner, appends, cache, kernel);
+        KernelPages pages = new KernelPages(inner, appends, cache, kernel, periods);
         SqliteWal databases = new SqliteWal(pages.files(), cache, plain.remote(), kernel, plain.files());
         EarlyOpens opens = new EarlyOpens(databases, pages, cache, threads);
-        CurrentPaths paths = new CurrentPaths(pages, opens, inodes, checks, invalidator, host);
+        CurrentPaths paths = new CurrentPaths(pages, opens, inodes, checks, periods, host);
         return new Exports(paths, inodes);
     }
 
@@ -192,6 +196,14 @@ final class Volume {
 
     private static long share(Mount.Settings settings, double part) {
         return (long) (settings.heapBytes() * part);
+    }
+
+    /** See {@link Mount#awaitStored}. */
+    void awaitStored() throws LostChangesException {
+        Optional<Loss> lost = Optional.ofNullable(delegations).flatMap(Delegations::awaitStored);
+        if (lost.isPresent()) {
+            throw exception(lost.get());
+        }
     }
 
     /** See {@link Mount#close}. */

@@ -15,6 +15,9 @@
  *   <li>Nobody gets more through the mount than through REST ({@code KernelChecks}).
  *   <li>A pause is only a pause, and a handled signal is no error.
  *   <li>A call that waits holds up no other.
+ *   <li>What is stored is a prefix of what was answered. Only the mount's death, an eviction or a conflicting change loses anything.
+ *   <li>An orderly end loses nothing.
+ *   <li>No result depends on the right to inspect the caller.
  * </ol>
  *
  * <h2>The order of locks</h2>
@@ -24,7 +27,7 @@
  *   <li>{@code Delegation.turns}, then {@code Delegation.returning}
  *   <li>the lock of a local file that is handed over
  *   <li>the gate of a node, then that of renames ({@code Gates})
- *   <li>{@code PendingGrant}; or {@code Demand}; or {@code LocalFiles}, then a {@code Delegation}
+ *   <li>{@code PendingGrant}; or {@code Demand}; or {@code SecondWalks}; or {@code LocalFiles}, then a {@code Delegation}
  *   <li>the {@code Cache}, then the {@code Journal}
  *   <li>a lane of the {@code Invalidator}
  *   <li>the monitor of {@code io.metroon.files}, or that of a {@code Node}

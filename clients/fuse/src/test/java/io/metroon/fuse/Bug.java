@@ -5,6 +5,8 @@ import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.Forwarding;
+import io.metroon.fuse.kernel.KernelCache;
+import io.metroon.fuse.kernel.LockRequests;
 import io.metroon.fuse.kernel.Operations;
 import io.metroon.fuse.kernel.Operations.Created;
 import io.metroon.fuse.kernel.Operations.Entry;
@@ -12,19 +14,16 @@ import io.metroon.fuse.kernel.Operations.Lock;
 import io.metroon.fuse.kernel.Operations.NewName;
 import io.metroon.fuse.kernel.Operations.Opened;
 import io.metroon.fuse.plain.FileHandles;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Deliberate bugs, each of which the model must catch. A bug is a decorator between the kernel and the mount. */
 enum Bug {
-    NONE("") {
-        @Override
-        Operations plant(Volume volume) {
-            return volume.operations;
-        }
-    },
+    NONE(""),
 
     /** A second walk is made for the kernel, so a call ends up in a directory that has moved. */
     FOLLOWS_MOVES(ModelRun.PATHS) {
@@ -130,20 +129,117 @@ enum Bug {
     },
 
     /** Signals are judged before a request reaches the mount, so the scene itself plants this one. */
-    OVERLOOKS_HANDLERS(ModelRun.SIGNALS) {
+    OVERLOOKS_HANDLERS(ModelRun.SIGNALS),
+
+    /** A lease ends when its time is over. That is the cluster's decision, so the scene plants this one too. */
+    ENDS_LAPSED_LEASES(ModelRun.PAUSES),
+    /** A read ends a lapsed delegation. The scene plants it. */
+    REVOKES_FOR_READERS(ModelRun.PREFIX),
+
+    /** An unmount returns before the journal is stored. The scene plants it. */
+    UNMOUNTS_EARLY(InterruptedJob.ENDS),
+
+    /** A tree that has lost changes can still be published. */
+    GOES_ON_AFTER_A_LOSS(InterruptedJob.LOSSES) {
         @Override
         Operations plant(Volume volume) {
-            return volume.operations;
+            return new Forwarding(volume.operations) {
+                @Override
+                public void rename(
+                        Caller caller, long directory, byte[] name, long toDirectory, byte[] toName, int flags) {
+                    try {
+                        super.rename(caller, directory, name, toDirectory, toName, flags);
+                    } catch (ErrnoException lost) {
+                        if (lost.errno() != Errno.EROFS) {
+                            throw lost;
+                        }
+                    }
+                }
+            };
         }
     },
 
-    /** A lease ends when its time is over. That is the cluster's decision, so the scene plants this one too. */
-    ENDS_LAPSED_LEASES(ModelRun.PAUSES) {
+    /** A call that the mount can't see is taken to have a descriptor. */
+    TRUSTS_UNSEEN_CALLS(ModelRun.CALLERS) {
         @Override
         Operations plant(Volume volume) {
-            return volume.operations;
+            return new Forwarding(volume.operations) {
+                @Override
+                public Status change(Caller caller, long node, Changes changes) {
+                    try {
+                        return super.change(Machine.ROOT, node, changes);
+                    } catch (ErrnoException stale) {
+                        if (caller.pid() != 0) {
+                            throw stale;
+                        }
+                        return super.change(Machine.ROOT, node, changes);
+                    }
+                }
+            };
         }
     },
+
+    /** Only the reply to the first open drops outdated pages. */
+    DROPS_PAGES_LATE(FileScenes.OPENS) {
+        @Override
+        KernelCache plant(KernelCache kernel) {
+            return (KernelCache) Proxy.newProxyInstance(
+                    KernelCache.class.getClassLoader(),
+                    new Class<?>[] {KernelCache.class},
+                    (proxy, method, arguments) ->
+                            method.getName().equals("dropPages") ? null : method.invoke(kernel, arguments));
+        }
+    },
+
+    /** A reader whose snapshot is gone reads on in the newest open. */
+    MIXES_SNAPSHOTS(FileScenes.VERSIONS) {
+        @Override
+        Operations plant(Volume volume) {
+            return withFiles(volume, new Forwarding.OfFiles(volume.operations.files()) {
+                private long newest;
+
+                @Override
+                public Opened open(Caller caller, long node, int flags, boolean clearsSetId) {
+                    Opened opened = super.open(caller, node, flags, clearsSetId);
+                    newest = opened.handle();
+                    return opened;
+                }
+
+                @Override
+                public void read(long handle, long offset, ByteBuffer into) {
+                    super.read(newest, offset, into);
+                }
+            });
+        }
+    },
+
+    /** An unlock needs one of the threads of the waiters. */
+    UNLOCKS_AS_A_WAITER(ModelRun.WAITERS) {
+        @Override
+        Operations plant(Volume volume) {
+            AtomicInteger waiting = new AtomicInteger();
+            return withFiles(volume, new Forwarding.OfFiles(volume.operations.files()) {
+                @Override
+                public void awaitUnlock(long handle, Lock lock) {
+                    waiting.incrementAndGet();
+                    try {
+                        super.awaitUnlock(handle, lock);
+                    } finally {
+                        waiting.decrementAndGet();
+                    }
+                }
+
+                @Override
+                public void lock(long handle, Lock lock) {
+                    if (waiting.get() >= LockRequests.THREADS) {
+                        throw Errno.ENOLCK.exception();
+                    }
+                    super.lock(handle, lock);
+                }
+            });
+        }
+    },
+
     /** An append lands at the beginning of its file. */
     MISPLACES_APPENDS(RestedTree.RULE) {
         @Override
@@ -206,7 +302,13 @@ enum Bug {
         this.rule = rule;
     }
 
-    abstract Operations plant(Volume volume);
+    Operations plant(Volume volume) {
+        return volume.operations;
+    }
+
+    KernelCache plant(KernelCache kernel) {
+        return kernel;
+    }
 
     private static Operations withFiles(Volume volume, Operations.Files files) {
         return new Forwarding(volume.operations) {

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.metroon.client.Attributes;
 import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Operation;
+import io.metroon.client.Quota;
 import io.metroon.client.RenameMode;
 import io.metroon.embedded.InMemoryNode;
 import io.metroon.fuse.ModelKernel.Descriptor;
@@ -41,11 +43,16 @@ class DelegatedWorkTest {
     private final BlockingMetroonClient rest = Machine.direct(node);
     private final Machine here = new Machine(node, rest.createDirectory("/m").path(), true, Bug.NONE);
     private final ModelKernel kernel = here.kernel;
+    private boolean losesChanges;
 
     @AfterEach
     void close() throws IOException {
         try (node) {
-            here.close();
+            if (losesChanges) {
+                assertThatThrownBy(here::close).isInstanceOf(LostChangesException.class);
+            } else {
+                here.close();
+            }
         }
     }
 
@@ -185,7 +192,7 @@ class DelegatedWorkTest {
     }
 
     @Test
-    void aLostBatch_failsOneFsyncOfEachProgramThatItConcerns() {
+    void aLostBatch_failsEveryFsyncAndChangeInItsTree() {
         delegated(3);
         Descriptor bystander = kernel.open(ROOT, "d/2", ModelKernel.O_RDWR);
         List<Long> directory = List.of(kernel.openDirectory(ROOT, "d"), kernel.openDirectory(ROOT, "d"));
@@ -198,7 +205,6 @@ class DelegatedWorkTest {
         for (long handle : directory) {
             assertThatThrownBy(() -> here.operations().directories().sync(handle))
                     .hasMessage("EIO");
-            here.operations().directories().sync(handle);
         }
         for (String file : List.of("d/0", "d/1")) {
             Descriptor later = kernel.open(ROOT, file, ModelKernel.O_RDONLY);
@@ -207,9 +213,43 @@ class DelegatedWorkTest {
             assertThatThrownBy(() -> here.operations().files().sync(later.handle()))
                     .hasMessage("EIO");
         }
-        kernel.write(bystander, 0, "new");
-        kernel.close(bystander);
-        assertThat(rest.readString("/m/d/2")).isEqualTo("new");
+        assertThatThrownBy(() -> kernel.write(bystander, 0, "new")).hasMessage("EROFS");
+        assertThat(kernel.read(bystander)).isEqualTo("old");
+        losesChanges = true;
+    }
+
+    @Test
+    void aClusterThatIsAwayBeyondTheTimeout_failsAnFsync_andLosesNothing() throws IOException {
+        // The first requests of a JVM can be slower than that timeout.
+        delegated(0);
+        try (Machine hasty =
+                new Machine(node, rest.createDirectory("/hasty").path(), true, Bug.NONE, Duration.ofSeconds(3))) {
+            hasty.kernel.mkdir(ROOT, "d");
+            hasty.kernel.clock.standingStill(() -> {
+                hasty.kernel.writeFile(ROOT, "d/f", "answered");
+                hasty.network.hold();
+            });
+
+            assertThatThrownBy(hasty.operations()::sync).hasMessage("EIO");
+        }
+        assertThat(rest.readString("/hasty/d/f")).isEqualTo("answered");
+    }
+
+    @Test
+    void aQuotaThatOthersHaveUsedUp_onlyDelays() throws IOException {
+        rest.quotas().set(new Quota.Directory(MetroonPath.of("/m")), Quota.NONE.withBytes(1L << 30));
+        delegated(0);
+        kernel.clock.standingStill(() -> {
+            kernel.writeFile(ROOT, "d/f", "answered");
+            rest.createFile("/m/greedy");
+            rest.setAttributes("/m/greedy", Attributes.NONE.size(1L << 30));
+        });
+        assertThatThrownBy(here.operations()::sync).hasMessage("EDQUOT");
+
+        rest.delete("/m/greedy");
+
+        here.volume.awaitStored();
+        assertThat(rest.readString("/m/d/f")).isEqualTo("answered");
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.HeldLock;
 import io.metroon.client.LeaseOperation;
 import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
 import io.metroon.client.Quota;
 import io.metroon.client.Stat;
 import io.metroon.fuse.ModelKernel.Descriptor;
@@ -30,6 +31,8 @@ record FileScenes(Machine here, Machine there, BlockingMetroonClient rest, Strin
     static final String TIMES = "what fstat has shown stays";
     static final String STORED = "success means stored";
     static final String BYTES = "a reader sees only bytes that were written";
+    static final String OPENS = "an open sees what was closed before it";
+    static final String VERSIONS = "a reader in a snapshot gets one version";
     static final String ROOM = "no room is told at write";
     static final String DESCRIPTORS = "a descriptor means its file";
 
@@ -37,6 +40,8 @@ record FileScenes(Machine here, Machine there, BlockingMetroonClient rest, Strin
             Map.entry(TIMES, FileScenes::statBeforeClose),
             Map.entry(STORED, FileScenes::syncByAnother),
             Map.entry(BYTES, FileScenes::refusedPages),
+            Map.entry(OPENS, FileScenes::twoOpensAtOnce),
+            Map.entry(VERSIONS, FileScenes::reusedSnapshotName),
             Map.entry(ROOM, FileScenes::fullQuota),
             Map.entry(DESCRIPTORS, FileScenes::evictedWriter),
             Map.entry(DESCRIPTORS, FileScenes::replacedFile));
@@ -94,6 +99,39 @@ record FileScenes(Machine here, Machine there, BlockingMetroonClient rest, Strin
         assertThat(here.kernel.read(reader)).isEqualTo("old");
         assertThat(here.kernel.stat(reader).size()).isEqualTo(3);
         here.kernel.close(reader);
+    }
+
+    private void twoOpensAtOnce() {
+        rest.putContent(stored(), "old".getBytes(UTF_8));
+        here.catchUp();
+        assertThat(here.kernel.readPages(Machine.ROOT, file())).isEqualTo("old");
+        here.feed.hold();
+        rest.putContent(stored(), "new".getBytes(UTF_8));
+
+        here.kernel.meanwhile(
+                ModelKernel.Point.AFTER_OPEN_REPLY,
+                () -> assertThat(here.kernel.readPages(Machine.unseen(Machine.ROOT), file()))
+                        .isEqualTo("new"));
+        assertThat(here.kernel.readPages(Machine.ROOT, file())).isEqualTo("new");
+    }
+
+    private void reusedSnapshotName() {
+        int size = 600_000;
+        String past = top + "/.snapshot/s/f";
+        Octets name = Octets.of("s");
+        rest.putContent(stored(), "1".repeat(size).getBytes(UTF_8));
+        rest.snapshots().create(stored().parent(), name, false);
+        Descriptor reader = here.kernel.open(Machine.ROOT, past, O_RDONLY);
+        rest.putContent(stored(), "2".repeat(size).getBytes(UTF_8));
+        rest.snapshots().delete(stored().parent(), name);
+        rest.snapshots().create(stored().parent(), name, false);
+
+        Descriptor later = here.kernel.open(Machine.ROOT, past, O_RDONLY);
+        fails(Errno.ESTALE, () -> here.kernel.read(reader));
+        assertThat(later.node()).as("the two versions share the kernel's pages").isNotEqualTo(reader.node());
+        assertThat(here.kernel.read(later).chars().distinct()).containsExactly((int) '2');
+        here.kernel.close(reader);
+        here.kernel.close(later);
     }
 
     private void fullQuota() {

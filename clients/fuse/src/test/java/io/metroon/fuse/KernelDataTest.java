@@ -101,8 +101,8 @@ class KernelDataTest {
         long began = System.nanoTime();
         reads.dropAttributes(2);
 
-        assertThatThrownBy(() -> reads.admit(2, began)).hasMessage("ESTALE");
-        reads.admit(2, System.nanoTime());
+        assertThatThrownBy(() -> reads.admit(2, began, began)).hasMessage("ESTALE");
+        reads.admit(2, began, System.nanoTime());
     }
 
     @Test

@@ -30,12 +30,16 @@ final class Machine implements AutoCloseable {
     private final Operations operations;
 
     Machine(InMemoryNode node, MetroonPath path, boolean delegates, Bug bug) {
+        this(node, path, delegates, bug, Duration.ofMinutes(1));
+    }
+
+    Machine(InMemoryNode node, MetroonPath path, boolean delegates, Bug bug, Duration timeout) {
         this.path = path;
         network = new Relay(node.url());
         client = Mount.client(MetroonClient.builder()
                 .endpoints(network.url())
                 .discovery(false)
-                .timeout(Duration.ofMinutes(1)));
+                .timeout(timeout));
         feed = new LateFeed(node.client());
         volume = new Volume(
                 client,
@@ -49,10 +53,15 @@ final class Machine implements AutoCloseable {
                         (what, failure) -> System.out.println(what + ": " + failure)),
                 client.blocking().execute(new Operation.GetStat(path, false)),
                 new Owners(client.blocking().accounts().caller(), 0, 0, kernel.clock),
-                kernel,
+                bug.plant(kernel),
                 kernel,
                 feed);
         operations = bug.plant(volume);
+    }
+
+    /** The same user outside the mount's PID namespace. */
+    static Caller unseen(Caller caller) {
+        return new Caller(caller.uid(), caller.gid(), 0);
     }
 
     /** A client beside the mounts, with enough patience for a busy machine. */

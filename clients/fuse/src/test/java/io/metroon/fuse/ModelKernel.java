@@ -23,8 +23,8 @@ import io.metroon.fuse.kernel.SystemCall.Intent;
 import io.metroon.fuse.plain.FileHandles;
 import io.metroon.fuse.plain.OpenDirectories;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,13 +36,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What Linux does between a system call and {@link Operations}, after fs/namei.c and fs/fuse/dir.c: it caches names and attributes, checks
- * rights by them, and walks a path once more after ESTALE. It has no pages. Names are dropped only at {@link #takeNotifications}, so they
- * are as late as a test wants. Paths are relative to the mounted directory. For one thread at a time.
+ * rights by them, and walks a path once more after ESTALE. Paths are relative to the mounted directory. For one thread at a time: concurrent
+ * calls run {@linkplain #meanwhile inside each other}, so that a seed fixes their order.
  */
 final class ModelKernel implements KernelCache, Host {
     static final int O_RDONLY = 0;
@@ -56,6 +57,9 @@ final class ModelKernel implements KernelCache, Host {
     /** Whether the last open was told to keep the pages of its file. */
     boolean keptPages;
 
+    /** Whether the mount may see the system calls of those callers whose ids it sees. */
+    volatile boolean traceable = true;
+
     final ModelClock clock = new ModelClock();
     final Set<Long> droppedPages = ConcurrentHashMap.newKeySet();
     final Queue<String> pageNotices = new ConcurrentLinkedQueue<>();
@@ -66,6 +70,9 @@ final class ModelKernel implements KernelCache, Host {
     private final Map<Long, Long> lookups = new HashMap<>();
     private final List<Descriptor> open = new ArrayList<>();
     private final Queue<Runnable> notifications = new ConcurrentLinkedQueue<>();
+    private final Map<Long, String> pages = new ConcurrentHashMap<>();
+    private final Map<Point, Runnable> interleaved = new EnumMap<>(Point.class);
+    private Runnable tick = () -> {};
     private boolean revalidates;
     private boolean usedCache;
     private int calls;
@@ -73,6 +80,12 @@ final class ModelKernel implements KernelCache, Host {
     private Intent intent = Intent.USES;
 
     private String paths = "";
+
+    /** Where a thread can lose its processor. */
+    enum Point {
+        AFTER_WALK,
+        AFTER_OPEN_REPLY
+    }
 
     private record Name(long directory, String text) {
         byte[] bytes() {
@@ -93,6 +106,7 @@ final class ModelKernel implements KernelCache, Host {
 
     @Override
     public void dropPages(long node) {
+        pages.remove(node);
         droppedPages.add(node);
         dropAttributes(node);
     }
@@ -124,22 +138,25 @@ final class ModelKernel implements KernelCache, Host {
     }
 
     @Override
-    public SystemCall callOf(Caller caller) {
-        return new SystemCall(caller.pid(), List.of("call " + calls));
-    }
-
-    @Override
     public Intent intent(Caller caller, byte[] name) {
-        return intent == Intent.EXAMINES
-                        || intent == Intent.SETS
-                        || SystemCall.isOnlyLast(new String(name, UTF_8), paths)
+        if (!traceable || caller.pid() == 0) {
+            return Intent.USES;
+        }
+        return intent == Intent.EXAMINES || SystemCall.isOnlyLast(new String(name, UTF_8), paths)
                 ? intent
                 : Intent.USES;
     }
 
     @Override
-    public Duration walkTime() {
-        return Duration.ofHours(1);
+    public void everyTick(ScheduledExecutorService threads, Runnable task) {
+        tick = task;
+    }
+
+    /** Tells the mount that all threads have had much time to run. */
+    void rest() {
+        for (int i = 0; i < 20; i++) {
+            tick.run();
+        }
     }
 
     @Override
@@ -162,6 +179,28 @@ final class ModelKernel implements KernelCache, Host {
         }
     }
 
+    /** The next call stops at a point while others run. */
+    void meanwhile(Point point, Runnable others) {
+        interleaved.put(point, others);
+    }
+
+    private void reach(Point point) {
+        Runnable others = interleaved.remove(point);
+        if (others != null) {
+            Intent ownIntent = intent;
+            String ownPaths = paths;
+            others.run();
+            intent = ownIntent;
+            paths = ownPaths;
+        }
+    }
+
+    /** The mount, for the request at the end of a walk. */
+    private Operations walked() {
+        reach(Point.AFTER_WALK);
+        return mount.get();
+    }
+
     // System calls
 
     Status stat(Caller caller, String path) {
@@ -178,16 +217,19 @@ final class ModelKernel implements KernelCache, Host {
             Entry entry = (flags & O_CREAT) == 0 ? existing(caller, name) : find(caller, name, false);
             if (entry == null) {
                 require(caller, name.directory, 3);
-                Created made = mount.get()
-                        .files()
-                        .create(caller, new NewName(name.directory, name.bytes(), 0100666, 0), flags);
+                Created made =
+                        walked().files().create(caller, new NewName(name.directory, name.bytes(), 0100666, 0), flags);
                 return new Descriptor(
                         caller, added(name, made.entry()).node(), made.opened().handle(), flags);
             }
             requireType(entry, false);
             require(caller, entry.node(), FileHandles.rights(flags));
-            Opened opened = mount.get().files().open(caller, entry.node(), flags & ~O_CREAT, false);
+            Opened opened = walked().files().open(caller, entry.node(), flags & ~O_CREAT, false);
+            reach(Point.AFTER_OPEN_REPLY);
             keptPages = opened.keepsPages();
+            if (!keptPages) {
+                pages.remove(entry.node());
+            }
             if ((flags & O_TRUNC) != 0) {
                 dropAttributes(entry.node());
             }
@@ -230,6 +272,16 @@ final class ModelKernel implements KernelCache, Host {
         }
     }
 
+    /** Reads through the pages, which no other call fills or changes. */
+    String readPages(Caller caller, String path) {
+        Descriptor file = open(caller, path, O_RDONLY);
+        try {
+            return pages.computeIfAbsent(file.node, node -> read(file));
+        } finally {
+            close(file);
+        }
+    }
+
     /** As open_by_handle_at(2) by root, of a node that is not cached. Its second attempt has no path to walk. */
     String readByHandle(long node) {
         keep(new Name(node, "."), mount.get().lookup(Machine.ROOT, node, ".".getBytes(UTF_8)));
@@ -259,7 +311,7 @@ final class ModelKernel implements KernelCache, Host {
                 throw refusal(Errno.EEXIST);
             }
             require(caller, name.directory, 3);
-            return added(name, mount.get().make(caller, new NewName(name.directory, name.bytes(), 0040777, 0), 0));
+            return added(name, walked().make(caller, new NewName(name.directory, name.bytes(), 0040777, 0), 0));
         });
     }
 
@@ -269,7 +321,7 @@ final class ModelKernel implements KernelCache, Host {
             Entry entry = existing(caller, name);
             require(caller, name.directory, 3);
             requireType(entry, isDirectory);
-            mount.get().remove(caller, name.directory, name.bytes(), isDirectory);
+            walked().remove(caller, name.directory, name.bytes(), isDirectory);
             names.remove(name);
             dropAttributes(name.directory);
             dropAttributes(entry.node());
@@ -289,7 +341,7 @@ final class ModelKernel implements KernelCache, Host {
             }
             require(caller, source.directory, 3);
             require(caller, target.directory, 3);
-            mount.get().rename(caller, source.directory, source.bytes(), target.directory, target.bytes(), 0);
+            walked().rename(caller, source.directory, source.bytes(), target.directory, target.bytes(), 0);
             names.remove(source);
             names.put(target, entry);
             Optional.ofNullable(replaced).map(Entry::node).ifPresent(this::dropAttributes);
@@ -305,7 +357,7 @@ final class ModelKernel implements KernelCache, Host {
             if (find(caller, name, true) != null) {
                 throw refusal(Errno.EEXIST);
             }
-            return added(name, mount.get().link(caller, node, name.directory, name.bytes()));
+            return added(name, walked().link(caller, node, name.directory, name.bytes()));
         });
     }
 
@@ -314,26 +366,26 @@ final class ModelKernel implements KernelCache, Host {
     }
 
     void truncate(Caller caller, String path, long size) {
-        call(Intent.SETS, path, () -> {
+        call(() -> {
             long node = walk(caller, path);
-            return keep(node, mount.get().change(caller, node, new Changes(null, null, null, size, null, null, false)));
+            return keep(node, walked().change(caller, node, new Changes(null, null, null, size, null, null, false)));
         });
     }
 
     void setXattr(Caller caller, String path, String name, String value, int flags) {
-        call(Intent.SETS, path, () -> {
+        call(() -> {
             long node = walk(caller, path);
             require(caller, node, 2);
-            mount.get().xattrs().set(caller, node, name.getBytes(UTF_8), value.getBytes(UTF_8), flags, false);
+            walked().xattrs().set(caller, node, name.getBytes(UTF_8), value.getBytes(UTF_8), flags, false);
             dropAttributes(node);
             return node;
         });
     }
 
     void chmod(Caller caller, String path, int mode) {
-        call(Intent.SETS, path, () -> {
+        call(() -> {
             long node = walk(caller, path);
-            return keep(node, mount.get().change(caller, node, new Changes(mode, null, null, null, null, null, false)));
+            return keep(node, walked().change(caller, node, new Changes(mode, null, null, null, null, null, false)));
         });
     }
 
@@ -439,6 +491,7 @@ final class ModelKernel implements KernelCache, Host {
     }
 
     private @Nullable Entry find(Caller caller, Name name, boolean exclusive) {
+        takeNotifications();
         Entry cached = names.get(name);
         if (cached != null && cached.seconds() > 0 && !exclusive && !revalidates) {
             usedCache = true;

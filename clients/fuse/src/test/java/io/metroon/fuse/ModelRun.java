@@ -6,18 +6,22 @@ import static org.awaitility.Awaitility.await;
 
 import io.metroon.client.Attributes;
 import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.Entry;
 import io.metroon.client.Lease;
 import io.metroon.client.LeaseOperation;
+import io.metroon.client.Listing;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
 import io.metroon.client.Quota;
+import io.metroon.client.RefusedException;
 import io.metroon.embedded.InMemoryNode;
 import io.metroon.embedded.NodeClock;
 import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
+import io.metroon.fuse.kernel.LockRequests;
 import io.metroon.fuse.kernel.Operations;
 import io.metroon.fuse.kernel.Operations.Lock;
 import io.metroon.fuse.kernel.Operations.LockType;
@@ -26,14 +30,19 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * One seed of {@link MountModelTest}: two machines, and steps that are drawn at random. Most are calls on a few names, whose results must be
@@ -46,6 +55,10 @@ final class ModelRun implements AutoCloseable {
     static final String SIGNALS = "a handled signal is no error";
     static final String PAUSES = "a pause is only a pause";
     static final String WAITS = "a call that waits holds up no other";
+    static final String CALLERS = "no result depends on seeing the caller, or on its speed";
+    static final String PREFIX = "what is stored is a prefix of what was answered";
+    static final String WAITERS = "any number of programs can wait for a lock";
+
     private static final String OK = "ok";
     /** A call that takes so long may be waiting for the feed, and gets it. */
     private static final long PATIENCE_MILLIS = 30;
@@ -55,6 +68,9 @@ final class ModelRun implements AutoCloseable {
     private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(4);
     private final ModelTree tree = new ModelTree();
     private final List<String> history = new ArrayList<>();
+    /** The states of the tree that the cluster may have. */
+    private final Set<Map<String, String>> answered = new HashSet<>(Set.of(Map.of()));
+
     private final List<Step> steps = new ArrayList<>();
     private final List<Machine> machines;
     private final Random random;
@@ -81,6 +97,13 @@ final class ModelRun implements AutoCloseable {
         add(1, "", () -> here.feed.loseNext());
         add(1, "", this::pause);
         add(1, "", this::evict);
+        add(2, "", () -> here.kernel.traceable = random.nextBoolean());
+        add(2, "", () -> here.kernel.rest());
+        add(3, CALLERS, this::stalledCallers);
+        add(1, PREFIX, () -> readerInAPause(bug));
+        add(1, InterruptedJob.ENDS, () -> job(bug).unmount());
+        add(1, InterruptedJob.LOSSES, () -> job(bug).evict());
+        add(1, WAITERS, this::manyWaiters);
         add(60, PATHS, this::call);
         add(1, PATHS, this::fullQuota);
         add(1, PATHS, this::snapshot);
@@ -127,6 +150,14 @@ final class ModelRun implements AutoCloseable {
         return some.get(random.nextInt(some.size()));
     }
 
+    private Caller seenOrNot(Caller caller) {
+        return random.nextBoolean() ? caller : Machine.unseen(caller);
+    }
+
+    private InterruptedJob job(Bug bug) {
+        return new InterruptedJob(node, rest, MetroonPath.of("/job-" + names++), bug);
+    }
+
     private Machine other() {
         return machines.get(1 - machines.indexOf(here));
     }
@@ -144,18 +175,25 @@ final class ModelRun implements AutoCloseable {
 
     private void call() {
 
-        Caller who = any(List.of(Machine.ROOT, Machine.NOBODY));
+        Caller who = seenOrNot(any(List.of(Machine.ROOT, Machine.NOBODY)));
         ModelKernel kernel = here.kernel;
         String path = path();
         String to = path();
         String text = "text " + names++;
         boolean flag = random.nextBoolean();
-        String what = path + " as " + who.uid();
+        String what = path + " as " + who;
         switch (random.nextInt(13)) {
             case 0, 1, 2 -> compare("read " + what, () -> tree.read(who, path), () -> kernel.readFile(who, path));
             case 3 -> compare("list " + what, () -> tree.list(who, path), () -> kernel.list(who, path));
             case 4, 5 ->
-                change("write " + what, () -> tree.write(who, path, text), () -> kernel.writeFile(who, path, text));
+                change(
+                        "write " + what,
+                        () -> {
+                            tree.write(who, path, "");
+                            answered.add(tree.state());
+                            tree.write(who, path, text);
+                        },
+                        () -> kernel.writeFile(who, path, text));
             case 6, 7 -> change("mkdir " + what, () -> tree.mkdir(who, path), () -> kernel.mkdir(who, path));
             case 8, 9 ->
                 change(
@@ -166,7 +204,7 @@ final class ModelRun implements AutoCloseable {
                 change(
                         (flag ? "restrict " : "permit ") + path,
                         () -> tree.setClosed(path, flag),
-                        () -> kernel.chmod(Machine.ROOT, path, flag ? 0700 : 0777));
+                        () -> kernel.chmod(new Caller(0, 0, who.pid()), path, flag ? 0700 : 0777));
             default -> {
                 if (!path.startsWith(to) && !to.startsWith(path)) {
                     change(
@@ -180,6 +218,7 @@ final class ModelRun implements AutoCloseable {
 
     private void change(String what, Runnable model, Runnable mount) {
         compare(what, ok(model), ok(mount));
+        answered.add(tree.state());
     }
 
     private void compare(String what, Supplier<?> model, Supplier<?> mount) {
@@ -270,6 +309,118 @@ final class ModelRun implements AutoCloseable {
         assertThat(rest.exists(stored(top + "/d/g"))).isTrue();
     }
 
+    /** Two threads have walked into a directory that is then found to have moved. One of them stands still for a minute. */
+    private void stalledCallers() {
+        String top = cachedStage();
+        here.kernel.writeFile(Machine.ROOT, top + "/d/g", "old");
+        here.catchUp();
+        List.of("/d/f", "/d/g").forEach(name -> expectRead(name, "old", Machine.ROOT, top + name));
+        here.feed.hold();
+        rest.rename(stored(top + "/d"), stored(top + "/backup"));
+        List<Entry> before = rest.list(stored(top + "/backup"), Listing.FIRST).entries();
+
+        Runnable second = anyChange(seenOrNot(new Caller(0, 0, -3)), top + "/d/g");
+        here.kernel.meanwhile(ModelKernel.Point.AFTER_WALK, () -> {
+            assertThat(outcome(ok(second))).isEqualTo("ENOENT");
+            here.kernel.clock.skip(Duration.ofMinutes(1));
+        });
+        assertThat(outcome(ok(anyChange(seenOrNot(Machine.ROOT), top + "/d/f"))))
+                .isEqualTo("ENOENT");
+        here.kernel.meanwhile(ModelKernel.Point.AFTER_WALK, () -> {});
+
+        assertThat(rest.list(stored(top + "/backup"), Listing.FIRST).entries()).isEqualTo(before);
+        assertThat(outcome(ok(anyChange(seenOrNot(Machine.ROOT), top + "/backup/f"))))
+                .isEqualTo(OK);
+    }
+
+    private Runnable anyChange(Caller who, String path) {
+        ModelKernel kernel = here.kernel;
+        return any(List.of(
+                () -> kernel.truncate(who, path, 0),
+                () -> kernel.chmod(who, path, 0600),
+                () -> kernel.setXattr(who, path, "user.a", "b", 0),
+                () -> kernel.remove(who, path, false),
+                () -> kernel.writeFile(who, path, ""),
+                () -> kernel.writeFile(who, path + "-new", ""),
+                () -> kernel.rename(who, path, path + "-new")));
+    }
+
+    /** Both machines are away for longer than their leases, one of them with unsent changes, and somebody reads the whole tree. */
+    private void readerInAPause(Bug bug) {
+        machines.forEach(machine -> machine.feed.release());
+        machines.forEach(Machine::sync);
+        answered.retainAll(Set.of(tree.state()));
+        for (int i = 0; i < 8; i++) {
+            call();
+        }
+        String result = stage() + "/result";
+        here.kernel.writeFile(Machine.ROOT, result, "answered");
+        machines.forEach(machine -> machine.network.hold());
+        try {
+            outlastLeases();
+            assertThat(storedTree()).isIn(answered);
+            if (bug == Bug.REVOKES_FOR_READERS) {
+                rest.leases().list().forEach(lease -> rest.leases().evict(lease.id()));
+            }
+            machines.forEach(machine -> machine.kernel.clock.skip(Duration.ofMinutes(1)));
+        } finally {
+            machines.forEach(machine -> machine.network.release());
+        }
+        here.sync();
+        assertThat(storedTree()).isEqualTo(tree.state());
+        assertThat(rest.readString(stored(result))).isEqualTo("answered");
+        evict();
+    }
+
+    private Map<String, String> storedTree() {
+        Map<String, String> found = new HashMap<>();
+        long revision = rest.list(MetroonPath.of("/m"), Listing.FIRST).revision();
+        try {
+            readTree("", found);
+        } catch (RefusedException changedMeanwhile) {
+            found.put("failed", changedMeanwhile.toString());
+        }
+        // A batch may have been on its way.
+        return rest.list(MetroonPath.of("/m"), Listing.FIRST).revision() == revision ? found : storedTree();
+    }
+
+    private void readTree(String directory, Map<String, String> found) {
+        for (Entry entry : rest.list(stored(directory), Listing.FIRST).entries()) {
+            String path = directory + entry.name();
+            if (entry.name().length() == 1) {
+                found.put(path, entry.stat().isDirectory() ? "/" : rest.readString(stored(path)));
+                if (entry.stat().isDirectory()) {
+                    readTree(path + "/", found);
+                }
+            }
+        }
+    }
+
+    private void outlastLeases() {
+        // A renewal may still be on its way.
+        do {
+            new NodeClock(node).outlastLeases();
+        } while (rest.leases().list().stream()
+                .anyMatch(lease -> !lease.remaining().isZero()));
+    }
+
+    private void manyWaiters() {
+        String path = stage() + "/f";
+        var files = IntStream.range(0, LockRequests.THREADS + 3)
+                .mapToObj(i -> here.kernel.open(Machine.ROOT, path, ModelKernel.O_RDWR | ModelKernel.O_CREAT))
+                .toList();
+        assertThat(flock(here, files.get(0), LockType.EXCLUSIVE)).isEqualTo(OK);
+        try (LockRequests kernel = new LockRequests(here.operations())) {
+            files.stream().skip(1).forEach(file -> kernel.send(file.handle(), LockType.SHARED));
+            // A request to the cluster, so that they are likely to wait by now.
+            stage();
+            kernel.send(files.get(0).handle(), LockType.NONE);
+            files.forEach(file -> assertThat(kernel.nextError()).isZero());
+        } finally {
+            files.forEach(here.kernel::close);
+        }
+    }
+
     private void otherWays() {
         String top = cachedStage();
         rest.createSymlink(stored(top + "/current"), Octets.of("d"));
@@ -340,11 +491,7 @@ final class ModelRun implements AutoCloseable {
         // Recalls all delegations. Their holders look at clocks that this scene doesn't move.
         rest.setAttributes(MetroonPath.ROOT, Attributes.NONE);
         here.network.hold();
-        // A renewal may still be on its way.
-        do {
-            new NodeClock(node).outlastLeases();
-        } while (rest.leases().list().stream()
-                .anyMatch(lease -> !lease.remaining().isZero()));
+        outlastLeases();
         if (bug == Bug.ENDS_LAPSED_LEASES) {
             evict();
         }
@@ -514,8 +661,10 @@ final class ModelRun implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try (node) {
-            for (Machine machine : machines) {
-                machine.close();
+            try (Machine first = machines.get(0);
+                    Machine second = machines.get(1)) {
+                first.feed.release();
+                second.feed.release();
             }
         } finally {
             threads.shutdownNow();

@@ -8,6 +8,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The reference: what a local disk answers. An entry is open to all, or closed to all but its owner. */
@@ -19,6 +20,13 @@ final class ModelTree {
 
     List<String> paths() {
         return List.copyOf(entries.tailMap("", false).keySet());
+    }
+
+    /** The content by path; a slash for a directory. */
+    Map<String, String> state() {
+        return entries.tailMap("", false).entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, entry -> Objects.requireNonNullElse(entry.getValue().content, "/")));
     }
 
     boolean isDirectory(String path) {

@@ -18,6 +18,7 @@ import io.metroon.embedded.InMemoryNode;
 import io.metroon.files.OpenFiles;
 import io.metroon.fuse.ModelKernel.Descriptor;
 import io.metroon.fuse.cache.Cache;
+import io.metroon.fuse.guard.GracePeriods;
 import io.metroon.fuse.kernel.Forwarding;
 import io.metroon.fuse.kernel.Operations;
 import io.metroon.fuse.kernel.Operations.Created;
@@ -32,6 +33,9 @@ import io.metroon.fuse.plain.Remote;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -199,6 +203,28 @@ class MountCallsTest {
             there.catchUp();
             assertThat(there.kernel.read(reader)).isEqualTo(content);
         }
+    }
+
+    @Test
+    void aSlowRequest_keepsTheGraceOfWalksOpen() {
+        AtomicLong now = new AtomicLong();
+        GracePeriods periods = new GracePeriods(now::getAndIncrement);
+        Supplier<Long> muchLater = () -> {
+            IntStream.range(0, 100).forEach(i -> periods.tick());
+            return periods.walksUnsureSince();
+        };
+
+        assertThat(periods.serving(muchLater)).isZero();
+        assertThat(muchLater.get()).isPositive();
+    }
+
+    @Test
+    void syncfs_storesTheWritesOfOpenFiles() {
+        kernel.write(kernel.open(ROOT, "f", ModelKernel.O_WRONLY | ModelKernel.O_CREAT), 0, "buffered");
+
+        here.operations().sync();
+
+        assertThat(rest.readString("/f")).isEqualTo("buffered");
     }
 
     @Test

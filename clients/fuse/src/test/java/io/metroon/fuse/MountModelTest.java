@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.metroon.testing.Effort;
 import io.metroon.testing.Seeds;
 import java.io.IOException;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -38,7 +39,7 @@ class MountModelTest {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     void aDeliberateBug_isCaught(Bug bug) {
-        assertThatThrownBy(() -> run(1, bug.rule.equals(RestedTree.RULE), bug, 5_000))
+        assertThatThrownBy(() -> run(1, Set.of(RestedTree.RULE, ModelRun.PREFIX).contains(bug.rule), bug, 5_000))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining(bug.rule);
     }

@@ -70,6 +70,11 @@ public final class MetroonClient implements AutoCloseable {
         return new MetroonClient(disconnect, inFlight, executor, operations.within(Transport.positive(timeout)));
     }
 
+    /** The time limit for a call. */
+    public Duration timeout() {
+        return operations.timeout();
+    }
+
     /** How many requests this client and its views have sent, without repetitions, watches and streams of content. */
     public long requestsSent() {
         return operations.requestsSent();

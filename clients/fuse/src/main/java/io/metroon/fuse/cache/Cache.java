@@ -274,6 +274,9 @@ public final class Cache {
 
     /** Takes the attributes of a node that the kernel gets too. */
     public synchronized void learn(Node node, Stat stat, Ticket ticket) {
+        if (!node.is(stat)) {
+            return;
+        }
         // A lower version is a late answer, unless a restore has brought it back.
         if (node.isLive() && stat.version() < node.stat.version() && (node.fresh || !isCurrent(node, ticket))) {
             return;
@@ -343,7 +346,7 @@ public final class Cache {
         if (current && node.links.size() > 1 && (stat.isDirectory() || stat.nlink() == 1)) {
             for (Link other : List.copyOf(node.links)) {
                 if (other != link) {
-                    withdraw(other, Fate.EXISTS);
+                    withdraw(other, Fate.EXISTS, stat.version());
                 }
             }
         }
@@ -378,8 +381,14 @@ public final class Cache {
     }
 
     private void noteTaken(Link link) {
+        noteTaken(link, Long.MAX_VALUE);
+    }
+
+    private synchronized void noteTaken(Link link, long version) {
         if (link.node.lookups > 0) {
+            link.node.movedVersion = version;
             link.node.moved = clock.now();
+            link.directory.lostNames |= 1L << link.name.hashCode();
             link.directory.lostName = link.node.moved;
         }
     }
@@ -448,8 +457,8 @@ public final class Cache {
         outdated.name(link.directory, link.name, false);
     }
 
-    private void withdraw(Link link, Fate fate) {
-        noteTaken(link);
+    private void withdraw(Link link, Fate fate, long version) {
+        noteTaken(link, version);
         link.directory.complete = false;
         outdated.name(link.directory, link.name, fate == Fate.GONE);
         table.unlink(link, fate);
@@ -616,12 +625,12 @@ public final class Cache {
 
     /** Takes the changes of a revision. */
     synchronized void told(long revision, List<Change> changes) {
-        changes.forEach(this::told);
+        changes.forEach(change -> told(revision, change));
         feedRevision = revision;
         notifyAll();
     }
 
-    private void told(Change change) {
+    private void told(long revision, Change change) {
         Stat stat = change.stat();
         MetroonPath from = change.from();
         MetroonPath to = change.to();
@@ -640,7 +649,7 @@ public final class Cache {
         boolean lost = from != null && !isExpected(new Echo(false, stat.inode(), from.name()));
         boolean got = to != null && !isExpected(new Echo(true, stat.inode(), to.name()));
         if (from != null && lost) {
-            lostName(node, from, to == null ? Fate.GONE : Fate.EXISTS);
+            lostName(node, from, to == null ? Fate.GONE : Fate.EXISTS, revision);
         }
         if (to != null && got) {
             gotName(table.live(stat.inode()), table.live(change.parent()), to);
@@ -683,7 +692,7 @@ public final class Cache {
         }
     }
 
-    private void lostName(@Nullable Node node, MetroonPath path, Fate fate) {
+    private void lostName(@Nullable Node node, MetroonPath path, Fate fate, long version) {
         Octets name = path.name();
         Node directory = table.at(path.parent());
         if (directory != null) {
@@ -700,7 +709,7 @@ public final class Cache {
         for (Link link : links) {
             outdateNames(link.directory, name);
             if (link == exact || node.stat.nlink() <= 1 || node.stat.isDirectory()) {
-                withdraw(link, fate);
+                withdraw(link, fate, version);
             }
         }
         if (node.links.isEmpty() && node.fate == Fate.EXISTS) {

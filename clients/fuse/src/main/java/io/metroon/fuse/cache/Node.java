@@ -1,5 +1,6 @@
 package io.metroon.fuse.cache;
 
+import io.metroon.client.EntryType;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.client.Stat;
@@ -11,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /** An entry that the kernel or the cache knows. Guarded by the {@link Cache}, except for what is final or volatile. */
 public final class Node {
+    /** The kernel has no pages of it. */
+    public static final long NEVER_OPENED = -2;
+
     /** The kernel's number for it. */
     public final long id;
 
@@ -28,8 +32,8 @@ public final class Node {
     /** The highest version that the feed has told of. */
     public volatile long toldVersion;
 
-    /** The version of the content that the kernel's pages are not older than. */
-    public volatile long pagesVersion = -1;
+    /** The version of the content that the kernel's pages are not older than; negative if it is not known. */
+    public volatile long pagesVersion = NEVER_OPENED;
 
     /** Whether it may have grown without the kernel since its last open. */
     public volatile boolean outgrewKernel;
@@ -69,7 +73,11 @@ public final class Node {
 
     /** When the mount last learned that another client has taken one of its names. */
     public volatile Moment moved = Moment.NEVER;
-    /** The same for a name in this directory. */
+    /** A revision by which that had happened; the largest number if none is known. */
+    public volatile long movedVersion;
+    /** A bit for the hash of each name that this directory has lost so. */
+    volatile long lostNames;
+    /** When it last lost one. */
     public volatile Moment lostName = Moment.NEVER;
     /** The attributes by which the kernel checks rights; null if it has none. */
     public volatile @Nullable Stat shownToKernel;
@@ -124,6 +132,17 @@ public final class Node {
 
     public boolean isLive() {
         return snapshot == 0;
+    }
+
+    /** Whether attributes are this node's. When a snapshot's name is used again, the same path and inode number can have other content. */
+    public boolean is(Stat found) {
+        return found.inode() == inode
+                && (isLive() || found.type() != EntryType.FILE || found.contentVersion() == stat.contentVersion());
+    }
+
+    /** Whether another client may ever have taken this name from a directory while the kernel knew it. */
+    public boolean mayHaveLost(Octets name) {
+        return (lostNames & (1L << name.hashCode())) != 0;
     }
 
     /** What st_ino shows for an inode that is in the same tree as this node. */

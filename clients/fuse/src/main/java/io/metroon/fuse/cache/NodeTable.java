@@ -93,7 +93,7 @@ public final class NodeTable {
             return known != null ? known : add(0, stat);
         }
         Link link = directory.child(name);
-        if (link != null && link.node.inode == stat.inode()) {
+        if (link != null && link.node.is(stat)) {
             return link.node;
         }
         return add(snapshotOf(directory, name), stat);

@@ -11,7 +11,6 @@ import io.metroon.fuse.cache.Cache.Found;
 import io.metroon.fuse.cache.Cache.Ticket;
 import io.metroon.fuse.cache.Node;
 import io.metroon.fuse.cache.Stats;
-import io.metroon.fuse.delegation.UntoldLosses.Descriptor;
 import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.Forwarding;
 import io.metroon.fuse.kernel.Operations.Changes;
@@ -172,6 +171,7 @@ public final class DelegatedFileSystem extends Forwarding {
         Octets target = FileSystem.name(toName);
         Node moved = cache.child(from, source);
         Optional.ofNullable(moved).ifPresent(reads::confirm);
+        Optional.ofNullable(moved).ifPresent(delegations.lostTrees::requireMovable);
         boolean onlyMoves = (flags & ~FileSystem.RENAME_NOREPLACE) == 0;
         if (onlyMoves
                 && local.rename(from, source, to, target, flags == 0 ? RenameMode.REPLACE : RenameMode.NOREPLACE)) {
@@ -181,6 +181,8 @@ public final class DelegatedFileSystem extends Forwarding {
         delegations.giveBackAt(cache.child(from, source));
         delegations.giveBackAt(cache.child(to, target));
         delegations.changing(to, true, returning(() -> {
+            // The changes that this call has waited for may be lost.
+            Optional.ofNullable(moved).ifPresent(delegations.lostTrees::requireMovable);
             if (moved == null || moved.stat.isDirectory() || !onlyMoves) {
                 delegations.movingInto(to);
                 delegations.movingInto(from);
@@ -210,22 +212,20 @@ public final class DelegatedFileSystem extends Forwarding {
                 Node node = cache.node(id);
                 grants.noteOpen(node);
                 reads.confirm(node);
-                long handle = super.open(caller, id, flags);
-                delegations.losses.opened(new Descriptor(true, handle), node.shown(node.inode));
-                return handle;
+                return super.open(caller, id, flags);
             }
 
             @Override
             public void sync(long handle) {
-                delegations.sync(new Descriptor(true, handle));
-            }
-
-            @Override
-            public void release(long handle) {
-                delegations.losses.closed(new Descriptor(true, handle));
-                super.release(handle);
+                delegations.sync(plain.directories().node(handle));
             }
         };
+    }
+
+    @Override
+    public void sync() {
+        delegations.sync(cache.node(ROOT));
+        plain.sync();
     }
 
     @Override

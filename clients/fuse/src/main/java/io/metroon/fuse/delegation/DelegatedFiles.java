@@ -5,7 +5,6 @@ import io.metroon.fuse.cache.Cache.Found;
 import io.metroon.fuse.cache.Node;
 import io.metroon.fuse.delegation.LocalFiles.LocalFile;
 import io.metroon.fuse.delegation.LocalFiles.LocalOpen;
-import io.metroon.fuse.delegation.UntoldLosses.Descriptor;
 import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
@@ -41,15 +40,10 @@ record DelegatedFiles(
         grants.note(node, truncates || (flags & FileHandles.O_ACCMODE) != 0);
         reads.confirm(node);
         if ((flags & FileHandles.O_DSYNC) == 0 && local.open(node, flags, opener(handle, flags))) {
-            return noted(node, FileHandles.opened(handle, flags, !FileHandles.hasOtherContent(node, node.stat)));
+            return FileHandles.opened(handle, flags, false);
         }
         Supplier<Opened> open = () -> ordinary.open(caller, id, flags, clearsSetId);
-        return noted(node, truncates ? delegations.changing(node, false, open) : delegations.opening(node, open));
-    }
-
-    private Opened noted(Node node, Opened opened) {
-        delegations.losses.opened(new Descriptor(false, opened.handle()), node.shown(node.inode));
-        return opened;
+        return truncates ? delegations.changing(node, false, open) : delegations.opening(node, open);
     }
 
     @Override
@@ -136,7 +130,8 @@ record DelegatedFiles(
 
     @Override
     public void sync(long handle) {
-        delegations.sync(new Descriptor(false, handle));
+        LocalOpen open = delegations.files.open(handle);
+        delegations.sync(open == null ? ordinary.node(handle) : open.file.node);
         if (delegations.files.open(handle) == null) {
             ordinary.sync(handle);
         }
@@ -144,7 +139,6 @@ record DelegatedFiles(
 
     @Override
     public void release(long handle) {
-        delegations.losses.closed(new Descriptor(false, handle));
         if (!delegations.files.release(handle)) {
             ordinary.release(handle);
         }

@@ -1,15 +1,16 @@
 package io.metroon.fuse.delegation;
 
-import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.ErrorCode;
 import io.metroon.client.LeaseOperation;
+import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
 import io.metroon.client.ReadMode;
+import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
-import io.metroon.client.Transaction;
 import io.metroon.fuse.cache.Cache;
 import io.metroon.fuse.cache.Node;
 import io.metroon.fuse.cache.Node.Link;
@@ -21,6 +22,7 @@ import io.metroon.fuse.plain.ClusterFeatures.Feature;
 import io.metroon.fuse.plain.FileSystem;
 import io.metroon.fuse.plain.Gates;
 import io.metroon.fuse.plain.Owners;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -67,17 +69,19 @@ public final class Delegations {
 
     private static final long RENEW_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /** How long an unmount waits for the end of leases whose changes are stored. */
+    private static final Duration END_TIMEOUT = Duration.ofSeconds(10);
 
     final Journal journal;
     final LocalFiles files;
     final Demand demand;
     final PendingGrant pending;
-    final UntoldLosses losses = new UntoldLosses();
+    final LostTrees lostTrees;
 
     private final ClusterFeatures features;
 
     private final Semaphore checksWanted = new Semaphore(0);
-    private final BlockingMetroonClient client;
+    private final MetroonClient client;
     private final Cache cache;
 
     private final BiConsumer<String, Throwable> failures;
@@ -92,7 +96,7 @@ public final class Delegations {
 
     /** {@code bytesMax} bounds the journal, and again the content of local files. */
     public Delegations(
-            BlockingMetroonClient client,
+            MetroonClient client,
             ClusterFeatures features,
             Cache cache,
             Owners owners,
@@ -100,13 +104,19 @@ public final class Delegations {
             Consumer<Loss> onLoss,
             BiConsumer<String, Throwable> failures) {
         this.client = client.reading(ReadMode.LINEARIZABLE);
+        lostTrees = new LostTrees(cache);
         this.cache = cache;
         this.onLoss = onLoss;
         demand = new Demand(cache, owners, cache.clock);
         pending = new PendingGrant(cache);
         this.features = features;
         this.failures = failures;
-        journal = new Journal(cache.clock, this::commit, Math.min(JOURNAL_BYTES_MAX, bytesMax), this::lost);
+        journal = new Journal(
+                cache.clock,
+                new BatchSender(client, this::delayed),
+                Math.min(JOURNAL_BYTES_MAX, bytesMax),
+                client.timeout(),
+                this::lost);
         files = new LocalFiles(journal, bytesMax);
     }
 
@@ -151,13 +161,11 @@ public final class Delegations {
         byInode.remove(held.inode, held);
     }
 
-    private long commit(List<Operation> operations) {
-        if (operations.size() == 1) {
-            return client.execute(operations.get(0)).revision();
+    private void delayed(MetroonException failure) {
+        if (failure instanceof RefusedException refused && !refused.is(ErrorCode.EKEYEXPIRED)) {
+            journal.lacksRoom(Errno.valueOf(refused.code()));
         }
-        Transaction transaction = client.transaction();
-        operations.forEach(transaction::add);
-        return transaction.commit().get(0).revision();
+        failures.accept("an attempt to store changes", failure);
     }
 
     /** The end of the leases keeps a transaction with an unknown outcome from taking effect later. */
@@ -165,7 +173,8 @@ public final class Delegations {
         // No local change may get behind the dropped ones.
         onLoss.accept(files.atomically(() -> {
             Set<Long> inodes = journal.changedInodes();
-            losses.add(inodes);
+            Set<Long> leases = journal.leases(failure);
+            held(held -> leases.contains(held.lease)).forEach(lostTrees::add);
             stopAnswering(node -> inodes.contains(node.inode));
             cache.nodes().forEach(node -> node.pagesVersion = -1);
             cache.dropAll();
@@ -270,6 +279,7 @@ public final class Delegations {
         }
         return Gates.holding(held.turns.writeLock(), () -> {
             if (use != Use.READS) {
+                lostTrees.requireOutside(node);
                 prepareChange(held, use);
             }
             held.usedNanos = cache.clock.nanos();
@@ -336,9 +346,9 @@ public final class Delegations {
      * @param disturbs whether it may take the path or the rights of files in the same delegation
      */
     <T> T changing(Node node, boolean disturbs, Supplier<T> request) {
-        journal.drain();
+        drainBeforeChange(node);
         return inTurn(node, request, held -> {
-            journal.drain();
+            drainBeforeChange(node);
             held.usedNanos = cache.clock.nanos();
             files.handOver(node);
             if (disturbs) {
@@ -356,6 +366,11 @@ public final class Delegations {
                 throw failed;
             }
         });
+    }
+
+    private void drainBeforeChange(Node node) {
+        journal.drain();
+        lostTrees.requireOutside(node);
     }
 
     private long pathBytesIn(Node directory) {
@@ -387,17 +402,16 @@ public final class Delegations {
 
     /** Precedes a change through an ordinary open. */
     void beforeWrite(Node file) {
-        journal.drain();
+        drainBeforeChange(file);
         Delegation held = of(file);
         if (held != null) {
             held.usedNanos = cache.clock.nanos();
         }
     }
 
-    /** Waits for all changes so far: EIO if some were lost since the last call, or some of this descriptor's file. */
-    void sync(UntoldLosses.Descriptor descriptor) {
-        boolean first = journal.sync().isPresent();
-        if (losses.report(descriptor) || first) {
+    /** Waits for all changes so far: EIO if some were lost since the last call, or ever in the tree of this node. */
+    void sync(Node node) {
+        if (journal.sync().isPresent() || lostTrees.contain(node)) {
             throw Errno.EIO.exception();
         }
     }
@@ -424,9 +438,9 @@ public final class Delegations {
     }
 
     /** The mount can do without each of these operations, so a failure is only an outcome. */
-    private List<Outcome> send(List<Operation> operations) {
+    private static List<Outcome> send(MetroonClient client, List<Operation> operations) {
         try {
-            return client.batch(operations);
+            return client.blocking().batch(operations);
         } catch (MetroonException failure) {
             return Collections.nCopies(operations.size(), new Outcome.Failed(failure));
         }
@@ -451,6 +465,8 @@ public final class Delegations {
                     ask(held(one -> one.isKept()), false);
                     held(one -> !one.isKept() || cache.clock.nanos() - one.usedNanos > IDLE_NANOS)
                             .forEach(this::giveBack);
+                } catch (ErrnoException clusterAway) {
+                    // The next round gives them back.
                 } catch (RuntimeException unexpected) {
                     if (on) {
                         failures.accept("keeping delegations", unexpected);
@@ -472,10 +488,12 @@ public final class Delegations {
             return;
         }
         long sent = cache.clock.nanos();
-        List<Outcome> answers = send(some.stream()
-                .<Operation>map(
-                        held -> renews ? new LeaseOperation.Renew(held.lease) : new LeaseOperation.Get(held.lease))
-                .toList());
+        List<Outcome> answers = send(
+                client,
+                some.stream()
+                        .<Operation>map(held ->
+                                renews ? new LeaseOperation.Renew(held.lease) : new LeaseOperation.Get(held.lease))
+                        .toList());
         for (int i = 0; i < some.size(); i++) {
             Delegation held = some.get(i);
             held.askedNanos = cache.clock.nanos();
@@ -530,7 +548,7 @@ public final class Delegations {
         held.giveUp();
         Gates.holding(held.returning, () -> {
             if (all().contains(held)) {
-                journal.settle();
+                journal.drain();
                 files.handOver(held);
                 end(held.lease);
                 files.dropAll(held);
@@ -540,21 +558,33 @@ public final class Delegations {
         });
     }
 
-    /** If the cluster doesn't hear of it, the lease expires. */
+    /** If the cluster doesn't hear of it, the lease lapses. */
     void end(long lease) {
-        List<Outcome> unused = send(List.of(new LeaseOperation.End(lease)));
+        List<Outcome> unused = send(client, List.of(new LeaseOperation.End(lease)));
     }
 
-    /** Stores all changes and ends the delegations. Returns a loss that no fsync has reported. */
+    /** Waits until the changes so far are stored, however long that takes. Returns the last loss, if there has been one. */
+    public Optional<Loss> awaitStored() {
+        try {
+            return journal.awaitStored();
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+            return Optional.of(new Loss("the wait for the last changes was interrupted", Errno.EINTR.exception()));
+        }
+    }
+
+    /** The same, and ends the delegations. */
     public Optional<Loss> close() {
         on = false;
         stopAnswering(node -> true);
-        Optional<Loss> loss = journal.sync();
+        Optional<Loss> loss = awaitStored();
         List<Delegation> all = all();
         if (!all.isEmpty()) {
-            List<Outcome> unused = send(all.stream()
-                    .<Operation>map(held -> new LeaseOperation.End(held.lease))
-                    .toList());
+            List<Outcome> unused = send(
+                    client.within(END_TIMEOUT),
+                    all.stream()
+                            .<Operation>map(held -> new LeaseOperation.End(held.lease))
+                            .toList());
             all.forEach(this::remove);
         }
         return loss;

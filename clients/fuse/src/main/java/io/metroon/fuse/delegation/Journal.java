@@ -5,10 +5,9 @@ import io.metroon.client.LeaseOperation;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Operation;
 import io.metroon.client.RefusedException;
-import io.metroon.client.UnavailableException;
 import io.metroon.fuse.host.Clock;
 import io.metroon.fuse.kernel.Errno;
-import io.metroon.fuse.kernel.ErrnoException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,13 +25,15 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The changes that the mount has answered and the cluster doesn't have yet, of all delegations, and the thread that sends them.
  *
  * <p>They go in order, as transactions, one at a time. So the cluster always has a beginning of them. If a transaction fails, all that
- * wait behind it are dropped, and the next {@link #sync} says so. Thread-safe.
+ * wait behind it are dropped, and the next {@link #sync} says so. A caller waits only so long for the next
+ * transaction, and then gets an error while the changes stay. Thread-safe.
  */
 final class Journal implements Runnable {
     /** A pause of the changes, after which they are sent. */
@@ -54,6 +55,7 @@ final class Journal implements Runnable {
     private final Clock clock;
     private final ToLongFunction<List<Operation>> cluster;
     private final long bytesMax;
+    private final Duration timeout;
     private final Consumer<Failure> onFailure;
 
     @GuardedBy("this") private final Deque<Step> waiting = new ArrayDeque<>();
@@ -83,6 +85,8 @@ final class Journal implements Runnable {
     @GuardedBy("this") private long reported;
 
     @GuardedBy("this") private @Nullable Loss lastLoss;
+    /** Why the cluster has put off the transaction in flight; null if it has not. */
+    @GuardedBy("this") private @Nullable Errno noRoom;
 
     /**
      * One change.
@@ -105,11 +109,17 @@ final class Journal implements Runnable {
      * @param cluster executes a transaction, or a large write alone, and returns its revision
      * @param onFailure must call {@link #drop}
      */
-    Journal(Clock clock, ToLongFunction<List<Operation>> cluster, long bytesMax, Consumer<Failure> onFailure) {
+    Journal(
+            Clock clock,
+            ToLongFunction<List<Operation>> cluster,
+            long bytesMax,
+            Duration timeout,
+            Consumer<Failure> onFailure) {
         this.clock = clock;
         sentNanos = clock.nanos() - APART_NANOS;
         this.cluster = cluster;
         this.bytesMax = bytesMax;
+        this.timeout = timeout;
         this.onFailure = onFailure;
     }
 
@@ -139,7 +149,13 @@ final class Journal implements Runnable {
         return !Collections.disjoint(outdated.keySet(), subjects);
     }
 
-    /** The files and directories with unstored changes.  */
+    /** The delegations that lose changes by a failure. */
+    synchronized Set<Long> leases(Failure failed) {
+        return Stream.concat(failed.batch().stream(), waiting.stream())
+                .map(step -> step.stamp().lease())
+                .collect(Collectors.toSet());
+    }
+
     synchronized Set<Long> changedInodes() {
         return outdated.keySet().stream()
                 .filter(subject -> subject.name().equals(Subject.ITSELF))
@@ -179,7 +195,7 @@ final class Journal implements Runnable {
         }
     }
 
-    /** Waits until the changes so far are stored: EIO if they are lost meanwhile. */
+    /** Waits until the changes so far are stored or lost. */
     synchronized void drain() {
         long count = added;
         if (finished < count) {
@@ -188,36 +204,49 @@ final class Journal implements Runnable {
     }
 
     @GuardedBy("this") private void hurry(BooleanSupplier done) {
-        long before = losses;
         awaited = added;
         notifyAll();
         try {
+            // In slices, so that a pause of this process counts as one.
+            long waitedNanos = 0;
             while (!done.getAsBoolean()) {
-                wait();
+                if (noRoom != null) {
+                    throw noRoom.exception();
+                }
+                if (waitedNanos >= timeout.toNanos()) {
+                    throw Errno.EIO.exception();
+                }
+                long before = finished;
+                long began = clock.nanos();
+                TimeUnit.NANOSECONDS.timedWait(this, APART_NANOS);
+                waitedNanos = finished > before ? 0 : waitedNanos + Math.min(APART_NANOS, clock.nanos() - began);
             }
         } catch (InterruptedException gaveUp) {
             throw Errno.EINTR.exception();
         }
-        if (losses != before) {
-            throw Errno.EIO.exception();
-        }
     }
 
-    /** Waits until the changes so far are stored or lost. */
-    void settle() {
-        try {
-            drain();
-        } catch (ErrnoException failed) {
-            if (failed.errno() != Errno.EIO) {
-                throw failed;
-            }
-        }
+    /** Lets callers fail at once until the transaction in flight is stored. */
+    synchronized void lacksRoom(Errno errno) {
+        noRoom = errno;
+        notifyAll();
     }
 
-    /** The same, and returns a loss that no earlier call has returned. All calls that wait when it happens get it. */
+    /** As {@link #drain}, however long it takes. Returns the last loss since the mount began. */
+    synchronized Optional<Loss> awaitStored() throws InterruptedException {
+        long count = added;
+        awaited = count;
+        notifyAll();
+        while (finished < count) {
+            wait();
+        }
+        return Optional.ofNullable(lastLoss);
+    }
+
+    /** As {@link #drain}, and returns a loss that no earlier call has returned. All calls that wait when it happens get it. */
     synchronized Optional<Loss> sync() {
         long before = reported;
-        settle();
+        drain();
         reported = losses;
         return losses == before ? Optional.empty() : Optional.ofNullable(lastLoss);
     }
@@ -293,6 +322,7 @@ final class Journal implements Runnable {
     }
 
     private synchronized void stored(List<Step> batch, long revision) {
+        noRoom = null;
         revisions.add(revision);
         if (revisions.size() > REVISIONS_MAX) {
             revisions.pollFirst();
@@ -308,12 +338,13 @@ final class Journal implements Runnable {
     synchronized Loss drop(Failure failed) {
         List<Step> batch = failed.batch();
         RuntimeException failure = failed.cause();
-        String fate = failure instanceof RefusedException || failure instanceof UnavailableException
+        String fate = failure instanceof RefusedException
                 ? (added - finished) + " changes are lost"
                 : "the outcome of " + batch.size() + " changes is unknown, and " + waiting.size()
                         + " later ones are lost";
         lastLoss = new Loss("from " + batch.get(0).path() + " on, " + fate + ": " + failure.getMessage(), failure);
         losses++;
+        noRoom = null;
         waiting.clear();
         bytes = 0;
         finished = added;

@@ -249,7 +249,7 @@ final class LocalFiles {
             }
             file.leaving = true;
         }
-        journal.settle();
+        journal.drain();
         Gates.holding(file.handingOver, () -> {
             file.opens.forEach(LocalFiles::reopen);
             synchronized (this) {
@@ -272,6 +272,10 @@ final class LocalFiles {
             if (Thread.currentThread().isInterrupted()) {
                 // One program has given up. The next call goes on here.
                 throw Errno.EINTR.exception();
+            }
+            if (failed.errno() == Errno.EIO) {
+                // The cluster is away.
+                throw failed;
             }
             open.broken = true;
         }

@@ -5,10 +5,11 @@ import io.metroon.client.Octets;
 import io.metroon.client.Stat;
 import io.metroon.fuse.cache.Cache;
 import io.metroon.fuse.cache.Cache.Found;
-import io.metroon.fuse.cache.Invalidator;
 import io.metroon.fuse.cache.Node;
 import io.metroon.fuse.cache.NodeTable;
 import io.metroon.fuse.cache.Stats;
+import io.metroon.fuse.guard.SecondWalks.Evidence;
+import io.metroon.fuse.guard.SecondWalks.Refused;
 import io.metroon.fuse.host.Clock;
 import io.metroon.fuse.host.Host;
 import io.metroon.fuse.host.Moment;
@@ -30,8 +31,13 @@ import io.metroon.fuse.plain.Inodes;
 import io.metroon.fuse.plain.Remote;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,8 +47,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The kernel walks a path through its cache, checks the rights there, and tells only the node at the end. The mount's request names that
  * node's path, so the cluster refuses it if the path leads elsewhere. The program may have named that path, or be in the directory that has
  * moved: only the kernel knows. So the mount answers ESTALE, and the kernel walks again, asking for each name. The same happens if the mount
- * has just learned of a move or of other rights on the way, since the kernel may have walked before it was told. The request of the second
- * walk follows its node wherever that goes.
+ * has just learned of a move or of other rights on the way, since the kernel may have walked before it was told. {@link GracePeriods} says
+ * how long, and {@link SecondWalks} when the kernel has walked again.
  *
  * <p>A lookup is answered from the cache only if a later request will find out when that was wrong, or if the program just reads attributes.
  */
@@ -59,14 +65,42 @@ public final class CurrentPaths extends Forwarding {
     private final Cache cache;
     private final Remote remote;
     private final Inodes inodes;
-    private final Invalidator invalidator;
+    private final GracePeriods periods;
     private final Host host;
     private final KernelChecks checks;
-    private final Retries retries;
+    private final SecondWalks walks;
+    private final OpenNodes openFiles = new OpenNodes();
+    private final OpenNodes openDirectories = new OpenNodes();
+
     private volatile @Nullable Made lastMade;
 
     /** The last entry that a program has made in the directories with each hash. */
     private final AtomicReferenceArray<@Nullable Made> lastMadeIn = new AtomicReferenceArray<>(64);
+
+    /** The nodes of which programs have descriptors. */
+    private static final class OpenNodes {
+        private final Map<Long, Long> byHandle = new ConcurrentHashMap<>();
+        private final Map<Long, Integer> counts = new ConcurrentHashMap<>();
+
+        void add(long handle, long node) {
+            byHandle.put(handle, node);
+            counts.merge(node, 1, Integer::sum);
+        }
+
+        Created add(Created file) {
+            add(file.opened().handle(), file.entry().node());
+            return file;
+        }
+
+        void remove(long handle) {
+            Optional.ofNullable(byHandle.remove(handle))
+                    .ifPresent(node -> counts.computeIfPresent(node, (same, count) -> count == 1 ? null : count - 1));
+        }
+
+        boolean contain(Node node) {
+            return counts.containsKey(node.id);
+        }
+    }
 
     private record Made(Caller caller, long directory, long nanos) {
         boolean isRecentBy(Caller other, Clock clock) {
@@ -75,41 +109,55 @@ public final class CurrentPaths extends Forwarding {
     }
 
     public CurrentPaths(
-            Operations next, EarlyOpens files, Inodes inodes, KernelChecks checks, Invalidator invalidator, Host host) {
+            Operations next, EarlyOpens files, Inodes inodes, KernelChecks checks, GracePeriods periods, Host host) {
         super(next);
         this.files = files;
         this.inodes = inodes;
         this.checks = checks;
-        this.invalidator = invalidator;
+        this.periods = periods;
         this.host = host;
         cache = inodes.cache();
         remote = inodes.remote();
-        retries = new Retries(host);
+        walks = new SecondWalks(cache, periods);
     }
 
     @Override
-    public Entry lookup(Caller caller, long directory, byte[] name) {
+    public Entry lookup(Caller caller, long directory, byte[] bytes) {
         Node parent = cache.node(directory);
-        boolean retry = retries.isRetry(caller);
-        long since = unsureSince();
-        return retries.serving(caller, () -> {
-            try {
-                checks.requireSearchableToday(caller, parent);
-                Found known = cached(caller, parent, name, retry);
-                if (known != null) {
-                    return inodes.entry(known);
-                }
-                Supplier<Entry> request = () -> super.lookup(caller, directory, name);
-                return retry
-                        ? files.lookup(caller, (stat, flags) -> mayOpen(caller, stat, flags), request)
-                        : request.get();
-            } catch (ErrnoException failed) {
-                boolean maybeElsewhere = failed.errno() == Errno.ENOENT
-                        && !retry
-                        && cache.firstOnWay(parent, node -> node.moved.isAfter(since)) != null;
-                throw maybeElsewhere && !creates(host.intent(caller, name)) ? Errno.ESTALE.exception() : failed;
+        Octets name = FileSystem.name(bytes);
+        Evidence walk = walks.before(caller, parent, name);
+        long since = periods.walksUnsureSince();
+        try {
+            Entry entry = periods.serving(() -> find(caller, parent, bytes, walk.maybeSecond()));
+            if (walk.maybeSecond()) {
+                walks.lookedUp(caller, parent, name, cache.node(entry.node()));
             }
-        });
+            return entry;
+        } catch (ErrnoException failed) {
+            files.cancel(caller);
+            walks.lookedUp(caller, parent, name, null);
+            boolean maybeElsewhere =
+                    failed.errno() == Errno.ENOENT && !walk.straight() && hasMoved(parent, walk, since);
+            if (!maybeElsewhere && failed.errno() != Errno.ESTALE) {
+                throw failed;
+            }
+            walks.expect(
+                    caller,
+                    List.of(new End(parent, name, true, 0)),
+                    parent.mayHaveLost(name) ? Refused.REVALIDATION : Refused.LOOKUP,
+                    walk);
+            throw Errno.ESTALE.exception();
+        }
+    }
+
+    private Entry find(Caller caller, Node parent, byte[] name, boolean retry) {
+        checks.requireSearchableToday(caller, parent);
+        Found known = cached(caller, parent, name, retry);
+        if (known != null) {
+            return inodes.entry(known);
+        }
+        Supplier<Entry> request = () -> super.lookup(caller, parent.id, name);
+        return retry ? files.lookup(caller, (stat, flags) -> mayOpen(caller, stat, flags), request) : request.get();
     }
 
     /** Null if the cluster must be asked; ENOENT if the name may be taken to be missing. */
@@ -134,7 +182,7 @@ public final class CurrentPaths extends Forwarding {
                 case EXAMINES -> !lacks || isFilling(caller, parent);
                 case CREATES -> lacks;
                 case REPLACES -> true;
-                case SETS, USES -> false;
+                case USES -> false;
             };
             if (!suffices) {
                 return null;
@@ -144,10 +192,6 @@ public final class CurrentPaths extends Forwarding {
             throw Errno.ENOENT.exception();
         }
         return cache.find(parent, name);
-    }
-
-    private static boolean creates(Intent intent) {
-        return intent == Intent.CREATES || intent == Intent.REPLACES;
     }
 
     /** Programs such as cp give up if stat finds nothing, so it asks the cluster. But git examines each name before it creates it. */
@@ -173,12 +217,19 @@ public final class CurrentPaths extends Forwarding {
     @Override
     public Status status(Caller caller, long id) {
         Node node = cache.node(id);
-        return retries.serving(caller, () -> {
-            if (checks.mayBeRefusing(caller, node) && host.intent(caller, new byte[0]) != Intent.EXAMINES) {
-                remote.refresh(node);
+        try {
+            return periods.serving(() -> {
+                if (checks.mayBeRefusing(caller, node) && host.intent(caller, new byte[0]) != Intent.EXAMINES) {
+                    remote.refresh(node);
+                }
+                return super.status(caller, id);
+            });
+        } catch (ErrnoException failed) {
+            if (failed.errno() == Errno.ESTALE) {
+                walks.expect(caller, List.of(), Refused.REQUEST, Evidence.NONE);
             }
-            return super.status(caller, id);
-        });
+            throw failed;
+        }
     }
 
     @Override
@@ -188,19 +239,14 @@ public final class CurrentPaths extends Forwarding {
         if (changes.size() == null) {
             return setting(caller, new End(node, 0), request);
         }
-        return changes.handle() == 0 && host.intent(caller, new byte[0]) == Intent.SETS
-                ? resolving(caller, List.of(new End(node, WRITE)), request)
-                : request.get();
+        return changes.handle() == 0 ? resolving(caller, List.of(new End(node, WRITE)), request) : request.get();
     }
 
+    /** The request doesn't tell chmod(2) from fchmod(2), which the kernel can't repeat. So the path counts only if the node is not open. */
     private <T> T setting(Caller caller, End end, Supplier<T> request) {
-        if (end.node.opens == 0 && remote.isExclusive(end.node) && !hasChanged(caller, end, unsureSince())) {
-            return request.get();
-        }
-        // The kernel can't repeat a call through a descriptor.
-        return host.intent(caller, new byte[0]) == Intent.SETS
-                ? resolving(caller, List.of(end), request)
-                : fenced(end.node, request);
+        return openFiles.contain(end.node()) || openDirectories.contain(end.node())
+                ? fenced(end.node(), request)
+                : resolving(caller, List.of(end), request);
     }
 
     /** Only ftruncate(2) tells its descriptor, so the other calls get the fence of any open of the file. */
@@ -260,9 +306,9 @@ public final class CurrentPaths extends Forwarding {
             }
 
             private void requireNow(Caller caller, End end) {
-                if (end.rights != 0 && checks.concern(caller)) {
+                if (end.rights() != 0 && checks.concern(caller)) {
                     checks.confirm(caller, end);
-                    checks.repeat(caller, end, unsureSince());
+                    checks.repeat(caller, end, periods.walksUnsureSince());
                 }
             }
         };
@@ -278,19 +324,20 @@ public final class CurrentPaths extends Forwarding {
 
     @Override
     public Entry make(Caller caller, NewName name, int device) {
-        return creating(caller, name.directory(), () -> super.make(caller, name, device));
+        return creating(caller, name, walk -> super.make(caller, name, device));
     }
 
     @Override
     public Entry symlink(Caller caller, long directory, byte[] name, byte[] target) {
-        return creating(caller, directory, () -> super.symlink(caller, directory, name, target));
+        return creating(
+                caller, FileSystem.ofSymlink(directory, name), walk -> super.symlink(caller, directory, name, target));
     }
 
     @Override
     public Entry link(Caller caller, long node, long directory, byte[] name) {
         return resolving(
                 caller,
-                List.of(new End(cache.node(directory), WRITE_AND_SEARCH), new End(cache.node(node), 0)),
+                List.of(newName(directory, name), new End(cache.node(node), 0)),
                 () -> super.link(caller, node, directory, name));
     }
 
@@ -316,15 +363,14 @@ public final class CurrentPaths extends Forwarding {
             @Override
             public Opened open(Caller caller, long node, int flags, boolean clearsSetId) {
 
-                if (!retries.isRetry(caller)) {
-                    files.cancel(caller);
-                }
                 try {
-                    return opening(
+                    Opened opened = opening(
                             caller, node, checkedRights(flags), () -> super.open(caller, node, flags, clearsSetId));
+                    openFiles.add(opened.handle(), node);
+                    return opened;
                 } catch (ErrnoException failed) {
                     if (failed.errno() == Errno.ESTALE) {
-                        files.expect(caller, flags);
+                        files.expect(caller, flags, cache.path(cache.node(node)));
                     }
                     throw failed;
                 }
@@ -332,31 +378,35 @@ public final class CurrentPaths extends Forwarding {
 
             @Override
             public Created createNameless(Caller caller, NewName name, int flags) {
-                return creating(caller, name.directory(), () -> super.createNameless(caller, name, flags));
+                return openFiles.add(creating(caller, name, walk -> super.createNameless(caller, name, flags)));
             }
 
             @Override
             public Created create(Caller caller, NewName name, int flags) {
-                boolean retry = retries.isRetry(caller);
-                files.cancel(caller);
+                Predicate<Stat> allowed =
+                        stat -> mayOpen(caller, stat, flags) && !isProtected(caller, name.directory(), stat);
                 try {
-                    return creating(
+                    return openFiles.add(creating(
                             caller,
-                            name.directory(),
-                            () -> retry
-                                    ? files.createOrOpen(
-                                            caller,
-                                            name,
-                                            flags,
-                                            stat -> mayOpen(caller, stat, flags)
-                                                    && !isProtected(caller, name.directory(), stat))
-                                    : super.create(caller, name, flags));
+                            name,
+                            walk -> walk.maybeSecond()
+                                    ? files.createOrOpen(caller, name, flags, allowed)
+                                    : super.create(caller, name, flags)));
                 } catch (ErrnoException failed) {
                     if (failed.errno() == Errno.ESTALE) {
-                        files.expect(caller, flags);
+                        files.expect(
+                                caller,
+                                flags,
+                                cache.path(cache.node(name.directory())).resolve(FileSystem.name(name.name())));
                     }
                     throw failed;
                 }
+            }
+
+            @Override
+            public void release(long handle) {
+                openFiles.remove(handle);
+                super.release(handle);
             }
         };
     }
@@ -366,16 +416,17 @@ public final class CurrentPaths extends Forwarding {
         return new OfDirectories(super.directories()) {
             @Override
             public long open(Caller caller, long node, int flags) {
-                return opening(caller, node, READ, () -> super.open(caller, node, flags));
+                long handle = opening(caller, node, READ, () -> super.open(caller, node, flags));
+                openDirectories.add(handle, node);
+                return handle;
+            }
+
+            @Override
+            public void release(long handle) {
+                openDirectories.remove(handle);
+                super.release(handle);
             }
         };
-    }
-
-    /** Where a walk has ended: at a node, or at a name in it that is to be removed. The call needs these rights to the node. */
-    record End(Node node, @Nullable Octets name, int rights) {
-        End(Node node, int rights) {
-            this(node, null, rights);
-        }
     }
 
     private boolean mayOpen(Caller caller, Stat file, int flags) {
@@ -395,7 +446,11 @@ public final class CurrentPaths extends Forwarding {
     }
 
     private End end(long directory, byte[] name) {
-        return new End(cache.node(directory), FileSystem.name(name), WRITE_AND_SEARCH);
+        return new End(cache.node(directory), FileSystem.name(name), false, WRITE_AND_SEARCH);
+    }
+
+    private End newName(long directory, byte[] name) {
+        return new End(cache.node(directory), FileSystem.name(name), true, WRITE_AND_SEARCH);
     }
 
     private <T> T opening(Caller caller, long id, int rights, Supplier<T> request) {
@@ -406,9 +461,10 @@ public final class CurrentPaths extends Forwarding {
         });
     }
 
-    private <T> T creating(Caller caller, long directory, Supplier<T> request) {
+    private <T> T creating(Caller caller, NewName name, Function<Evidence, T> request) {
+        long directory = name.directory();
         lastMadeIn.set(slot(directory), null);
-        T made = resolving(caller, List.of(new End(cache.node(directory), WRITE_AND_SEARCH)), request);
+        T made = arriving(caller, List.of(newName(directory, name.name())), request);
         Made now = new Made(caller, directory, cache.clock.nanos());
         lastMade = now;
         lastMadeIn.set(slot(directory), now);
@@ -416,48 +472,67 @@ public final class CurrentPaths extends Forwarding {
     }
 
     private <T> T resolving(Caller caller, List<End> ends, Supplier<T> request) {
-        boolean retry = retries.isRetry(caller);
-        retries.arrived(caller);
-        long since = unsureSince();
+        return arriving(caller, ends, walk -> request.get());
+    }
+
+    private <T> T arriving(Caller caller, List<End> ends, Function<Evidence, T> request) {
+        Evidence walk = walks.arrived(caller, ends);
+        if (!walk.maybeSecond()) {
+            files.cancel(caller);
+        }
+        try {
+            return periods.serving(() -> checked(caller, ends, walk, () -> request.apply(walk)));
+        } catch (ErrnoException failed) {
+            if (failed.errno() == Errno.ESTALE) {
+                walks.expect(caller, ends, Refused.REQUEST, walk);
+            }
+            throw failed;
+        } finally {
+            files.cancel(caller);
+        }
+    }
+
+    private <T> T checked(Caller caller, List<End> ends, Evidence walk, Supplier<T> request) {
+        long since = periods.walksUnsureSince();
+        boolean opened = files.hasOpened(caller, ends.get(0).node());
         Runnable guard = () -> {
             for (End end : ends) {
-                if (!retry && hasChanged(caller, end, since)) {
+                if (!opened && mustWalkAgain(caller, end, walk, since)) {
                     throw Errno.ESTALE.exception();
                 }
             }
         };
-        return retries.serving(caller, () -> {
-            boolean inAnchors =
-                    !retry && checks.concern(caller) && ends.stream().allMatch(end -> checks.fitAnchor(caller, end));
-            if (!inAnchors && !confirm(caller, ends)) {
-                throw Errno.ESTALE.exception();
-            }
-            try {
-                guard.run();
-                ends.forEach(end -> checks.repeat(caller, end, since));
-                return remote.guarded(
-                        new Remote.Guard() {
-                            @Override
-                            public MetroonPath pass(Node node, MetroonPath path) {
-                                MetroonPath sent = inAnchors ? checks.withRights(node, path) : path;
-                                guard.run();
-                                return sent;
-                            }
+        boolean inAnchors = !walk.maybeSecond()
+                && checks.concern(caller)
+                && ends.stream().allMatch(end -> checks.fitAnchor(caller, end));
+        if (!inAnchors && !confirm(caller, ends)) {
+            throw Errno.ESTALE.exception();
+        }
+        try {
+            guard.run();
+            ends.forEach(end -> checks.repeat(caller, end, since));
+            return remote.guarded(
+                    new Remote.Guard() {
+                        @Override
+                        public MetroonPath pass(Node node, MetroonPath path) {
+                            MetroonPath sent = inAnchors ? checks.withRights(node, path) : path;
+                            guard.run();
+                            return sent;
+                        }
 
-                            @Override
-                            public void check() {
-                                guard.run();
-                            }
-                        },
-                        request);
-            } catch (ErrnoException failed) {
-                if (inAnchors && failed.errno() == Errno.ESTALE) {
-                    // The second walk must know of all that has changed.
-                    confirm(caller, ends);
-                }
-                throw failed;
+                        @Override
+                        public void check() {
+                            guard.run();
+                        }
+                    },
+                    request);
+        } catch (ErrnoException failed) {
+            if (inAnchors && failed.errno() == Errno.ESTALE) {
+                // The second walk must know of all that has changed.
+                confirm(caller, ends);
             }
-        });
+            throw failed;
+        }
     }
 
     private boolean confirm(Caller caller, List<End> ends) {
@@ -468,17 +543,21 @@ public final class CurrentPaths extends Forwarding {
         return confirmed;
     }
 
-    private boolean hasChanged(Caller caller, End end, long since) {
-        return (end.name != null && end.node.lostName.isAfter(since))
-                || cache.firstOnWay(
-                                end.node,
-                                node -> node.moved.isAfter(since)
-                                        || (checks.concern(caller) && node.rightsChanged.isAfter(since)))
-                        != null;
+    private boolean mustWalkAgain(Caller caller, End end, Evidence walk, long since) {
+        boolean checkedOutdated = (end.removed() != null && end.node().lostName.isAfter(since))
+                || (checks.concern(caller)
+                        && cache.firstOnWay(end.node(), node -> node.rightsChanged.isAfter(since)) != null);
+        return checkedOutdated
+                ? !walk.maybeSecond() || hasMoved(end.node(), walk, since)
+                : !walk.straight() && hasMoved(end.node(), walk, since);
     }
 
-    /** The walk of a request that arrives now may have missed what the mount has learned since this time. */
-    private long unsureSince() {
-        return invalidator.namesDroppedUntil() - host.walkTime().toNanos();
+    /** Whether a walk may have missed a move of this node, or of a directory above it. */
+    private boolean hasMoved(Node node, Evidence walk, long since) {
+        return cache.firstOnWay(
+                        node,
+                        passed -> passed.moved.isAfter(since)
+                                && !walk.coversMove().test(passed))
+                != null;
     }
 }

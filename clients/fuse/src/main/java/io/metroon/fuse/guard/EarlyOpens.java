@@ -1,9 +1,10 @@
 package io.metroon.fuse.guard;
 
 import io.metroon.client.EntryType;
+import io.metroon.client.MetroonPath;
 import io.metroon.client.Stat;
 import io.metroon.fuse.cache.Cache;
-import io.metroon.fuse.cache.Stats;
+import io.metroon.fuse.cache.Node;
 import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
@@ -41,8 +42,8 @@ public final class EarlyOpens extends Forwarding.OfFiles {
     private final ScheduledExecutorService threads;
     private final Map<Caller, Early> expected = new ConcurrentHashMap<>();
 
-    /** The open that a caller will repeat. Node and handle are 0 until its lookup. */
-    private record Early(int flags, long node, long handle, long sinceNanos) {}
+    /** The open that a caller will repeat, of a path with so many names. Node and handle are 0 until its lookup. */
+    private record Early(int flags, int depth, long node, long handle, long sinceNanos) {}
 
     public EarlyOpens(Operations.Files next, Operations names, Cache cache, ScheduledExecutorService threads) {
         super(next);
@@ -52,15 +53,20 @@ public final class EarlyOpens extends Forwarding.OfFiles {
     }
 
     /** Notes an open that has got ESTALE. */
-    void expect(Caller caller, int flags) {
+    void expect(Caller caller, int flags, MetroonPath path) {
         if (caller.pid() != 0
                 && (flags & FileHandles.O_EXCL) == 0
                 && (flags & (FileHandles.O_ACCMODE | FileHandles.O_TRUNC)) != FileHandles.O_TRUNC) {
-            keep(caller, new Early(flags & ~CHANGING, 0, 0, cache.clock.nanos()));
+            keep(caller, new Early(flags & ~CHANGING, path.names().size(), 0, 0, cache.clock.nanos()));
         }
     }
 
-    /** For a caller who has begun another system call. */
+    boolean hasOpened(Caller caller, Node node) {
+        Early early = expected.get(caller);
+        return early != null && early.node == node.id;
+    }
+
+    /** For a caller whose walk has ended. */
     void cancel(Caller caller) {
         discard(expected.remove(caller));
     }
@@ -82,16 +88,22 @@ public final class EarlyOpens extends Forwarding.OfFiles {
         Early early = expected.get(caller);
         for (int replaced = 0; ; replaced++) {
             Entry entry = request.get();
-            if (early == null
-                    || early.node == entry.node()
-                    || Stats.type(entry.status().mode()) != EntryType.FILE
-                    || !allowed.test(cache.node(entry.node()).stat, early.flags)) {
+            Node found = cache.node(entry.node());
+            if (early == null || early.node == found.id || found.stat.type() == EntryType.SYMLINK) {
+                return entry;
+            }
+            int depth = cache.path(found).names().size();
+            if (found.stat.isDirectory() && depth < early.depth) {
+                return entry;
+            }
+            if (found.stat.type() != EntryType.FILE || depth != early.depth || !allowed.test(found.stat, early.flags)) {
+                // The kernel may send no open, and a later one must not get this file.
+                cancel(caller);
                 return entry;
             }
             try {
                 Opened opened = super.open(caller, entry.node(), early.flags, false);
-                cache.node(entry.node()).pagesVersion = -1; // the kernel has dropped nothing yet
-                keep(caller, new Early(early.flags, entry.node(), opened.handle(), early.sinceNanos));
+                keep(caller, new Early(early.flags, early.depth, entry.node(), opened.handle(), early.sinceNanos));
                 return entry;
             } catch (ErrnoException failed) {
                 if (failed.errno() != Errno.ESTALE || replaced == REPLACEMENTS_MAX) {

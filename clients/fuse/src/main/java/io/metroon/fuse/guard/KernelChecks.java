@@ -13,7 +13,6 @@ import io.metroon.fuse.cache.Node;
 import io.metroon.fuse.cache.Node.Link;
 import io.metroon.fuse.cache.NodeTable;
 import io.metroon.fuse.cache.Stats;
-import io.metroon.fuse.guard.CurrentPaths.End;
 import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.KernelCache;
@@ -94,7 +93,7 @@ public record KernelChecks(Cache cache, Remote remote, Owners owners, KernelCach
             return false;
         }
         // The rights of the entry itself count in a sticky directory, and if it is a directory that moves.
-        Node entry = end.name() == null ? null : cache.child(node, end.name());
+        Node entry = end.removed() == null ? null : cache.child(node, end.removed());
         return entry == null || ((node.stat.mode() & Stats.STICKY) == 0 && !entry.stat.isDirectory());
     }
 
@@ -145,7 +144,7 @@ public record KernelChecks(Cache cache, Remote remote, Owners owners, KernelCach
         return remote.at(end.node(), path -> {
             Set<Node> all = new LinkedHashSet<>(cache.way(end.node()));
             cache.kernelLinks(end.node()).forEach(link -> all.addAll(cache.way(link.directory)));
-            Optional.ofNullable(end.name())
+            Optional.ofNullable(end.removed())
                     .map(name -> cache.child(end.node(), name))
                     .ifPresent(all::add);
             List<Node> nodes = List.copyOf(all);

@@ -13,6 +13,7 @@ import io.metroon.fuse.kernel.Operations.Changes;
 import io.metroon.fuse.kernel.Operations.Created;
 import io.metroon.fuse.kernel.Operations.Entry;
 import io.metroon.fuse.kernel.Operations.Lock;
+import io.metroon.fuse.kernel.Operations.LockType;
 import io.metroon.fuse.kernel.Operations.NewName;
 import io.metroon.fuse.kernel.Operations.Opened;
 import io.metroon.fuse.kernel.Operations.Status;
@@ -42,6 +43,7 @@ public final class KernelPages extends Forwarding {
 
     private final Cache cache;
     private final ShortReads kernel;
+    private final GracePeriods periods;
     private final Files files;
     private final Files nextFiles;
     private final Map<Long, Paged> byNode = new ConcurrentHashMap<>();
@@ -52,11 +54,12 @@ public final class KernelPages extends Forwarding {
 
     private record Open(long node, boolean direct, boolean padded) {}
 
-    public KernelPages(Operations next, Files nextFiles, Cache cache, ShortReads kernel) {
+    public KernelPages(Operations next, Files nextFiles, Cache cache, ShortReads kernel, GracePeriods periods) {
         super(next);
         this.cache = cache;
         this.nextFiles = nextFiles;
         this.kernel = kernel;
+        this.periods = periods;
         files = new PagedFiles(nextFiles);
     }
 
@@ -190,6 +193,7 @@ public final class KernelPages extends Forwarding {
         public Opened open(Caller caller, long node, int flags, boolean clearsSetId) {
             Opened opened = super.open(caller, node, flags, clearsSetId);
             Node file = cache.node(node);
+            boolean current = dropOutdatedPages(file);
             add(node, opened, flags, file.outgrewKernel ? 0 : file.stat.size());
             if ((flags & FileHandles.O_TRUNC) != 0) {
                 resized(node, end -> 0);
@@ -197,7 +201,7 @@ public final class KernelPages extends Forwarding {
             } else if (reads(flags)) {
                 catchUp(file);
             }
-            return opened;
+            return new Opened(opened.handle(), current, opened.direct());
         }
 
         @Override
@@ -210,7 +214,27 @@ public final class KernelPages extends Forwarding {
             return added(super.createNameless(caller, name, flags), flags);
         }
 
+        /**
+         * Returns whether the pages were current. The reply to an open can drop them too, but only when its thread runs again, and another open
+         * would read them meanwhile.
+         */
+        private boolean dropOutdatedPages(Node file) {
+            long version = file.stat.contentVersion();
+            long before = file.pagesVersion;
+            if (before != version) {
+                if (before != Node.NEVER_OPENED) {
+                    kernel.dropPages(file.id);
+                }
+                file.pagesVersion = version;
+            }
+            return before == version;
+        }
+
         private Created added(Created created, int flags) {
+            Node file = cache.node(created.entry().node());
+            if (file.pagesVersion == Node.NEVER_OPENED) {
+                file.pagesVersion = -1;
+            }
             add(
                     created.entry().node(),
                     created.opened(),
@@ -224,6 +248,9 @@ public final class KernelPages extends Forwarding {
             super.lock(handle, lock);
             Open open = byHandle.get(handle);
             if (open != null) {
+                if (lock.type() != LockType.NONE) {
+                    dropOutdatedPages(cache.node(open.node));
+                }
                 announce(open.node, cache.node(open.node).stat.size());
             }
         }
@@ -255,6 +282,11 @@ public final class KernelPages extends Forwarding {
         @Override
         public void read(long handle, long offset, ByteBuffer into) {
             Open open = Optional.ofNullable(byHandle.get(handle)).orElseThrow(Errno.EBADF::exception);
+            kernel.reading(open.node, () -> read(open, handle, offset, into));
+        }
+
+        private void read(Open open, long handle, long offset, ByteBuffer into) {
+            long queuedSince = periods.requestsQueuedSince();
             Node file = cache.node(open.node);
             long began = cache.clock.nanos();
             long before = file.sizeShown;
@@ -262,7 +294,7 @@ public final class KernelPages extends Forwarding {
             super.read(handle, offset, into);
             long size = offset + into.position() - start;
             if (open.padded && into.hasRemaining() && size < Math.min(before, file.sizeShown)) {
-                kernel.admit(open.node, began);
+                kernel.admit(open.node, queuedSince, began);
                 file.sizeShown = size;
                 resized(open.node, end -> Math.min(end, size));
             }

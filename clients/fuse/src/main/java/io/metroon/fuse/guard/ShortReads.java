@@ -17,10 +17,12 @@ import java.util.concurrent.TimeUnit;
  * request (fuse_read_update_size), and the same cut causes notifications that do. The program would then get the zeros. So the read fails if a
  * notification may have come in between. That costs only the read-ahead: the kernel asks again for each page that a program waits for, and
  * notifications about the file pause meanwhile.
+ *
+ * <p>FUSE doesn't tell when the reading thread has taken a reply. So the pause after it is a time, the one that is left here.
  */
 public final class ShortReads implements KernelCache {
-    /** How long a request may wait in the kernel, and how long notifications pause for the second try. */
-    private static final long QUEUED_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    /** How long notifications wait for the second try to begin. */
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** How long they pause for a reply. */
     private static final long REPLY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -34,26 +36,39 @@ public final class ShortReads implements KernelCache {
         private long pausedUntilNanos = touchedNanos;
         private Moment failed = Moment.NEVER;
         private boolean retried;
+        private int secondTries;
+
+        synchronized boolean beginSecondTry() {
+            boolean expected = !retried && pausedUntilNanos - clock.nanos() > 0;
+            secondTries += expected ? 1 : 0;
+            return expected;
+        }
+
+        synchronized void endSecondTry() {
+            secondTries--;
+            notifyAll();
+        }
 
         synchronized void touch() {
             try {
-                while (pausedUntilNanos - clock.nanos() > 0) {
-                    TimeUnit.NANOSECONDS.timedWait(this, pausedUntilNanos - clock.nanos());
+                while (secondTries > 0 || pausedUntilNanos - clock.nanos() > 0) {
+                    TimeUnit.NANOSECONDS.timedWait(
+                            this, secondTries > 0 ? RETRY_NANOS : pausedUntilNanos - clock.nanos());
                 }
             } catch (InterruptedException gaveUp) {
                 Thread.currentThread().interrupt();
             }
             touchedNanos = clock.nanos();
-            // A second try that is slower than the pause is let through: its file may not be changing at all.
+            // A second try that comes after the pause is let through: its file may not be changing at all.
             failed = retried ? Moment.NEVER : failed;
         }
 
-        synchronized boolean admit(long beganNanos) {
+        synchronized boolean admit(long queuedSinceNanos, long beganNanos) {
             boolean believed =
-                    beganNanos - touchedNanos > QUEUED_NANOS || (failed.happened() && !failed.isAfter(beganNanos));
+                    queuedSinceNanos - touchedNanos > 0 || (failed.happened() && !failed.isAfter(beganNanos));
             retried = believed;
             failed = believed || failed.happened() ? failed : clock.now();
-            pausedUntilNanos = clock.nanos() + (believed ? REPLY_NANOS : QUEUED_NANOS);
+            pausedUntilNanos = clock.nanos() + (believed ? REPLY_NANOS : RETRY_NANOS);
             notifyAll();
             return believed;
         }
@@ -72,10 +87,24 @@ public final class ShortReads implements KernelCache {
         open.remove(node);
     }
 
-    /** For a read that ends before a size which the kernel may have: ESTALE unless the kernel will believe it. */
-    public void admit(long node, long beganNanos) {
+    /** Serves a read. If it may be a second try, notifications wait for it however slow the cluster is. */
+    void reading(long node, Runnable read) {
         OfFile file = open.get(node);
-        if (file != null && !file.admit(beganNanos)) {
+        if (file == null || !file.beginSecondTry()) {
+            read.run();
+            return;
+        }
+        try {
+            read.run();
+        } finally {
+            file.endSecondTry();
+        }
+    }
+
+    /** For a read that ends before a size which the kernel may have: ESTALE unless the kernel will believe it. */
+    public void admit(long node, long queuedSinceNanos, long beganNanos) {
+        OfFile file = open.get(node);
+        if (file != null && !file.admit(queuedSinceNanos, beganNanos)) {
             throw Errno.ESTALE.exception();
         }
     }

@@ -8,43 +8,40 @@ import io.metroon.fuse.kernel.SystemCall.Intent;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /** What the mount needs of its machine besides the FUSE protocol. */
 public interface Host {
     Clock clock();
 
-    SystemCall callOf(Caller caller);
-
+    /** Only a hint, which saves the lookup before a create a round trip. {@code USES} is right for every call. */
     Intent intent(Caller caller, byte[] name);
 
-    /** How long the kernel may take from a step of a path walk to the next request. */
-    Duration walkTime();
+    /** Runs a task again and again, each time after the kernel's threads have had time to run. */
+    void everyTick(ScheduledExecutorService threads, Runnable task);
 
     /** Makes the kernel walk paths, which begin at the mounted directory. */
     void walk(List<List<Octets>> paths);
 
     /** This machine. */
     record Linux(Path directory, Session session) implements Host {
+        private static final long TICK_MILLIS = 100;
+
         @Override
         public Clock clock() {
             return Clock.SYSTEM;
         }
 
         @Override
-        public SystemCall callOf(Caller caller) {
-            return SystemCall.of(caller);
-        }
-
-        @Override
         public Intent intent(Caller caller, byte[] name) {
-            return callOf(caller).intent(name);
+            return SystemCall.of(caller).intent(name);
         }
 
         @Override
-        public Duration walkTime() {
-            return Duration.ofSeconds(1);
+        public void everyTick(ScheduledExecutorService threads, Runnable task) {
+            var unused = threads.scheduleWithFixedDelay(task, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
         }
 
         @Override

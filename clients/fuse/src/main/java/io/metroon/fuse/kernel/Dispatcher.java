@@ -54,30 +54,37 @@ record Dispatcher(Operations operations, Handshake agreed) {
         }
     }
 
-    /** Serves any other request, whose header has been read. If that fails, the caller writes the reply. */
-    void serve(Interrupts.Call call, ByteBuffer bytes) {
-        if (call.header.opcode() == Opcode.SETLKW) {
-            waitForLock(call, bytes.getLong(), lock(bytes));
+    /**
+     * Serves any other request, whose header has been read. If that fails, the caller writes the reply.
+     *
+     * @return false if it must wait for a lock: it is then unchanged, and has no reply
+     */
+    boolean serve(Interrupts.Call call, ByteBuffer bytes) {
+        if (call.header.opcode() != Opcode.SETLKW) {
+            answer(call.header, bytes);
+        } else if (takeLock(call, bytes.getLong(), lock(bytes))) {
             Replies.begin(bytes);
         } else {
-            answer(call.header, bytes);
+            return false;
         }
         Replies.end(bytes, call.header.unique(), 0);
+        return true;
     }
 
     /** A signal ends only the wait between two tries, so a program always knows whether it has the lock. */
-    private void waitForLock(Interrupts.Call call, long handle, Lock lock) {
-        while (true) {
+    private boolean takeLock(Interrupts.Call call, long handle, Lock lock) {
+        do {
+            call.interruptibly(() -> operations.files().awaitUnlock(handle, lock));
             try {
                 operations.files().lock(handle, lock);
-                return;
+                return true;
             } catch (ErrnoException refused) {
                 if (refused.errno() != Errno.EAGAIN) {
                     throw refused;
                 }
             }
-            call.interruptibly(() -> operations.files().awaitUnlock(handle, lock));
-        }
+        } while (call.mayWait());
+        return false;
     }
 
     /** The name that a request concerns in its directory; empty if it has none. Leaves the position. */
@@ -181,6 +188,7 @@ record Dispatcher(Operations operations, Handshake agreed) {
             case ACCESS -> operations.access(node, in.getInt());
             case SETXATTR -> setXattr(caller, node, in);
             case REMOVEXATTR -> operations.xattrs().remove(caller, node, name(in));
+            case SYNCFS -> operations.sync();
             case DESTROY -> {}
             case IOCTL -> throw Errno.ENOTTY.exception();
             default -> throw Errno.ENOSYS.exception();

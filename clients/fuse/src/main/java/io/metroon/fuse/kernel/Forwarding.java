@@ -86,6 +86,11 @@ public abstract class Forwarding implements Operations {
     }
 
     @Override
+    public void sync() {
+        next.sync();
+    }
+
+    @Override
     public Files files() {
         return next.files();
     }

@@ -41,6 +41,8 @@ record Handshake(int minor, int readAhead, long flags) {
     private static final long INIT_EXT = 1L << 30;
     private static final long HAS_EXPIRE_ONLY = 1L << 35;
     private static final long DIRECT_IO_ALLOW_MMAP = 1L << 36;
+    /** Offered from FUSE 7.47 on, and only honoured for root. */
+    private static final long HAS_SYNCFS = 1L << 44;
 
     private static final long WANTED = ASYNC_READ
             | POSIX_LOCKS
@@ -57,7 +59,8 @@ record Handshake(int minor, int readAhead, long flags) {
             | SETXATTR_EXT
             | INIT_EXT
             | HAS_EXPIRE_ONLY
-            | DIRECT_IO_ALLOW_MMAP;
+            | DIRECT_IO_ALLOW_MMAP
+            | HAS_SYNCFS;
 
     /**
      * Reads the kernel's offer.

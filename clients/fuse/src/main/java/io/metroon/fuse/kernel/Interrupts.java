@@ -35,6 +35,7 @@ final class Interrupts {
         private boolean interrupted;
         private boolean signalled;
         private boolean interruptible;
+        private boolean mayWait;
 
         private Call(Header header) {
             this.header = header;
@@ -48,16 +49,35 @@ final class Interrupts {
             }
         }
 
-        /** Leaves this thread without an interrupt. */
-        synchronized void end() {
+        /** Lets it wait for a lock, or ends that wait so that another can have the thread. */
+        synchronized void allowWait(boolean allowed) {
+            mayWait = allowed;
+            if (!allowed && interruptible && thread != null) {
+                thread.interrupt();
+            }
+        }
+
+        synchronized boolean mayWait() {
+            return mayWait;
+        }
+
+        void end() {
             calls.remove(header.unique());
+            leave();
+        }
+
+        /** Leaves this thread without an interrupt. */
+        synchronized void leave() {
             thread = null;
             boolean unused = Thread.interrupted();
         }
 
-        /** Runs a wait that any signal ends, also an earlier one. */
+        /** Runs a wait that any signal ends, also an earlier one. Without the right to wait, it returns at once. */
         void interruptibly(Runnable wait) {
             synchronized (this) {
+                if (!mayWait) {
+                    return;
+                }
                 if (signalled) {
                     throw Errno.EINTR.exception();
                 }
@@ -65,6 +85,10 @@ final class Interrupts {
             }
             try {
                 wait.run();
+            } catch (ErrnoException failed) {
+                if (failed.errno() != Errno.EINTR || mayWait()) {
+                    throw failed;
+                }
             } finally {
                 synchronized (this) {
                     interruptible = false;

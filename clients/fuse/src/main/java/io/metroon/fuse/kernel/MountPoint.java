@@ -29,6 +29,19 @@ public record MountPoint(Path directory) {
     private static final int UMOUNT_NOFOLLOW = 8;
     private static final int STATFS_BYTES_MAX = 256;
 
+    // From linux/mount.h. The calls have the same numbers on all processors that the mount runs on.
+    private static final long SYS_MOVE_MOUNT = 429;
+    private static final long SYS_FSOPEN = 430;
+    private static final long SYS_FSCONFIG = 431;
+    private static final long SYS_FSMOUNT = 432;
+    private static final int CLOEXEC = 1;
+    private static final int FSCONFIG_SET_FLAG = 0;
+    private static final int FSCONFIG_SET_STRING = 1;
+    private static final int FSCONFIG_CMD_CREATE = 6;
+    private static final int MOUNT_ATTR_NOATIME = 0x10;
+    private static final int MOVE_MOUNT_F_EMPTY_PATH_BENEATH = 0x204;
+    private static final int AT_FDCWD = -100;
+
     /** The options of mount(8) and fuse(4) that a mount may have. */
     public enum Flag {
         RO(1),
@@ -66,7 +79,7 @@ public record MountPoint(Path directory) {
     }
 
     /**
-     * Mounts. Programs that use the directory wait until the session is started.
+     * Mounts, also in the place of a mount whose process has ended. Programs that use the directory wait until the session is started.
      *
      * @param source what the table of mounts shows as the device
      */
@@ -86,6 +99,16 @@ public record MountPoint(Path directory) {
             bits |= flag.bit;
             options.append(flag.bit == 0 ? "," + flag.word() : "");
         }
+        if (isAbandoned()) {
+            boolean replaced = mountBeneath(source, options.toString(), flags);
+            unmount(true);
+            if (replaced) {
+                return descriptor;
+            }
+            // The attempt may have used up the descriptor.
+            Syscalls.close(descriptor);
+            return asRoot(source, flags);
+        }
         if (Syscalls.mount(text(source), path(), text(TYPE), bits, text(options.toString())) != 0) {
             int error = Native.getLastError();
             Syscalls.close(descriptor);
@@ -95,11 +118,50 @@ public record MountPoint(Path directory) {
         return descriptor;
     }
 
+    /** Puts the new mount under the one that is there, so that no program sees the local directory in between. False before Linux 6.5. */
+    private boolean mountBeneath(String source, String options, Set<Flag> flags) {
+        int context = systemCall(SYS_FSOPEN, "fuse", CLOEXEC);
+        if (context < 0) {
+            return false;
+        }
+        boolean configured = systemCall(SYS_FSCONFIG, context, FSCONFIG_SET_STRING, "source", source, 0) == 0;
+        for (String option : (options + ",subtype=metroon" + (flags.contains(Flag.RO) ? ",ro" : "")).split(",", -1)) {
+            String[] pair = option.split("=", 2);
+            configured &= (pair.length == 2
+                            ? systemCall(SYS_FSCONFIG, context, FSCONFIG_SET_STRING, pair[0], pair[1], 0)
+                            : systemCall(SYS_FSCONFIG, context, FSCONFIG_SET_FLAG, option, 0L, 0))
+                    == 0;
+        }
+        long attributes = flags.stream()
+                .mapToLong(flag -> flag == Flag.NOATIME ? MOUNT_ATTR_NOATIME : flag.bit)
+                .sum();
+        int mount = configured && systemCall(SYS_FSCONFIG, context, FSCONFIG_CMD_CREATE, 0L, 0L, 0) == 0
+                ? systemCall(SYS_FSMOUNT, context, CLOEXEC, attributes)
+                : -1;
+        Syscalls.close(context);
+        if (mount < 0) {
+            return false;
+        }
+        boolean moved = systemCall(SYS_MOVE_MOUNT, mount, "", AT_FDCWD, path(), MOVE_MOUNT_F_EMPTY_PATH_BENEATH) == 0;
+        Syscalls.close(mount);
+        return moved;
+    }
+
+    /** C libraries before glibc 2.36 have no functions for these. */
+    private static int systemCall(Object... numberAndArguments) {
+        return (int) NativeLibrary.getInstance(Platform.C_LIBRARY_NAME)
+                .getFunction("syscall")
+                .invokeLong(numberAndArguments);
+    }
+
     private int asUser(String source, Set<Flag> flags) throws IOException {
         List<String> options = new ArrayList<>(List.of("subtype=metroon", "fsname=" + source.replace(",", "%2C")));
         flags.forEach(flag -> options.add(flag.word()));
-        int descriptor = libfuse()
-                .getFunction("fuse_open_channel")
+        NativeLibrary libfuse = libfuse();
+        if (isAbandoned()) {
+            unmount(true);
+        }
+        int descriptor = libfuse.getFunction("fuse_open_channel")
                 .invokeInt(new Object[] {path(), text(String.join(",", options))});
         if (descriptor < 0) {
             throw new IOException(

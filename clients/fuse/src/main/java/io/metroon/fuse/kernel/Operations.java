@@ -150,6 +150,11 @@ public interface Operations {
 
     Space space(long node);
 
+    /** For syncfs(2) and sync(2), which few kernels pass on. */
+    default void sync() {
+        throw Errno.ENOSYS.exception();
+    }
+
     Files files();
 
     Directories directories();

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.SynchronousQueue;
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The thread that reads a request also serves it, so a cached answer costs no hand-over. One thread is always left to
  * read, or neither an INTERRUPT nor an unlock would arrive while requests wait. It starts another before it serves; if
  * there are {@link #READERS_MAX}, it hands the request to another thread, since all of them may be waiting for one directory. Reads and writes
- * take much memory, so they share a few threads. Waits for locks can last for ever, so they never take a reader.
+ * take much memory, so they share a few threads. Waits for locks can last for ever, so only their first try takes a reader.
  *
  * <p>The kernel wakes the reader that has waited longest, whose stack and buffer have left the processor's caches if there are many. So
  * the readers that a burst has started end soon after it.
@@ -58,8 +57,7 @@ public final class Session {
             new SynchronousQueue<>(),
             threads,
             (task, full) -> transfers.execute(task));
-    private final ExecutorService lockWaiters =
-            new ThreadPoolExecutor(0, LOCK_WAITERS_MAX, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
+    private final LockWaiters lockWaiters;
     private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
 
     private final Semaphore queuedBytes = new Semaphore(QUEUED_BYTES_MAX);
@@ -82,6 +80,11 @@ public final class Session {
     }
 
     Session(Channel channel) {
+        this(channel, LOCK_WAITERS_MAX);
+    }
+
+    Session(Channel channel, int lockWaitersMax) {
+        lockWaiters = new LockWaiters(lockWaitersMax, threads);
         this.channel = channel;
     }
 
@@ -115,6 +118,7 @@ public final class Session {
             Dispatcher dispatcher = new Dispatcher(fileSystem.apply(new Notifications(channel, agreed)), agreed);
             new Reader(dispatcher, activity, failures).startThread();
             var unused = timer.scheduleWithFixedDelay(activity::logWaiting, 1, 1, TimeUnit.SECONDS);
+            unused = timer.scheduleWithFixedDelay(lockWaiters::rotate, 1, 1, TimeUnit.SECONDS);
         }
         return ended;
     }
@@ -163,7 +167,6 @@ public final class Session {
                         slot.send();
                     }
                 }
-                case SETLKW -> waitForLock(interrupts.add(header), slot);
                 default -> {
                     Call call = interrupts.add(header);
                     if (stopReading()) {
@@ -212,36 +215,35 @@ public final class Session {
             });
         }
 
-        private void waitForLock(Call call, Channel.Slot slot) throws IOException {
-            Queued request = Queued.of(call, slot.bytes());
-            try {
-                lockWaiters.execute(() -> {
-                    try (Channel.Slot own = channel.slot(request.request.length)) {
-                        serve(request.into(own), own);
-                    }
-                });
-            } catch (RejectedExecutionException tooMany) {
-                call.end();
-                Replies.error(slot.bytes(), call.header.unique(), Errno.ENOLCK);
-                slot.send();
-            }
+        private void waitForLock(Queued queued, Activity.Request request) {
+            queued.call.leave();
+            lockWaiters.add(queued.call, () -> {
+                try (Channel.Slot own = channel.slot(queued.request.length)) {
+                    serve(queued.into(own), request, own);
+                }
+            });
         }
 
         private void serve(Call call, Channel.Slot slot) {
+            serve(call, activity.begin(call.header, Dispatcher.nameIn(call.header, slot.bytes())), slot);
+        }
+
+        private void serve(Call call, Activity.Request request, Channel.Slot slot) {
             Header header = call.header;
-            Activity.Request request = activity.begin(header, Dispatcher.nameIn(header, slot.bytes()));
             Errno error = null;
             call.begin();
             try {
-                dispatcher.serve(call, slot.bytes());
+                if (!dispatcher.serve(call, slot.bytes())) {
+                    waitForLock(Queued.of(call, slot.bytes()), request);
+                    return;
+                }
             } catch (ErrnoException refused) {
                 error = refused.errno();
             } catch (RuntimeException unexpected) {
                 failures.accept(header.opcode().name(), unexpected);
                 error = Errno.EIO;
-            } finally {
-                call.end();
             }
+            call.end();
             request.end(error);
             if (error != null) {
                 Replies.error(slot.bytes(), header.unique(), error);

@@ -31,8 +31,6 @@ public record SystemCall(int pid, List<String> words) {
         CREATES,
         /** It moves an entry to the name, whether that exists or not. */
         REPLACES,
-        /** It sets attributes by a path, not through a descriptor. */
-        SETS,
         /** Anything else, or unknown. */
         USES
     }
@@ -40,8 +38,6 @@ public record SystemCall(int pid, List<String> words) {
     /** Calls with the same arguments. Those are counted from 1, and 0 is none. */
     private enum Kind {
         STAT(0, 0, "4 5 6 21 89 191 192 194 195 262 267 269 332 439", "8 9 11 12 48 78 79 80 291 439"),
-        SET(0, 0, "76 90 92 94 132 188 189 197 198 235 260 268 452", "5 6 14 15 45 53 54 452"),
-        UTIMENSAT(0, 0, "280", "88"),
         OPEN(1, 0, "2", ""),
         OPENAT(2, 0, "257", "56"),
         MKDIR(1, 0, "83 85 133", ""),
@@ -91,11 +87,6 @@ public record SystemCall(int pid, List<String> words) {
         return new SystemCall(caller.pid(), words.size() == WORDS ? words : List.of());
     }
 
-    /** False only if they are certainly two calls. */
-    public boolean mayBe(SystemCall other) {
-        return words.isEmpty() || other.words.isEmpty() || equals(other);
-    }
-
     /** What it does with a name. */
     public Intent intent(byte[] name) {
         Kind kind = words.isEmpty() ? null : KINDS.get(words.get(0));
@@ -104,8 +95,6 @@ public record SystemCall(int pid, List<String> words) {
         }
         Intent atItsEnd = switch (kind) {
             case STAT -> Intent.EXAMINES;
-            case SET -> Intent.SETS;
-            case UTIMENSAT -> argument(2) == 0 ? Intent.USES : Intent.SETS;
             case OPEN, OPENAT -> (argument(kind.newPath + 1) & O_CREAT) == 0 ? Intent.USES : Intent.CREATES;
             case MKDIR, MKDIRAT, SYMLINKAT, LINK, LINKAT -> Intent.CREATES;
             case RENAME, RENAMEAT -> Intent.REPLACES;

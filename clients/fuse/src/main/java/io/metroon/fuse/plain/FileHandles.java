@@ -39,7 +39,7 @@ import java.util.function.Function;
 /**
  * The kernel's open files, each an {@link OpenFile} of the library, which buffers and reads ahead.
  *
- * <p>An open and a granted lock ask the cluster, and the kernel keeps its pages only if the content has not changed. A
+ * <p>An open and a granted lock ask the cluster. A
  * close and an unlock send what is buffered. So a program sees what another machine has closed or unlocked before.
  */
 public final class FileHandles implements Operations.Files {
@@ -107,19 +107,16 @@ public final class FileHandles implements Operations.Files {
                             : remote.files.openLasting(path, before.size());
                     OpenFile file = cache.isRemoved(node) ? remote.atFile(node, opening) : remote.at(node, opening);
                     Stat stat = file.stat();
+                    if (!node.is(stat)) {
+                        file.close();
+                        throw Errno.ESTALE.exception();
+                    }
                     cache.learn(node, stat, ticket);
                     if (stat.version() != before.version()) {
                         kernel.dropAttributes(node.id);
                     }
-                    return add(nextHandle(), node, file, flags, !hasOtherContent(node, stat));
+                    return add(nextHandle(), node, file, flags);
                 }));
-    }
-
-    /** Whether the kernel must drop its pages, which it is taken to do. */
-    public static boolean hasOtherContent(Node node, Stat stat) {
-        boolean other = node.pagesVersion != stat.contentVersion();
-        node.pagesVersion = stat.contentVersion();
-        return other;
     }
 
     @Override
@@ -131,7 +128,7 @@ public final class FileHandles implements Operations.Files {
         OpenOptions options = OpenOptions.nameless(inodes.owners().ofNew(caller, remote.stat(parent), name));
         OpenFile file = remote.at(parent, path -> remote.files.open(path, options));
         Found found = cache.nameless(parent, file.stat());
-        return new Created(inodes.entry(found), add(nextHandle(), found.node(), file, flags, false));
+        return new Created(inodes.entry(found), add(nextHandle(), found.node(), file, flags));
     }
 
     @Override
@@ -145,7 +142,7 @@ public final class FileHandles implements Operations.Files {
                 Ticket ticket = cache.ticket();
                 OpenFile file = remote.at(parent, path -> remote.files.open(path.resolve(name), options));
                 Found found = cache.created(parent, name, file.stat(), ticket);
-                return new Created(inodes.entry(found), add(nextHandle(), found.node(), file, flags, false));
+                return new Created(inodes.entry(found), add(nextHandle(), found.node(), file, flags));
             });
         } catch (ErrnoException failed) {
             // Another machine was faster. The kernel has not checked the rights to that file, so it must begin again.
@@ -203,17 +200,17 @@ public final class FileHandles implements Operations.Files {
             remote.call(Forwarding.returning(() -> remote.files.keep(node.inode)));
         }
         cache.learnOwn(node, file.stat());
-        Opened unused = add(number, node, file, flags, true);
+        Opened unused = add(number, node, file, flags);
     }
 
-    private Opened add(long number, Node node, OpenFile file, int flags, boolean keepsPages) {
+    private Opened add(long number, Node node, OpenFile file, int flags) {
         Handle handle = new Handle(node, file, (flags & O_ACCMODE) != 0, ConcurrentHashMap.newKeySet());
         file.follow(() -> cache.path(node));
         file.onLoss(() -> invalidator.lostWrites(node));
         count(handle, 1);
 
         open.put(number, handle);
-        return opened(number, flags, keepsPages);
+        return opened(number, flags, false);
     }
 
     public static Opened opened(long number, int flags, boolean keepsPages) {
@@ -317,6 +314,21 @@ public final class FileHandles implements Operations.Files {
     @Override
     public void sync(long number) {
         change(handle(number), OpenFile::flush);
+    }
+
+    /** Stores the buffered writes of all files, and fails as the close of one of them would. */
+    void drainAll() {
+        ErrnoException failure = null;
+        for (Handle handle : open.values()) {
+            try {
+                change(handle, OpenFile::drain);
+            } catch (ErrnoException failed) {
+                failure = failed.errno() == Errno.EBADF ? failure : failed;
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
     }
 
     /** The owners that are left are the open file itself: those of flock(2) and of F_OFD_SETLK. */
@@ -446,9 +458,7 @@ public final class FileHandles implements Operations.Files {
         Stat stat = handle.file.stat();
         long version = node.stat.version();
         cache.learn(node, stat, ticket);
-        if (hasOtherContent(node, stat)) {
-            kernel.dropPages(node.id);
-        } else if (stat.version() != version) {
+        if (stat.version() != version) {
             kernel.dropAttributes(node.id);
         }
     }

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * The kernel's requests about names. Each change is one request to the cluster, and is durable when it is answered.
  */
 public record FileSystem(
-        Cache cache, Remote remote, Inodes inodes, FileHandles files, Directories directories, Xattrs xattrs)
+        Cache cache, Remote remote, Inodes inodes, FileHandles files, OpenDirectories directories, Xattrs xattrs)
         implements Operations {
     public static final int NAME_BYTES_MAX = 255;
     public static final int RENAME_NOREPLACE = 1;
@@ -311,6 +311,11 @@ public record FileSystem(
         both.add(rename);
         both.add(Operation.Create.special(source, EntryType.CHARACTER_DEVICE, 0).with(attributes));
         return both.commit().get(0);
+    }
+
+    @Override
+    public void sync() {
+        files.drainAll();
     }
 
     /** For bytes and for entries, the disk or the quota at or above the node that leaves the least. */

@@ -87,11 +87,15 @@ public final class OpenDirectories implements Operations.Directories {
 
     @Override
     public void read(long handle, long offset, Operations.Listing into) {
-        Reading reading = open.get(handle);
-        if (reading == null) {
-            throw Errno.EBADF.exception();
-        }
-        reading.read(offset, into);
+        reading(handle).read(offset, into);
+    }
+
+    public Node node(long handle) {
+        return reading(handle).directory;
+    }
+
+    private Reading reading(long handle) {
+        return Optional.ofNullable(open.get(handle)).orElseThrow(Errno.EBADF::exception);
     }
 
     @Override

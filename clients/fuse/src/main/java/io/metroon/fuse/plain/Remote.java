@@ -213,6 +213,9 @@ public class Remote implements Feed.OwnChanges {
     public Stat refresh(Node node) {
         Ticket ticket = cache.ticket();
         Outcome.Done done = atFile(node, path -> client.execute(new Operation.GetStat(path, false)));
+        if (!node.is(done.entry())) {
+            throw Errno.ESTALE.exception();
+        }
         cache.read(node, done.entry(), ticket.answeredAt(done.revision()));
         return merged(node, done.entry());
     }

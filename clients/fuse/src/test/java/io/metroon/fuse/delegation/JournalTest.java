@@ -8,6 +8,7 @@ import io.metroon.client.Operation;
 import io.metroon.client.OutcomeUnknownException;
 import io.metroon.client.RefusedException;
 import io.metroon.fuse.host.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -20,7 +21,7 @@ class JournalTest {
 
     private final List<List<String>> sent = new CopyOnWriteArrayList<>();
     private final List<Loss> losses = new CopyOnWriteArrayList<>();
-    private final Journal journal = new Journal(Clock.SYSTEM, this::commit, 8 << 20, this::drop);
+    private final Journal journal = new Journal(Clock.SYSTEM, this::commit, 8 << 20, Duration.ofMinutes(1), this::drop);
     private final Thread sender = new Thread(journal);
     private volatile @Nullable RuntimeException failureOfSecond;
 

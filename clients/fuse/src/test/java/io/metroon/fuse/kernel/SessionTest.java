@@ -1,5 +1,7 @@
 package io.metroon.fuse.kernel;
 
+import static io.metroon.fuse.kernel.ScriptedChannel.all;
+import static io.metroon.fuse.kernel.ScriptedChannel.little;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -12,7 +14,6 @@ import io.metroon.fuse.kernel.Operations.Status;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,12 +22,9 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -62,8 +60,6 @@ class SessionTest {
             60);
     private static final Entry ENTRY = new Entry(5, STATUS, 30);
 
-    private final BlockingQueue<byte[]> requests = new LinkedBlockingQueue<>();
-    private final BlockingQueue<ByteBuffer> replies = new LinkedBlockingQueue<>();
     private final List<String> calls = new CopyOnWriteArrayList<>();
     private final List<String> failures = new CopyOnWriteArrayList<>();
     private final CompletableFuture<KernelCache> cache = new CompletableFuture<>();
@@ -71,60 +67,14 @@ class SessionTest {
     private final AtomicLong nanos = new AtomicLong();
     private Activity activity = activity(false);
     private final CountDownLatch answerLookups = new CountDownLatch(1);
-    private final AtomicInteger closedSlots = new AtomicInteger();
-
-    private final Channel channel = size -> new Channel.Slot() {
-        private final ByteBuffer bytes = little(size);
-
-        @Override
-        public ByteBuffer bytes() {
-            return bytes;
-        }
-
-        @Override
-        public boolean receive() throws IOException {
-            try {
-                byte[] request = requests.take();
-                bytes.clear().put(request).flip();
-                if (request.length == 0) {
-                    requests.add(request);
-                }
-                return request.length > 0;
-            } catch (InterruptedException stray) {
-                throw new IOException(stray);
-            }
-        }
-
-        @Override
-        public boolean send() {
-            return replies.add(little(bytes.position())
-                    .put(bytes.slice(0, bytes.position()))
-                    .flip());
-        }
-
-        @Override
-        public void close() {
-            closedSlots.incrementAndGet();
-        }
-    };
+    private final ScriptedChannel channel = new ScriptedChannel();
 
     private Activity activity(boolean traces) {
         return new Activity((node, name) -> node + "/" + text(name), log::add, traces, nanos::get);
     }
 
-    private static ByteBuffer little(int size) {
-        return ByteBuffer.allocate(size).order(ByteOrder.LITTLE_ENDIAN);
-    }
-
-    private void send(int opcode, long unique, byte[] body) {
-        int length = Header.BYTES + body.length;
-        ByteBuffer header =
-                little(length).putInt(length).putInt(opcode).putLong(unique).putLong(1);
-        requests.add(all(header.position(Header.BYTES).put(body)));
-    }
-
     private CompletableFuture<@Nullable Void> start(int minor) throws IOException {
-        send(
+        channel.send(
                 INIT,
                 2,
                 little(64)
@@ -154,7 +104,7 @@ class SessionTest {
 
     private ByteBuffer started() throws Exception {
         var unused = start(45);
-        return replies.take();
+        return channel.replies.take();
     }
 
     private @Nullable Object call(String name, Object[] arguments) {
@@ -203,16 +153,10 @@ class SessionTest {
         return HexFormat.of().formatHex(all(reply));
     }
 
-    private static byte[] all(ByteBuffer buffer) {
-        byte[] bytes = new byte[buffer.capacity()];
-        buffer.get(0, bytes);
-        return bytes;
-    }
-
     @AfterEach
     void unmount() {
         answerLookups.countDown();
-        requests.add(new byte[0]);
+        channel.requests.add(new byte[0]);
     }
 
     @ParameterizedTest
@@ -220,9 +164,9 @@ class SessionTest {
     void aRecordedRequest_becomesItsCall(String call, int replyBytes, String recorded) throws Exception {
         started();
         byte[] request = HexFormat.of().parseHex(recorded);
-        requests.add(request);
+        channel.requests.add(request);
 
-        ByteBuffer reply = replies.take();
+        ByteBuffer reply = channel.replies.take();
 
         assertThat(calls).containsExactly(call);
         assertThat(reply.getInt()).isEqualTo(replyBytes).isEqualTo(reply.limit());
@@ -249,9 +193,10 @@ class SessionTest {
     @Test
     void aListing_hasAlignedEntries_andStaysWithinItsRoom() throws Exception {
         started();
-        send(READDIRPLUS, 4, little(40).putLong(1).putLong(0).putInt(479).array());
+        channel.send(
+                READDIRPLUS, 4, little(40).putLong(1).putLong(0).putInt(479).array());
 
-        assertThat(hex(replies.take()))
+        assertThat(hex(channel.replies.take()))
                 .isEqualTo("50010000000000000400000000000000"
                         + "050000000000000000000000000000001e000000000000003c000000000000000000000000000000"
                         + "070000000000000008000000000000000900000000000000"
@@ -270,7 +215,7 @@ class SessionTest {
         cache.get().dropName(1, new byte[] {'a'}, false);
         cache.get().prune(List.of(6L));
 
-        assertThat(replies.stream().map(SessionTest::hex))
+        assertThat(channel.replies.stream().map(SessionTest::hex))
                 .containsExactly(
                         "280000000200000000000000000000000500000000000000ffffffffffffffff0000000000000000",
                         "22000000030000000000000000000000010000000000000001000000010000006100",
@@ -280,9 +225,9 @@ class SessionTest {
     @Test
     void aBug_isLogged_andTheProgramGetsEio() throws Exception {
         started();
-        send(GETATTR, 4, new byte[16]);
+        channel.send(GETATTR, 4, new byte[16]);
 
-        assertThat(hex(replies.take())).isEqualTo("10000000fbffffff0400000000000000");
+        assertThat(hex(channel.replies.take())).isEqualTo("10000000fbffffff0400000000000000");
         assertThat(failures).containsExactly("GETATTR");
     }
 
@@ -290,35 +235,58 @@ class SessionTest {
     void aWaitForALock_isInterrupted_whileMoreRequestsWaitThanThereAreThreads() throws Exception {
         started();
         for (int i = 0; i < 100; i++) {
-            send(LOOKUP, 100 + 2 * i, new byte[] {'a', 0});
+            channel.send(LOOKUP, 100 + 2 * i, new byte[] {'a', 0});
         }
-        send(SETLKW, 4, new byte[48]);
+        channel.send(SETLKW, 4, new byte[48]);
 
         ByteBuffer reply;
         do {
             // As the kernel does after EAGAIN.
-            send(INTERRUPT, 5, little(8).putLong(4).array());
-            reply = replies.take();
+            channel.send(INTERRUPT, 5, little(8).putLong(4).array());
+            reply = channel.replies.take();
         } while (reply.getLong(8) == 5);
 
         assertThat(hex(reply)).isEqualTo("10000000fcffffff0400000000000000");
         answerLookups.countDown();
         List<Integer> errors = new ArrayList<>();
         while (errors.size() < 100) {
-            errors.add(replies.take().getInt(4));
+            errors.add(channel.replies.take().getInt(4));
         }
         assertThat(errors).containsOnly(0);
+    }
+
+    @Test
+    void aWaiterBeyondTheThreads_getsItsTurn() throws Exception {
+        started();
+        for (int i = 0; i < 300; i++) {
+            channel.send(SETLKW, 100 + 2 * i, new byte[48]);
+        }
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> calls.stream()
+                                .filter(call -> call.startsWith("awaitUnlock"))
+                                .count()
+                        >= 300);
+        assertThat(channel.replies).isEmpty();
+
+        for (int i = 0; i < 300; i++) {
+            channel.send(INTERRUPT, 5, little(8).putLong(100 + 2 * i).array());
+        }
+
+        for (int i = 0; i < 300; i++) {
+            assertThat(channel.replies.take().getInt(4)).isEqualTo(-Errno.EINTR.number);
+        }
     }
 
     @Test
     void requestsThatWait_holdUpNoOther() throws Exception {
         started();
         for (int i = 0; i < 100; i++) {
-            send(LOOKUP, 100 + 2 * i, new byte[] {'a', 0});
+            channel.send(LOOKUP, 100 + 2 * i, new byte[] {'a', 0});
         }
-        send(READDIRPLUS, 4, little(40).putLong(1).putLong(0).putInt(479).array());
+        channel.send(
+                READDIRPLUS, 4, little(40).putLong(1).putLong(0).putInt(479).array());
 
-        assertThat(replies.take().getLong(8)).isEqualTo(4);
+        assertThat(channel.replies.take().getLong(8)).isEqualTo(4);
     }
 
     @Test
@@ -326,22 +294,22 @@ class SessionTest {
         int burst = 12;
         started();
         for (int i = 0; i < burst; i++) {
-            send(LOOKUP, 100 + 2 * i, new byte[] {'a', 0});
+            channel.send(LOOKUP, 100 + 2 * i, new byte[] {'a', 0});
         }
         await().atMost(Duration.ofMinutes(1)).until(() -> calls.size() == burst);
         answerLookups.countDown();
         for (int i = 0; i < burst; i++) {
-            replies.take();
+            channel.replies.take();
         }
 
         await().pollInterval(Duration.ofMillis(10))
                 .atMost(Duration.ofMinutes(1))
                 .until(() -> {
-                    send(OPENDIR, 4, new byte[8]);
-                    return replies.take().getLong(8) == 4 && closedSlots.get() >= burst - 2;
+                    channel.send(OPENDIR, 4, new byte[8]);
+                    return channel.replies.take().getLong(8) == 4 && channel.closedSlots.get() >= burst - 2;
                 });
-        send(OPENDIR, 6, new byte[8]);
-        assertThat(replies.take().getLong(8)).isEqualTo(6);
+        channel.send(OPENDIR, 6, new byte[8]);
+        assertThat(channel.replies.take().getLong(8)).isEqualTo(6);
     }
 
     @Test
@@ -349,10 +317,10 @@ class SessionTest {
         activity = activity(true);
         started();
         answerLookups.countDown();
-        send(LOOKUP, 4, new byte[] {'a', 0});
-        replies.take();
-        send(GETATTR, 6, new byte[16]);
-        replies.take();
+        channel.send(LOOKUP, 4, new byte[] {'a', 0});
+        channel.replies.take();
+        channel.send(GETATTR, 6, new byte[16]);
+        channel.replies.take();
 
         assertThat(log)
                 .containsExactly("LOOKUP 1/a uid=0 pid=0: ok, 0.000 ms", "GETATTR 1/ uid=0 pid=0: EIO, 0.000 ms");
@@ -380,9 +348,9 @@ class SessionTest {
     @Test
     void anOpenOfADirectory_passesItsFlags_andGetsItsHandle() throws Exception {
         started();
-        send(OPENDIR, 4, little(8).putInt(2048).array());
+        channel.send(OPENDIR, 4, little(8).putInt(2048).array());
 
-        assertThat(hex(replies.take())).isEqualTo("20000000000000000400000000000000" + "09" + "00".repeat(15));
+        assertThat(hex(channel.replies.take())).isEqualTo("20000000000000000400000000000000" + "09" + "00".repeat(15));
         assertThat(calls).containsExactly("open(pid=0 1 2048)");
     }
 
@@ -391,7 +359,7 @@ class SessionTest {
         CompletableFuture<@Nullable Void> ended = start(45);
         assertThat(ended).isNotDone();
 
-        requests.add(new byte[0]);
+        channel.requests.add(new byte[0]);
 
         assertThat(ended.get()).isNull();
     }
