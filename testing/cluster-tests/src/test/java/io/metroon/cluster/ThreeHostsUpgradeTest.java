@@ -10,6 +10,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Three servers with IPv4 addresses, TLS and users get this release's package in place of an earlier one. */
 @Tag("full")
+@Tag("soak")
 @ResourceLock("hosts")
 class ThreeHostsUpgradeTest {
 
@@ -19,7 +20,6 @@ class ThreeHostsUpgradeTest {
     }
 
     @Test
-    @Tag("soak")
     void theFirstReleaseWithAPackage_isUpgradedInTheSameWay() throws Exception {
         upgradeFrom(EarlierRelease.LEVEL_10);
     }

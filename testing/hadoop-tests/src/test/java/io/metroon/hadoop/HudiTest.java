@@ -17,11 +17,14 @@ import org.apache.hudi.hadoop.fs.HoodieWrapperFileSystem;
 import org.apache.hudi.storage.HoodieStorage;
 import org.apache.hudi.storage.StoragePath;
 import org.apache.hudi.storage.hadoop.HadoopStorageConfiguration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Hudi's storage layer behind {@code viewfs://}, set up as {@code docs/hadoop.md} says. */
 @ExtendWith(Servers.Shared.class)
+@Tag("full")
+@Tag("soak")
 class HudiTest {
     @Test
     void aTable_getsADataFileAndALog(Servers servers) throws Exception {
