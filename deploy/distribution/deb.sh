@@ -32,8 +32,10 @@ for part in lib conf monitoring; do
 done
 file 755 "$1/bin/metroon" usr/share/metroon/bin/metroon
 file 755 "$here/mount.metroon" usr/share/metroon/bin/mount.metroon
+file 755 "$here/umount.fuse.metroon" usr/share/metroon/bin/umount.fuse.metroon
 mkdir -p "$root/usr/bin" "$root/usr/sbin"
 ln -s ../share/metroon/bin/mount.metroon "$root/usr/sbin/mount.metroon"
+ln -s ../share/metroon/bin/umount.fuse.metroon "$root/usr/sbin/umount.fuse.metroon"
 ln -s ../share/metroon/bin/metroon "$root/usr/bin/metroon"
 # node.yaml is not in the package: an upgrade would offer to replace the settings of the node by the sample.
 mkdir -p "$root/etc/metroon"

@@ -15,7 +15,8 @@ import struct
 import sys
 import time
 from collections.abc import Callable
-from concurrent.futures import ProcessPoolExecutor
+from concurrent.futures import ProcessPoolExecutor, ThreadPoolExecutor
+from functools import partial
 from pathlib import Path
 
 ROUNDS = int(sys.argv[4])
@@ -267,6 +268,28 @@ def paths(first: Path, second: Path) -> None:
     assert (first / "published").read_text() == "whole"
 
 
+def backups(first: Path, second: Path) -> None:
+    """Threads change files of a directory that the other mount has just moved away. None of them reaches it."""
+    changes: list[Callable[[Path], object]] = [
+        lambda file: os.truncate(file, 0),
+        lambda file: file.chmod(0o600),
+        lambda file: file.write_text(""),
+        lambda file: file.with_name("new").touch(),
+        Path.unlink,
+    ]
+    names = [str(index) for index in range(len(changes))]
+    with ThreadPoolExecutor(len(changes)) as pool:
+        for number in range(ROUNDS):
+            (second / "active").mkdir()
+            for name in names:
+                (second / "active" / name).write_text("kept")
+            os.listdir(second / "active")
+            (first / "active").rename(first / f"backup-{number}")
+            refused = list(pool.map(lambda change, name: fails(partial(change, second / "active" / name), errno.ENOENT), changes, names))
+            assert all(refused), refused
+            assert set(pool.map(Path.read_text, [second / f"backup-{number}" / name for name in names * 2])) == {"kept"}
+
+
 def race(directory: Path, role: int) -> None:
     """Some roles replace a file and move a directory to and fro, and the others use what is in them."""
     inside = os.open(directory / "here", os.O_RDONLY) if role == 3 else -1
@@ -326,5 +349,5 @@ def delays(first: Path, second: Path) -> None:
 
 
 if __name__ == "__main__":
-    checks = {check.__name__: check for check in (appends, sqlite, locks, deadlock, handles, opens, moves, paths, races, delays)}
+    checks = {check.__name__: check for check in (appends, sqlite, locks, deadlock, handles, opens, moves, paths, backups, races, delays)}
     checks[sys.argv[1]](Path(sys.argv[2]).absolute(), Path(sys.argv[3]).absolute())

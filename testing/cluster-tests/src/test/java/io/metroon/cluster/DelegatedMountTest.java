@@ -22,6 +22,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A mount with {@code --delegate} beside one without, on three nodes. */
 @Tag("full")
@@ -230,20 +232,42 @@ class DelegatedMountTest {
                 .isEqualTo(IntStream.rangeClosed(1, stored.size()).boxed().toList());
     }
 
-    @Test
-    void unmount_storesEverything() throws Exception {
-        Path mounted = mounts.mount("/", "left", "--delegate");
+    /** A container or a shutdown kills the process at once. After a bind mount, that would not end by itself. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "umount left",
+                "mkdir bound; mount --bind left bound; umount left",
+                "kill $pid; while grep -q \"$PWD/left \" /proc/mounts; do :; done"
+            })
+    void anOrderlyEnd_storesEverything(String end) throws Exception {
+        String name = "end" + end.length();
+        Files.writeString(mounts.user.work().resolve("end.sh"), """
+        "$1" install --mount-helpers helpers
+        mount --bind helpers /sbin
+        mkdir -p left
+        "$1" mount --delegate --data "$2" / left
+        pid=$(cat .metroon/mounts/left-*/pid)
+        trap 'kill -9 $pid 2>/dev/null || true' EXIT
+        mkdir left/$3
+        head -c 5000000 /dev/urandom | split -b 100000 - left/$3/
+        """ + end);
 
-        mounts.sh("mkdir left/u; echo last > left/u/f; umount " + mounted);
-        await(() -> mounts.sh("ls .metroon/mounts").lines().noneMatch(name -> name.startsWith("left-")));
+        mounts.sh(String.join(
+                " ",
+                "unshare --mount sh -e end.sh",
+                Launcher.home().resolve("bin/metroon").toString(),
+                cluster.directory().toString(),
+                name));
 
-        assertThat(leases("left")).isEmpty();
-        assertThat(Files.readString(plain.resolve("u/f"))).isEqualTo("last\n");
+        evict("left");
+        assertThat(mounts.sh("cat plain/" + name + "/* | wc -c")).isEqualTo("5000000\n");
     }
 
     @Test
-    void aRefusedBatch_isLogged_andFailsTheNextFsyncOrTheUnmount() throws Exception {
+    void aRefusedBatch_isLogged_andFailsTheNextFsync_itsTree_andTheUnmount() throws Exception {
         Path mounted = mounts.mount("/", "evicted", "--delegate");
+
         Path lost = loseAChange(mounted);
 
         try (FileChannel top = FileChannel.open(mounted)) {
@@ -251,8 +275,8 @@ class DelegatedMountTest {
             top.force(true);
         }
         await(() -> !Files.exists(lost));
+        assertThat(mounts.sh("! LC_ALL=C touch " + lost + " 2>&1")).contains("Read-only file system");
 
-        loseAChange(mounted);
         Program.Started unmount = mounts.metroon(List.of("unmount", mounted.toString()));
         assertThat(unmount.process().waitFor()).isNotZero();
         assertThat(unmount.said()).contains("is unmounted, but", "changes are lost");

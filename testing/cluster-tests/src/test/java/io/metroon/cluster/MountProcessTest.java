@@ -66,7 +66,12 @@ class MountProcessTest {
                 .atMost(Duration.ofMinutes(1))
                 .until(() -> mounts.sh("LC_ALL=C stat -f m 2>&1 || true").contains("not connected"));
 
+        Program.Started writer = mounts.user.start(
+                Map.of(), "sh", "-c", "until echo text >m/meanwhile; do sleep 0.01; done 2>/dev/null");
         mounts.mount("/killed", "m");
+        mounts.user.ended(writer, Mounts.MINUTES_MAX);
+
+        assertThat(cluster.run("cat", "/killed/meanwhile").out()).isEqualTo("text\n");
         assertThat(mounts.sh("cat m/file")).isEqualTo("closed\n");
         assertThat(failure(mounts.start("/killed", "m"))).contains("already mounted");
         try (var open = Files.newInputStream(mounted.resolve("file"))) {
@@ -106,6 +111,31 @@ class MountProcessTest {
                         + data.resolve("certs/ca.crt") + ",token-file=$PWD/token"
                         + "; findmnt -no SOURCE,FSTYPE $PWD/m; ls m; df m; ! mkdir m/new; umount m"))
                 .contains("metroon:/fstab fuse.metroon\ninside\n", "Read-only file system");
+    }
+
+    @Test
+    void theHelperOfMount_waitsForNodesThatStartLater() throws Exception {
+        cluster.run("mkdir", "-p", "/boot/inside");
+        Files.createFile(mounts.directory("m").resolve("local"));
+        cluster.run("down");
+        Program.Started boot;
+        try {
+            boot = mounts.user.start(
+                    Map.of("HOME", mounts.user.work().toString()),
+                    Launcher.home().resolve("bin/mount.metroon").toString(),
+                    "metroon:/boot",
+                    mounts.directory("m").toString(),
+                    "-o",
+                    "timeout=600,data=" + cluster.directory());
+            assertThat(boot.process().waitFor(5, TimeUnit.SECONDS))
+                    .as(boot.said())
+                    .isFalse();
+        } finally {
+            cluster.up();
+        }
+
+        assertThat(mounts.user.ended(boot, Mounts.MINUTES_MAX)).contains("hides local files");
+        assertThat(mounts.sh("ls m")).isEqualTo("inside\n");
     }
 
     @Test

@@ -1,13 +1,17 @@
 package io.metroon.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 
 /** Mounts of a cluster below one directory. Closing ends their processes and unmounts them, whatever has happened. */
 final class Mounts implements AutoCloseable {
@@ -29,6 +33,30 @@ final class Mounts implements AutoCloseable {
     Path mount(String path, String name, String... options) throws Exception {
         user.ended(start(path, name, options), MINUTES_MAX);
         return user.work().resolve(name);
+    }
+
+    /** Mounts in a PID namespace of its own, as in a container. The mount can't see its callers. */
+    Path mountUnseeing(String path, String name) throws Exception {
+        Path directory = directory(name);
+        Path log = directory(".metroon/" + name).resolve("log");
+        Program.Started mount = user.start(
+                environment(),
+                "sh",
+                "-c",
+                "exec unshare --pid --fork --kill-child \"$@\" 2>" + log,
+                "sh",
+                Launcher.home().resolve("bin/metroon").toString(),
+                "mount",
+                "--foreground",
+                "--data",
+                cluster.directory().toString(),
+                path,
+                directory.toString());
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(MINUTES_MAX))
+                .until(() -> !mount.process().isAlive() || mount.said().contains("is mounted"));
+        assertThat(mount.said()).as(logs()).contains("is mounted");
+        return directory;
     }
 
     Program.Started start(String path, String name, String... options) throws IOException {

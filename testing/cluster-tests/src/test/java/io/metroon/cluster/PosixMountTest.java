@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Programs work in two mounts of three nodes. The scripts in {@code mount/} say what they check. */
+/** Programs work in two mounts of three nodes, of which the second can't see them. The scripts in {@code mount/} say what they check. */
 @Tag("full")
 @Order(1)
 class PosixMountTest {
@@ -42,7 +42,7 @@ class PosixMountTest {
         mounts = new Mounts(cluster);
         cluster.run("mkdir", "/shared");
         first = mounts.mount("/shared", "first");
-        second = mounts.mount("/shared", "second");
+        second = mounts.mountUnseeing("/shared", "second");
     }
 
     @AfterEach
@@ -109,7 +109,18 @@ class PosixMountTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"appends", "sqlite", "locks", "deadlock", "handles", "opens", "moves", "paths", "races", "delays"
+            strings = {
+                "appends",
+                "sqlite",
+                "locks",
+                "deadlock",
+                "handles",
+                "opens",
+                "moves",
+                "paths",
+                "backups",
+                "races",
+                "delays"
             })
     void twoMounts_agree(String check) throws Exception {
         String name = shared(check);

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -296,6 +297,15 @@ public final class ClusterOptions {
                 .findFirst()
                 .orElseThrow(() -> new UnavailableException(
                         "nothing listens at " + urls() + "; start a cluster with \"metroon up\""));
+    }
+
+    /** As {@link #listener()}, but tries until {@code --timeout} is over, which has this default. */
+    public String awaitListener(int seconds) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout(seconds).toNanos();
+        while (nodes().stream().noneMatch(ClusterOptions::listens) && deadline - System.nanoTime() > 0) {
+            TimeUnit.MILLISECONDS.sleep(PROBE_MILLIS);
+        }
+        return listener();
     }
 
     private List<String> nodes() {

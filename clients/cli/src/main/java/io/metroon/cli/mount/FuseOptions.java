@@ -42,6 +42,11 @@ final class FuseOptions {
     private boolean foreground;
 
     @Option(
+            names = "--at-boot",
+            description = "Wait up to --timeout for a node to start, and mount also if DIR is not empty.")
+    private boolean atBoot;
+
+    @Option(
             names = "--delegate",
             description =
                     "Answer changes in directories that only this mount works in at once, and store them later. Only fsync then means durable.")
@@ -73,11 +78,16 @@ final class FuseOptions {
     boolean areGiven() {
         return readOnly
                 || foreground
+                || atBoot
                 || delegate
                 || trace
                 || allowOther
                 || read != Read.LINEARIZABLE
                 || !options.isEmpty();
+    }
+
+    boolean isAtBoot() {
+        return atBoot;
     }
 
     boolean traces() {

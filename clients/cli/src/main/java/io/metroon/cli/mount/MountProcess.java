@@ -16,6 +16,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -23,6 +25,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * The process that serves a mount. Its state directory has the file {@code pid}, which it writes when the mount is ready
  * and holds locked until it has sent everything, and in the background its output in {@code log}. If changes are lost, it adds a line to
  * {@code pid} for the command that unmounts.
+ *
+ * <p>A bind mount or another mount namespace keeps the process alive after an unmount. So that command also creates {@code sync-PID},
+ * which the process deletes when it has stored the changes so far.
  *
  * @param state see {@link MountState}
  */
@@ -35,6 +40,10 @@ record MountProcess(MountPoint point, Path state) {
 
     private Path counters() {
         return state.resolve("counters");
+    }
+
+    private Path syncRequest(String process) {
+        return state.resolve("sync-" + process);
     }
 
     private Path pid() {
@@ -93,25 +102,51 @@ record MountProcess(MountPoint point, Path state) {
             MountPoint.leaveWorkingDirectory();
             file.write(StandardCharsets.US_ASCII.encode(ProcessHandle.current().pid() + "\n"));
             ready.run();
+            ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
             try (counters) {
                 counters.start();
+                var unusedTask =
+                        timer.scheduleWithFixedDelay(() -> answerSync(mount, file, terminal), 1, 1, TimeUnit.SECONDS);
                 mount.awaitEnd();
             } catch (LostChangesException lost) {
                 ended.set(true);
                 file.write(StandardCharsets.UTF_8.encode(lost.getMessage() + "\n"));
                 throw lost;
+            } finally {
+                timer.shutdown();
             }
             ended.set(true);
             tidyIfLast();
         }
     }
 
+    private void answerSync(Mount mount, FileChannel pid, Terminal terminal) {
+        Path request = syncRequest(Long.toString(ProcessHandle.current().pid()));
+        if (!Files.exists(request) || mount.isUnmounted()) {
+            return;
+        }
+        try {
+            try {
+                mount.awaitStored();
+            } catch (LostChangesException lost) {
+                pid.write(StandardCharsets.UTF_8.encode(lost.getMessage() + "\n"));
+            }
+            Files.deleteIfExists(request);
+        } catch (IOException failed) {
+            terminal.err().println("metroon: " + failed.getMessage());
+        }
+    }
+
+    /** Stores before it unmounts, since a shutdown goes on as soon as the mount is gone. */
     private void stop(Mount mount, Terminal terminal) {
         try {
-            if (!mount.isUnmounted() && MountTable.typeAt(point.directory()).isPresent()) {
-                point.unmount(true);
+            try {
+                mount.close();
+            } finally {
+                if (!mount.isUnmounted() && MountTable.typeAt(point.directory()).isPresent()) {
+                    point.unmount(true);
+                }
             }
-            mount.close();
             tidyIfLast();
         } catch (IOException failed) {
             terminal.err().println("metroon: " + failed.getMessage());
@@ -136,8 +171,8 @@ record MountProcess(MountPoint point, Path state) {
         }
     }
 
-    /** Unmounts, and waits until the process has ended its lease, if it is one of this user. */
-    void unmount() throws IOException {
+    /** Unmounts, and waits until the process has stored everything, if it is one of this user. */
+    void unmount() throws IOException, InterruptedException {
         FileChannel file;
         try {
             file = FileChannel.open(pid(), StandardOpenOption.READ, StandardOpenOption.WRITE);
@@ -149,13 +184,23 @@ record MountProcess(MountPoint point, Path state) {
         try (file) {
             // Nothing can work in a mount whose process is dead, so programs that are still in it don't count.
             point.unmount(file.tryLock(0, 1, false) != null);
-            var unused = file.lock(1, 1, false);
-            said = new String(Channels.newInputStream(file).readAllBytes(), StandardCharsets.UTF_8);
+            Path request = syncRequest(read(file).lines().findFirst().orElse(""));
+            // It fails if the process has ended and removed its directory.
+            boolean asked = request.toFile().mkdir() || Files.exists(request);
+            while (file.tryLock(1, 1, false) == null && (!asked || Files.exists(request))) {
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            }
+            Files.deleteIfExists(request);
+            said = read(file);
         }
         tidyIfLast();
         String loss = said.substring(said.indexOf('\n') + 1).strip();
         if (!loss.isEmpty()) {
             throw new IOException(point.directory() + " is unmounted, but " + loss);
         }
+    }
+
+    private static String read(FileChannel file) throws IOException {
+        return new String(Channels.newInputStream(file.position(0)).readAllBytes(), StandardCharsets.UTF_8);
     }
 }

@@ -97,7 +97,7 @@ public final class MountVerb implements Callable<Integer> {
         if (throughWebDav && fuse.areGiven()) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--webdav takes none of --read-only, --foreground, --delegate, --trace, --read, --allow-other and --options");
+                    "--webdav takes none of --read-only, --foreground, --at-boot, --delegate, --trace, --read, --allow-other and --options");
         }
         if (cluster.hasPassword()) {
             throw new IOException("a mount needs a token instead of a password: \"metroon token create --path " + path
@@ -115,10 +115,10 @@ public final class MountVerb implements Callable<Integer> {
             throw new IOException(MountPoint.missing().get());
         }
         MountPoint former = new MountPoint(MountTable.place(directory));
-        if (MountTable.typeAt(former.directory()).equals(Optional.of(MountPoint.TYPE)) && former.isAbandoned()) {
-            former.unmount(true);
-        }
-        Path target = emptyDirectory();
+        // A dead mount stays until the new one is ready: its errors are better than the local directory.
+        boolean replaces =
+                MountTable.typeAt(former.directory()).equals(Optional.of(MountPoint.TYPE)) && former.isAbandoned();
+        Path target = replaces ? former.directory() : emptyDirectory();
         MountProcess process = new MountProcess(
                 new MountPoint(target), MountState.of(terminal.home(), target).toAbsolutePath());
         if (!fuse.isForeground()) {
@@ -129,7 +129,7 @@ public final class MountVerb implements Callable<Integer> {
             }
             return code;
         }
-        String node = cluster.listener();
+        String node = fuse.isAtBoot() ? cluster.awaitListener(WAIT_SECONDS) : cluster.listener();
         MountLog log = new MountLog(terminal.err(), process.log());
         try (MetroonClient client = Mount.client(cluster.builder(WAIT_SECONDS).readMode(fuse.readMode()))) {
             Mount.Settings settings = new Mount.Settings(
@@ -204,7 +204,12 @@ public final class MountVerb implements Callable<Integer> {
         }
         try (Stream<Path> entries = Files.list(target)) {
             if (entries.findAny().isPresent()) {
-                throw new IOException(target + ": not empty");
+                if (!fuse.isAtBoot()) {
+                    throw new IOException(target + ": not empty");
+                }
+                if (!fuse.isForeground()) {
+                    terminal.err().println("metroon: the mount hides local files in " + target);
+                }
             }
         }
         return target;

@@ -35,7 +35,7 @@ public final class UnmountVerb implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, InterruptedException {
         Path target = MountTable.place(directory);
         String type =
                 MountTable.typeAt(target).orElseThrow(() -> new IOException(target + ": nothing is mounted there"));
