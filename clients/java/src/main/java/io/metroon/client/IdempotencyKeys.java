@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes the idempotency keys of a client's requests. From the first answer on they are numbered: the client has a
  * session with a lane for each request in flight, and servers store only the last answer of each lane.
- * {@code docs/http-api.md} describes these keys. Thread-safe.
+ * {@code docs/client-internals.md} describes these keys. Thread-safe.
  */
 final class IdempotencyKeys {
     /** Half the time for which servers remember a silent session: until then they accept new lanes. */

@@ -6,8 +6,8 @@
  * so fencing needs no clock on the client. Housekeeping first marks a lease as overdue and ends it only after a grace, because the log
  * clock also runs while the cluster has no majority and nobody can renew.
  *
- * <p>After the grace a lease that holds something <em>lapses</em>: it lasts another hour, but the first client that needs one of its locks,
- * its file or its delegation revokes it as a whole. So a client that was away either has all that it held, or is fenced.
+ * <p>After the grace a lease that holds something <em>lapses</em>: it lasts another hour, but the first client that needs one of its locks
+ * or its file, or changes its delegated tree, revokes it as a whole. So a client that was away either has all that it held, or is fenced.
  *
  * <p>Invariants: the counts match the handles; each lock belongs to a lease with a handle of its file, and each wait to a lease;
  * a file without a name has a handle;
