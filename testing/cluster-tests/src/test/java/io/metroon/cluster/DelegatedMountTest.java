@@ -236,7 +236,7 @@ class DelegatedMountTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "umount left",
+                "umount $PWD/left",
                 "mkdir bound; mount --bind left bound; umount left",
                 "kill $pid; while grep -q \"$PWD/left \" /proc/mounts; do :; done"
             })

@@ -156,6 +156,7 @@ record MountProcess(MountPoint point, Path state) {
     /** After a lazy unmount, the state may be that of a later mount. */
     private void tidyIfLast() throws IOException {
         if (MountTable.typeAt(point.directory()).isEmpty()) {
+            MountTable.unregister(point.directory());
             Files.deleteIfExists(pid());
             tidy();
         }

@@ -1,15 +1,19 @@
 package io.metroon.cli.mount;
 
+import io.metroon.fuse.kernel.MountPoint;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The kernel's table of mounts. */
+/** The kernel's table of mounts, and the one that mount(8) keeps beside it. */
 final class MountTable {
     private static final Path TABLE = Path.of("/proc/self/mounts");
+    private static final Path USER_TABLE = Path.of("/run/mount/utab");
     // proc(5): spaces, tabs, line feeds and backslashes are written in octal.
     private static final Pattern OCTAL = Pattern.compile("\\\\([0-7]{3})");
 
@@ -35,6 +39,31 @@ final class MountTable {
         Path absolute = directory.toAbsolutePath().normalize();
         Path parent = absolute.getParent();
         return parent == null ? absolute : parent.toRealPath().resolve(absolute.getFileName());
+    }
+
+    /**
+     * Lists a mount in the table of mount(8). Without that, root's umount(8) asks statfs(2) for the type, gets only "fuse", and doesn't run
+     * our helper.
+     */
+    static void register(String source, Path directory) throws IOException {
+        unregister(directory);
+        edit("mount", "--fake", "-i", "-c", "-t", MountPoint.TYPE, "-o", "_netdev", source, directory.toString());
+    }
+
+    static void unregister(Path directory) throws IOException {
+        if (Files.isWritable(USER_TABLE)
+                && plain(new String(Files.readAllBytes(USER_TABLE), StandardCharsets.UTF_8))
+                        .contains(" TARGET=" + directory + " ")) {
+            edit("umount", "--fake", "-i", "-c", directory.toString());
+        }
+    }
+
+    private static void edit(String... command) {
+        try {
+            ExternalProgram.run(List.of(command), Map.of(), Path.of("/dev/null"));
+        } catch (IOException withoutUtilLinux) {
+            // Then there is no umount(8) that runs helpers either.
+        }
     }
 
     private static String plain(String field) {

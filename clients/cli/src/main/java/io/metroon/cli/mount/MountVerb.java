@@ -140,6 +140,9 @@ public final class MountVerb implements Callable<Integer> {
                     Runtime.getRuntime().maxMemory(),
                     fuse.delegates(),
                     log);
+            if (fuse.delegates() && machine.root()) {
+                MountTable.register("metroon:" + path.encoded(), target);
+            }
             process.serve(
                     Mount.start(client, settings, log::line, fuse.traces()),
                     terminal,
