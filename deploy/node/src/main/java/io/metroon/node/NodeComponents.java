@@ -389,19 +389,25 @@ final class NodeComponents {
         Housekeeping duty = new Housekeeping(namespace, service, opened, content, readers);
         housekeeping = duty;
         surroundings.withTicks(HOUSEKEEPING, duty::runIfDue);
-        // A new node is not ready before the raise, so that doesn't wait for the next round.
-        vertx.setPeriodic(LEVEL_POLL_MILLIS, id -> {
-            if (service.awaitsFeatureLevel()) {
-                duty.runIfDue();
-            } else {
-                vertx.cancelTimer(id);
-            }
-        });
+        hurryRaise(duty);
         NodeCertificates renewed = certificates;
         if (renewed != null) {
             metrics.watch(renewed);
             renewal = vertx.setPeriodic(RENEWAL_MILLIS, id -> renew(renewed));
         }
+    }
+
+    /**
+     * A new node is not ready before the raise of the feature level, so that doesn't wait for the next round. Not a periodic timer: Vert.x
+     * fails to cancel one that fires before the thread that set it has returned.
+     */
+    private void hurryRaise(Housekeeping duty) {
+        vertx.setTimer(LEVEL_POLL_MILLIS, id -> {
+            if (service.awaitsFeatureLevel()) {
+                hurryRaise(duty);
+                duty.runIfDue();
+            }
+        });
     }
 
     private List<String> alarms() {

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -144,8 +145,14 @@ public final class StackTraces implements BeforeAllCallback, AfterEachCallback, 
     public static void requireNone(List<String> traces) {
         if (!traces.isEmpty()) {
             throw new AssertionError(traces.size()
-                    + " unexpected stack traces. If a test causes them on purpose, add a line to expected-traces.txt in"
-                    + " the module testing.\n"
+                    + " unexpected stack traces: "
+                    // Maven's summary shows only the first line.
+                    + traces.get(0)
+                            .lines()
+                            .limit(LINES_BEFORE + 4)
+                            .map(String::strip)
+                            .collect(Collectors.joining(" | "))
+                    + "\nIf a test causes them on purpose, add a line to expected-traces.txt in the module testing.\n"
                     + String.join("\n\n", traces.subList(0, Math.min(SHOWN_MAX, traces.size()))));
         }
     }
