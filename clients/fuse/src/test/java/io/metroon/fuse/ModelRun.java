@@ -293,9 +293,17 @@ final class ModelRun implements AutoCloseable {
         here.catchUp();
         expectRead("first read", "old", Machine.NOBODY, top + "/d/f");
         if (random.nextBoolean()) {
+            if (random.nextInt(8) > 0) {
+                recall(top);
+            }
             here.feed.hold();
         }
         return top;
+    }
+
+    /** A recall takes a second while the feed is held. */
+    private void recall(String directory) {
+        rest.stat(stored(directory));
     }
 
     private void replacedDirectory() {
@@ -314,6 +322,7 @@ final class ModelRun implements AutoCloseable {
         String top = cachedStage();
         here.kernel.writeFile(Machine.ROOT, top + "/d/g", "old");
         here.catchUp();
+        recall(top);
         List.of("/d/f", "/d/g").forEach(name -> expectRead(name, "old", Machine.ROOT, top + name));
         here.feed.hold();
         rest.rename(stored(top + "/d"), stored(top + "/backup"));

@@ -122,7 +122,9 @@ public class Remote implements Feed.OwnChanges {
                 if (error.errno() != Errno.ESTALE || !(failure instanceof RefusedException refused)) {
                     throw error;
                 }
-                if (moves == MOVES_MAX || !cache.awaitMove(nodes, paths, ticket, refused.revision(), FEED_WAIT)) {
+                // The feed is silent about a snapshot that was replaced.
+                long revision = nodes.get(0).isLive() ? refused.revision() : Math.max(0, refused.revision());
+                if (moves == MOVES_MAX || !cache.awaitMove(nodes, paths, ticket, revision, FEED_WAIT)) {
                     nodes.stream().filter(node -> !cache.isRemoved(node)).forEach(cache::doubt);
                     throw error;
                 }
