@@ -229,6 +229,13 @@ final class ModelRun implements AutoCloseable {
             here.kernel.forget();
             actual = outcome(mount);
         }
+        if (expected.equals("EACCES")
+                && List.of("ENOENT", "ENOTDIR", "EISDIR", "EEXIST").contains(actual)) {
+            // A walk that fails sends no request that would confirm the rights on its way.
+            here.catchUp();
+            here.kernel.forget();
+            actual = outcome(mount);
+        }
         assertThat(actual).as(what).isEqualTo(expected);
     }
 
