@@ -238,6 +238,20 @@ class MountCallsTest {
     }
 
     @Test
+    void aDirectory_takesTheNameOfAFileThatWasJustDeletedElsewhere() {
+        kernel.mkdir(ROOT, "d");
+        kernel.writeFile(ROOT, "f", "");
+        here.catchUp();
+        kernel.stat(ROOT, "f");
+        here.feed.hold();
+        rest.delete("/f");
+
+        kernel.rename(ROOT, "d", "f");
+
+        assertThat(rest.stat("/f").isDirectory()).isTrue();
+    }
+
+    @Test
     void rmdir_leavesAFileThatHasTakenTheName() {
         kernel.mkdir(ROOT, "d");
         here.feed.hold();

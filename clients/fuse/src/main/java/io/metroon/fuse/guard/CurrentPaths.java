@@ -180,8 +180,8 @@ public final class CurrentPaths extends Forwarding {
             }
             boolean suffices = switch (host.intent(caller, bytes)) {
                 case EXAMINES -> !lacks || isFilling(caller, parent);
-                case CREATES -> lacks;
-                case REPLACES -> true;
+                // The kernel would refuse by the type of an outdated entry.
+                case CREATES, REPLACES -> lacks;
                 case USES -> false;
             };
             if (!suffices) {
