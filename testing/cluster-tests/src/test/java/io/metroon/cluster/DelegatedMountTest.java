@@ -243,7 +243,9 @@ class DelegatedMountTest {
     void anOrderlyEnd_storesEverything(String end) throws Exception {
         String name = "end" + end.length();
         Files.writeString(mounts.user.work().resolve("end.sh"), """
-        "$1" install --mount-helpers helpers
+        # This namespace's copies would keep the mounts of other tests alive.
+                awk '$3 ~ /^fuse($|[.])/ { print $2 }' /proc/mounts | xargs -r umount -lci || true
+                "$1" install --mount-helpers helpers
         mount --bind helpers /sbin
         mkdir -p left
         "$1" mount --delegate --data "$2" / left

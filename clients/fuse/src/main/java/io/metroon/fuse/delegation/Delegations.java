@@ -154,7 +154,9 @@ public final class Delegations {
         }
         Set<Long> delegated = byInode.keySet();
         Node top = cache.firstOnWay(node, passed -> passed != node && delegated.contains(passed.inode));
-        return byInode.get(top == null ? node.inode : top.inode);
+        Delegation held = byInode.get(top == null ? node.inode : top.inode);
+        // A wider one may have just taken its place.
+        return held == null && top != null ? of(node) : held;
     }
 
     private void remove(Delegation held) {
