@@ -243,17 +243,17 @@ class DelegatedMountTest {
     void anOrderlyEnd_storesEverything(String end) throws Exception {
         String name = "end" + end.length();
         Files.writeString(mounts.user.work().resolve("end.sh"), """
-        # This namespace's copies would keep the mounts of other tests alive.
+                # This namespace's copies would keep the mounts of other tests alive.
                 awk '$3 ~ /^fuse($|[.])/ { print $2 }' /proc/mounts | xargs -r umount -lci || true
                 "$1" install --mount-helpers helpers
-        mount --bind helpers /sbin
-        mkdir -p left
-        "$1" mount --delegate --data "$2" / left
-        pid=$(cat .metroon/mounts/left-*/pid)
-        trap 'kill -9 $pid 2>/dev/null || true' EXIT
-        mkdir left/$3
-        head -c 5000000 /dev/urandom | split -b 100000 - left/$3/
-        """ + end);
+                mount --bind helpers /sbin
+                mkdir -p left
+                "$1" mount --delegate --data "$2" / left
+                pid=$(cat .metroon/mounts/left-*/pid)
+                trap 'kill -9 $pid 2>/dev/null || true' EXIT
+                mkdir left/$3
+                head -c 5000000 /dev/urandom | split -b 100000 - left/$3/
+                """ + end);
 
         mounts.sh(String.join(
                 " ",
