@@ -33,8 +33,8 @@ class HeldUpgradeTest {
         int s3Port = Ports.freeBlock(3);
         try (TestCluster cluster = TestCluster.in(TestCluster.temporaryDirectory(), 3);
                 RoundRobin balancer = new RoundRobin(List.of(s3Port, s3Port + 1, s3Port + 2));
-                Mounts mounts = new Mounts(cluster)) {
-            Operator operator = new Operator(cluster, mounts, new ArrayList<>(), new HashMap<>());
+                Mounts mounts = new Mounts(cluster);
+                Operator operator = new Operator(cluster, mounts, new ArrayList<>(), new HashMap<>())) {
             mounts.user.ended(
                     EARLIER.run(
                             mounts.user,
@@ -85,7 +85,13 @@ class HeldUpgradeTest {
     }
 
     private record Operator(
-            TestCluster cluster, Mounts mounts, List<Program.Started> writers, Map<Integer, Process> started) {
+            TestCluster cluster, Mounts mounts, List<Program.Started> writers, Map<Integer, Process> started)
+            implements AutoCloseable {
+        /** The cluster knows only the nodes that {@code up} has started. */
+        @Override
+        public void close() {
+            started.values().forEach(node -> node.destroyForcibly().onExit().join());
+        }
 
         /** Without the variables of this machine, which may name other credentials or a proxy. */
         Program.Started startS3Writer(int port) throws IOException {
