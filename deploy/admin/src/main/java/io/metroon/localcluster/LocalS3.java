@@ -82,7 +82,7 @@ record LocalS3(ClusterDirectory directory) {
                 : config.withS3(of(config.node())
                         .map(address -> old == null
                                 ? new S3ServerSettings(address.port(), null, null, null)
-                                : new S3ServerSettings(address.port(), old.root(), old.domains(), old.keyFile()))
+                                : old.at(address.port()))
                         .orElse(null));
     }
 }

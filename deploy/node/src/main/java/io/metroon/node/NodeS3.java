@@ -34,17 +34,25 @@ final class NodeS3 {
         if (secret.isNone()) {
             throw new IOException("S3 needs s3.keyFile, or the file \"secret\" in " + config.data());
         }
-        Set<String> domains = Stream.of(
-                        List.of("localhost", config.own().http().host()),
-                        certifiedHosts,
-                        config.http().origins().publicUrls().stream()
-                                .map(URI::getHost)
-                                .toList(),
-                        Objects.requireNonNullElse(s3.domains(), List.<String>of()))
-                .flatMap(Collection::stream)
-                .map(name -> name.replace("*.", "").toLowerCase(Locale.ROOT))
+        Set<String> domains = lowerCase(
+                List.of("localhost", config.own().http().host()), Objects.requireNonNullElse(s3.domains(), List.of()));
+        Set<String> hosts = lowerCase(
+                certifiedHosts,
+                config.http().origins().publicUrls().stream().map(URI::getHost).toList());
+        return new S3Config(
+                s3.port(),
+                FilePath.parse(s3.rootPath()),
+                domains,
+                hosts,
+                new AccessKeys(secret::sign),
+                Objects.requireNonNullElse(s3.privateBuckets(), false),
+                Objects.requireNonNullElse(s3.publicReads(), true));
+    }
+
+    private static Set<String> lowerCase(Collection<String> names, Collection<String> more) {
+        return Stream.concat(names.stream(), more.stream())
+                .map(name -> name.toLowerCase(Locale.ROOT))
                 .collect(Collectors.toUnmodifiableSet());
-        return new S3Config(s3.port(), FilePath.parse(s3.rootPath()), domains, new AccessKeys(secret::sign));
     }
 
     private static PeerSecret read(Path file) throws IOException {

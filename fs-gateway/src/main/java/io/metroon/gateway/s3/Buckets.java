@@ -17,6 +17,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
@@ -80,12 +81,14 @@ final class Buckets {
             throw S3Error.INVALID_BUCKET_NAME.because(
                     "a new bucket has a name of 3 to 63 small letters, digits, dots and hyphens, as a host has");
         }
+        boolean closed = call.request().config().privateBuckets()
+                || call.request().header("x-amz-acl").equals("private");
         Command create = new Command.Create(
                 call.request().bucketPath(),
                 EntryType.DIRECTORY,
                 null,
                 true,
-                Attributes.NONE,
+                new Attributes(closed ? 0700 : null, null, null, null, null, null, Map.of(), null),
                 Command.IfExists.KEEP,
                 Condition.NONE);
         return call.xml("CreateBucketConfiguration", "", 0)

@@ -10,5 +10,20 @@ import java.util.Set;
  * @param port to bind, 0 for any free one
  * @param root the directory whose subdirectories are the buckets
  * @param domains the names of the endpoint, in lower case. Below each, a name is that of a bucket
+ * @param hosts further names of the endpoint, which are never those of buckets
+ * @param privateBuckets whether a bucket that is created without an ACL is closed to other users
+ * @param publicReads whether owners may let anybody read
  */
-public record S3Config(int port, FilePath root, Set<String> domains, AccessKeys keys) {}
+public record S3Config(
+        int port,
+        FilePath root,
+        Set<String> domains,
+        Set<String> hosts,
+        AccessKeys keys,
+        boolean privateBuckets,
+        boolean publicReads) {
+    /** With the default rights. */
+    public S3Config(int port, FilePath root, Set<String> domains, AccessKeys keys) {
+        this(port, root, domains, Set.of(), keys, false, true);
+    }
+}

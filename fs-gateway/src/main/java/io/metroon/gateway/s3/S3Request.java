@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 record S3Request(
         HttpMethod method,
         String rawPath,
-        FilePath root,
+        S3Config config,
         String bucket,
         String key,
         Map<String, String> query,
@@ -60,10 +60,10 @@ record S3Request(
                 PORT.matcher(request.getHeader(HttpHeaders.HOST))
                         .replaceFirst("")
                         .toLowerCase(Locale.ROOT),
-                config.domains());
+                config);
         String[] parts = (inHost.isEmpty() ? decode(rawPath).substring(1) : inHost + decode(rawPath)).split("/", 2);
         return new S3Request(
-                request.method(), rawPath, config.root(), parts[0], parts.length > 1 ? parts[1] : "", query, headers);
+                request.method(), rawPath, config, parts[0], parts.length > 1 ? parts[1] : "", query, headers);
     }
 
     private static void hoist(String name, String value, MultiMap headers) {
@@ -82,9 +82,11 @@ record S3Request(
         return value.strip();
     }
 
-    /** Empty if the path has the bucket. With an unknown name, the first part of a key might be taken for it. */
-    private static String bucketIn(String host, Set<String> domains) {
+    /** Empty if the path has the bucket. */
+    private static String bucketIn(String host, S3Config config) {
+        Set<String> domains = config.domains();
         if (domains.contains(host)
+                || config.hosts().contains(host)
                 || host.indexOf('.') < 0
                 || NetUtil.isValidIpV4Address(host)
                 || NetUtil.isValidIpV6Address(host)) {
@@ -95,8 +97,7 @@ record S3Request(
                 return host.substring(0, dot);
             }
         }
-        throw S3Error.INVALID_REQUEST.because(
-                "unknown host \"" + host + "\": add the name of the endpoint to s3.domains in node.yaml");
+        return "";
     }
 
     private static Map<String, String> query(@Nullable String raw) {
@@ -132,13 +133,17 @@ record S3Request(
         return text;
     }
 
+    FilePath root() {
+        return config.root();
+    }
+
     FilePath bucketPath() {
         return bucketPath(bucket);
     }
 
     FilePath bucketPath(String name) {
         try {
-            return root.child(Name.owning(ObjectKey.bytes(name)));
+            return root().child(Name.owning(ObjectKey.bytes(name)));
         } catch (RefusedException impossible) {
             throw S3Error.INVALID_BUCKET_NAME.because("a bucket is a directory, and " + impossible.detail());
         }
@@ -166,11 +171,12 @@ record S3Request(
         return object();
     }
 
-    /** The object in {@code x-amz-copy-source}. */
+    /** The object in {@code x-amz-copy-source}, where AWS reads a plus as a space. */
     ObjectKey source() {
         String[] named = header("x-amz-copy-source").replaceFirst("^/", "").split("\\?versionId=", 2);
         requireNoVersion(named.length > 1 ? named[1] : null);
-        String[] parts = decode(named[0]).replaceFirst("^/", "").split("/", 2);
+        String[] parts =
+                decode(named[0].replace('+', ' ')).replaceFirst("^/", "").split("/", 2);
         if (parts.length < 2 || parts[1].isEmpty()) {
             throw S3Error.INVALID_ARGUMENT.because("x-amz-copy-source must be BUCKET/KEY");
         }

@@ -258,7 +258,7 @@ class S3Test {
                     .isEqualTo("501 NotImplemented");
         }
         assertThat(s3.ask("DELETE /bucket/d/f?versionId=7").outcome()).isEqualTo("400 InvalidArgument");
-        assertThat(s3.send("PUT other.example.org/bucket/d/f", "other").body()).contains("s3.domains");
+        assertThat(s3.ask("GET other.example.org/bucket/d/f").body()).isEqualTo("text");
         assertThat(s3.send("PUT /absent/f", "other").outcome()).isEqualTo("404 NoSuchBucket");
         assertThat(s3.ask("GET /bucket/d/f/g").outcome()).isEqualTo("404 NoSuchKey");
         String object = "<Object><Key>d/f</Key></Object>";

@@ -87,6 +87,11 @@ public final class ClusterBootstrap {
                 founded);
     }
 
+    /** The same cluster with the shared secret of an earlier one, so that the S3 keys in a backup of that stay valid. */
+    public ClusterBootstrap withSecret(String earlier) {
+        return new ClusterBootstrap(cluster, earlier, epoch, founded);
+    }
+
     static Member founder(NodeConfig.Addresses node, StoreId store) {
         return new Member(
                 node.node(),

@@ -14,17 +14,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param port for S3's clients.
  * @param root the directory whose subdirectories are the buckets, without symlinks. All nodes need the same. Default: the root.
- * @param domains further names of the endpoint. {@code BUCKET.NAME} then names a bucket. Default: only {@code localhost}, the node's host, the
- *     names in its certificate and those of {@code http.publicUrls}.
+ * @param domains names of the endpoint for which {@code BUCKET.NAME} names a bucket. Default: only {@code localhost} and the node's host.
  * @param keyFile a file of 16 or more bytes from which the secrets of S3's keys are derived. All nodes need the same. Default: the
  *     file {@code secret} in {@code data}.
+ * @param privateBuckets whether a bucket that is created without an ACL gets mode 0700 instead of 0755. Default: false.
+ * @param publicReads whether owners may let anybody read. All nodes need the same. Default: true.
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record S3ServerSettings(
         @JsonProperty(required = true) int port,
         @Nullable String root,
         @Nullable List<String> domains,
-        @Nullable Path keyFile) {
+        @Nullable Path keyFile,
+        @Nullable Boolean privateBuckets,
+        @Nullable Boolean publicReads) {
     /**
      * Checks the values.
      *
@@ -41,6 +44,16 @@ public record S3ServerSettings(
             throw new IllegalArgumentException(
                     "s3.domains is a list of host names without scheme, port and wildcard, not " + domains);
         }
+    }
+
+    /** With the default rights. */
+    public S3ServerSettings(int port, @Nullable String root, @Nullable List<String> domains, @Nullable Path keyFile) {
+        this(port, root, domains, keyFile, null, null);
+    }
+
+    /** The same settings at another port. */
+    public S3ServerSettings at(int otherPort) {
+        return new S3ServerSettings(otherPort, root, domains, keyFile, privateBuckets, publicReads);
     }
 
     private static FilePath parse(@Nullable String root) {
