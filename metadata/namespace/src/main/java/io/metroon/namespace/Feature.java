@@ -86,7 +86,9 @@ public enum Feature {
     /** The log has each member's settings of retention, and the end of a move to a bucket. */
     AGREED_RETENTION(13),
     /** A stored batch renews its delegation. Reads pass one that has lapsed, and only a change that succeeds there ends it. */
-    LASTING_DELEGATIONS(13);
+    LASTING_DELEGATIONS(13),
+    /** The pause after a recall ends soon after the last delegation that it has waited for. */
+    SHORT_PAUSES(13);
 
     private final int level;
 

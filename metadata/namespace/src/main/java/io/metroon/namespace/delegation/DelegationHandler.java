@@ -304,6 +304,9 @@ public final class DelegationHandler implements TreeObserver {
             held.marks().forEach(rows::remove);
             rows.remove(new LeaseKey.Delegated(held.directory()));
             rows.add(new LeaseKey.DelegationCount(), -1);
+            if (held.recalled() && tree.has(Feature.SHORT_PAUSES)) {
+                new Pauses(rows, tree.clockMillis()).shorten(held.directories());
+            }
         }
     }
 

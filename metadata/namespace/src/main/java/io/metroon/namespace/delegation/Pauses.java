@@ -17,6 +17,9 @@ record Pauses(Rows rows, long clockMillis) {
     /** Longer than a node waits before it repeats a recall. */
     private static final long MILLIS = 2_000;
 
+    /** Enough for the waiting requests once nothing holds them up, and for a few that follow. A busy holder waits so long for its next turn. */
+    private static final long TURN_MILLIS = 100;
+
     private static final int PAUSES_MAX = 100;
 
     /** When each ends, by the log clock. */
@@ -42,6 +45,22 @@ record Pauses(Rows rows, long clockMillis) {
         if (ends.size() > PAUSES_MAX) {
             ends = Map.of(new LeaseChange.Recall(TreeView.ROOT, LeaseChange.Recall.ALL), clockMillis + MILLIS);
         }
+        save(ends);
+    }
+
+    /** Shortens those that have nothing left to wait for, after the end of the delegation with these directories. */
+    void shorten(List<Long> directories) {
+        Map<LeaseChange.Recall, Long> ends = current();
+        ends.replaceAll((recall, end) -> reaches(recall, directories)
+                        && new Delegations(rows).leases(recall, 0).findAny().isEmpty()
+                ? Math.min(end, clockMillis + TURN_MILLIS)
+                : end);
+        if (!ends.isEmpty()) {
+            save(ends);
+        }
+    }
+
+    private void save(Map<LeaseChange.Recall, Long> ends) {
         ByteWriter bytes = new ByteWriter(64);
         ends.forEach((paused, end) ->
                 bytes.int64(paused.directory()).int32(paused.depth()).int64(end));
@@ -50,10 +69,12 @@ record Pauses(Rows rows, long clockMillis) {
 
     /** Whether one reaches a directory, which is given with those above it. */
     boolean cover(List<Long> directories) {
-        return current().keySet().stream().anyMatch(recall -> {
-            int depth = directories.indexOf(recall.directory());
-            return depth >= 0 && depth <= recall.depth();
-        });
+        return current().keySet().stream().anyMatch(recall -> reaches(recall, directories));
+    }
+
+    private static boolean reaches(LeaseChange.Recall recall, List<Long> directories) {
+        int depth = directories.indexOf(recall.directory());
+        return depth >= 0 && depth <= recall.depth();
     }
 
     /** The directories that they name. */

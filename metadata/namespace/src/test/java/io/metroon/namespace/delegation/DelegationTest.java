@@ -177,6 +177,20 @@ class DelegationTest {
     }
 
     @Test
+    void thePauseOfARecall_endsSoonAfterItsLastDelegation() {
+        long other = lease(tester.run(delegate("/other"))).id();
+        tester.must(new Command.Lease(new LeaseChange.Recall(TreeView.ROOT, LeaseChange.Recall.ALL)));
+        end();
+        tester.pass(500);
+        assertThat(tester.refused(delegate("/a/b/d")).code()).isEqualTo(ErrorCode.EBUSY);
+
+        tester.must(new Command.Lease(new LeaseChange.End(other)));
+        assertThat(tester.refused(delegate("/a/b/d")).code()).isEqualTo(ErrorCode.EBUSY);
+        tester.pass(100);
+        assertThat(tester.run(delegate("/a/b/d"))).isInstanceOf(Reply.Leases.class);
+    }
+
+    @Test
     void aRecalledLease_isRenewedOnlyByStoredChanges() {
         tester.must(new Command.Lease(((Reply.Delegated) tester.run(file("/a/b/d/f"))).recall()));
         for (int batch = 0; batch < 3; batch++) {
