@@ -401,7 +401,7 @@ final class ChunkUpload {
     }
 
     /** An upload whose chunks expired before it ended changed nothing, and may be retried. The ESTALE of an anchor has a path. */
-    private static RevisionedReply requireInTime(RevisionedReply answer) {
+    static RevisionedReply requireInTime(RevisionedReply answer) {
         if (answer.reply() instanceof Refusal refusal && refusal.code() == ErrorCode.ESTALE && refusal.path() == null) {
             throw HttpErrors.unavailable(refusal.detail());
         }
@@ -429,10 +429,14 @@ final class ChunkUpload {
         }
     }
 
-    private void ended(AsyncResult<RevisionedReply> outcome) {
-        if (outcome.succeeded()
+    static boolean hasUsedChunks(AsyncResult<RevisionedReply> outcome) {
+        return outcome.succeeded()
                 && !outcome.result().replayed()
-                && !(outcome.result().reply() instanceof Refusal)) {
+                && !(outcome.result().reply() instanceof Refusal);
+    }
+
+    private void ended(AsyncResult<RevisionedReply> outcome) {
+        if (hasUsedChunks(outcome)) {
             space.end();
         } else {
             // Also if the outcome is unknown: whichever of the two commands comes first in the log decides.

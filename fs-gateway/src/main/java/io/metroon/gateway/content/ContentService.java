@@ -1,10 +1,13 @@
 package io.metroon.gateway.content;
 
+import io.metroon.namespace.Command;
 import io.metroon.namespace.NamespaceService;
 import io.metroon.namespace.RevisionedReply;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
+import java.util.List;
+import java.util.function.Function;
 
 /**
  * Reads and writes the content of files of any size; no file is on the heap as a whole. Façades use it through {@code
@@ -25,6 +28,16 @@ public interface ContentService {
      * @return the service's reply, which may be a refusal
      */
     Future<RevisionedReply> write(ContentWrite write, ReadStream<Buffer> bytes);
+
+    /**
+     * Executes the commands in {@link ContentWrite#together}, of which writes in place may be above the inline limit if there is a store.
+     *
+     * @param transaction executes them, with chunks in place of these bytes
+     */
+    default Future<RevisionedReply> writeAll(
+            ContentWrite all, Function<List<Command>, Future<RevisionedReply>> transaction) {
+        return transaction.apply(all.together());
+    }
 
     /** Reads content. */
     ContentReader reader();

@@ -1,12 +1,15 @@
 package io.metroon.gateway.content;
 
 import io.metroon.gateway.admission.HeapBudget;
+import io.metroon.namespace.Command;
 import io.metroon.namespace.NamespaceService;
 import io.metroon.namespace.RevisionedReply;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
+import java.util.List;
+import java.util.function.Function;
 
 /** Stores small content in the namespace and larger content in a content store. */
 public final class StoredContent implements ContentService {
@@ -59,6 +62,16 @@ public final class StoredContent implements ContentService {
     public Future<RevisionedReply> write(ContentWrite write, ReadStream<Buffer> bytes) {
         return new ChunkUpload(service, config, incoming, inline, uploads, write, bytes, Vertx.currentContext())
                 .start();
+    }
+
+    @Override
+    public Future<RevisionedReply> writeAll(
+            ContentWrite all, Function<List<Command>, Future<RevisionedReply>> transaction) {
+        int inlineBytesMax = service.limits().contentBytesMax();
+        return all.together().stream().anyMatch(change -> BatchedChunks.isLarge(change, inlineBytesMax))
+                ? new BatchedChunks(uploads.of(service, all, Vertx.currentContext()), inlineBytesMax)
+                        .execute(all.together(), transaction)
+                : transaction.apply(all.together());
     }
 
     @Override

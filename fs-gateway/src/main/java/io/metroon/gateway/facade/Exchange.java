@@ -21,6 +21,7 @@ import io.metroon.namespace.Condition;
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.Guard;
 import io.metroon.namespace.IdempotencyKey;
+import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.NamespaceService;
 import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
@@ -331,6 +332,15 @@ public final class Exchange {
         return audited(
                 change(guarded(command, guard), idempotencyKey(body)),
                 (by, result) -> AuditLog.changed(by, command, result));
+    }
+
+    /** Executes changes as one transaction. That of a delegation may have larger writes: see {@link ContentService#writeAll}. */
+    public Future<RevisionedReply> executeAll(List<Command> changes, Buffer body) {
+        Function<List<Command>, Future<RevisionedReply>> transaction =
+                all -> execute(new Command.Transaction(all), body);
+        return changes.get(0) instanceof Command.Lease first && first.change() instanceof LeaseChange.Stamp
+                ? contents.writeAll(contentWrite(FilePath.ROOT, Condition.NONE).togetherWith(changes), transaction)
+                : transaction.apply(changes);
     }
 
     /** Executes a later command of the same request, without the idempotency key, which belongs to the first. */

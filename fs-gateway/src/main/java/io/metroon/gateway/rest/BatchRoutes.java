@@ -84,7 +84,7 @@ final class BatchRoutes {
                             List<Operation> operations =
                                     changes.stream().map(Operation.class::cast).toList();
                             call.hold(operations);
-                            return call.execute(new Command.Transaction(changes), body)
+                            return call.executeAll(changes, body)
                                     .compose(answer -> rooms.recallIfLow(call, answer))
                                     .compose(answer -> respond(call, operations, answer));
                         }));

@@ -52,6 +52,8 @@ final class VersionRoute {
     private static final List<String> OF_LEVEL_12 =
             List.of("anchor-rights", "find-inode", "lock-waits", "successors", "temporary-files", "wide-delegations");
 
+    private static final List<String> OF_LEVEL_13 = List.of("batched-chunks", "short-pauses");
+
     private final String version;
 
     VersionRoute(String version) {
@@ -74,6 +76,11 @@ final class VersionRoute {
             }
             if (Feature.RIGHTS_IN_ANCHORS.isIn(call.service().featureLevel())) {
                 for (String feature : OF_LEVEL_12) {
+                    json.writeString(feature);
+                }
+            }
+            if (call.has(Feature.SHORT_PAUSES)) {
+                for (String feature : OF_LEVEL_13) {
                     json.writeString(feature);
                 }
             }
