@@ -33,8 +33,12 @@ final class FileReader {
         this.calls = calls;
         this.cache = cache;
         this.file = file;
-        this.ahead = new ReadAhead(cache.limit());
+        this.ahead = new ReadAhead(cache);
         this.emptied = file.emptied();
+    }
+
+    void close() {
+        ahead.restart();
     }
 
     /** Call it without the monitor. */
@@ -99,6 +103,7 @@ final class FileReader {
                 }
                 fetch(path, block);
             }
+            block.sequence = ahead.identity();
             at = block.end();
         }
     }

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,8 @@ final class LeaseKeeper {
     private final @Nullable Created[] created = new Created[64];
 
     private record Created(String directory, long nanos) {}
+
+    private record Opening(Operation operation, Consumer<Outcome> handler) {}
 
     /** One lease, from the request for it to its end. */
     static final class Held {
@@ -85,14 +88,45 @@ final class LeaseKeeper {
 
     /** Opens a handle. The future completes under the monitor. */
     CompletableFuture<Opened> open(MetroonPath path, OpenOptions options) {
-        return attempt(path, options)
-                .exceptionallyCompose(failure -> Waits.isRefusal(Waits.cause(failure), ErrorCode.EFENCED)
-                        ? attempt(path, options)
-                        : CompletableFuture.failedFuture(failure));
+        return unfenced(attempt(path, options), path, options);
+    }
+
+    /** Opens handles for reading, in few requests. */
+    List<CompletableFuture<Opened>> openAll(List<MetroonPath> paths) {
+        Held lease = live();
+        lease.handles += paths.size();
+        List<CompletableFuture<Opened>> all =
+                paths.stream().map(path -> new CompletableFuture<Opened>()).toList();
+        calls.start(() -> lease.id, (id, failure) -> {
+            if (id == null) {
+                all.forEach(opened -> opened.completeExceptionally(failure));
+                return;
+            }
+            for (int first = 0; first < paths.size(); first += CLOSES_MAX) {
+                sendCloses(
+                        lease,
+                        IntStream.range(first, Math.min(paths.size(), first + CLOSES_MAX))
+                                .mapToObj(i -> opening(lease, id, paths.get(i), OpenOptions.READ, all.get(i)))
+                                .toList());
+            }
+        });
+        return IntStream.range(0, paths.size())
+                .mapToObj(i -> unfenced(all.get(i), paths.get(i), OpenOptions.READ))
+                .toList();
+    }
+
+    private Held live() {
+        return current == null || current.fenced != null ? acquire() : current;
+    }
+
+    private CompletableFuture<Opened> unfenced(CompletableFuture<Opened> first, MetroonPath path, OpenOptions options) {
+        return first.exceptionallyCompose(failure -> Waits.isRefusal(Waits.cause(failure), ErrorCode.EFENCED)
+                ? attempt(path, options)
+                : CompletableFuture.failedFuture(failure));
     }
 
     private CompletableFuture<Opened> attempt(MetroonPath path, OpenOptions options) {
-        return openUnder(current == null || current.fenced != null ? acquire() : current, path, options);
+        return openUnder(live(), path, options);
     }
 
     /** Opens a handle of this lease, and of no later one. */
@@ -103,7 +137,7 @@ final class LeaseKeeper {
             if (id == null) {
                 opened.completeExceptionally(failure);
             } else {
-                send(lease, id, path, options, opened);
+                send(lease, opening(lease, id, path, options, opened), options.replaced());
             }
         });
         return opened;
@@ -129,12 +163,13 @@ final class LeaseKeeper {
         return lease;
     }
 
-    private void send(Held lease, long id, MetroonPath path, OpenOptions options, CompletableFuture<Opened> opened) {
+    private Opening opening(
+            Held lease, long id, MetroonPath path, OpenOptions options, CompletableFuture<Opened> opened) {
         Handle number = new Handle(id, ++lease.lastHandle);
         OpenHandle handle = new OpenHandle(lease, number, path.through(number));
         Operation open = new LeaseOperation.Open(
                 number, path, options.access(), options.initial(), options.mustBeNew(), options.truncates());
-        Consumer<Outcome> handler = outcome -> {
+        return new Opening(open, outcome -> {
             MetroonException failure = Calls.failure(outcome);
             lease.saw(failure);
             if (failure == null) {
@@ -150,31 +185,36 @@ final class LeaseKeeper {
                 released(lease);
             }
             opened.completeExceptionally(failure);
-        };
-        if (options.replaced() == 0) {
-            sendCloses(lease, List.of(open), handler);
+        });
+    }
+
+    private void send(Held lease, Opening open, long replaced) {
+        if (replaced == 0) {
+            sendCloses(lease, List.of(open));
         } else {
-            Operation delete = new Operation.Delete(path.ofInode(options.replaced()), false, Precondition.NONE);
+            Operation delete = new Operation.Delete(open.operation.path().ofInode(replaced), false, Precondition.NONE);
             calls.start(
-                    () -> calls.client.transaction(List.of(delete, open)),
+                    () -> calls.client.transaction(List.of(delete, open.operation)),
                     (both, failure) ->
-                            handler.accept(both != null ? both.get(1) : new Outcome.Failed(Waits.cause(failure))));
+                            open.handler.accept(both != null ? both.get(1) : new Outcome.Failed(Waits.cause(failure))));
         }
     }
 
-    /** Sends the closes that wait, and behind them at most one more operation, whose outcome the handler gets. */
-    private void sendCloses(Held lease, List<Operation> behind, Consumer<Outcome> handler) {
+    /** Sends the closes that wait, and opens behind them. */
+    private void sendCloses(Held lease, List<Opening> behind) {
         List<OpenHandle> first = lease.unclosed.subList(0, Math.min(CLOSES_MAX, lease.unclosed.size()));
         List<OpenHandle> closing = List.copyOf(first);
         first.clear();
         List<Operation> operations = new ArrayList<>();
         closing.forEach(handle -> operations.add(handle.close()));
-        operations.addAll(behind);
-        calls.send(!behind.isEmpty() && createsAnother(behind.get(0)), operations, outcomes -> {
+        behind.forEach(open -> operations.add(open.operation));
+        calls.send(!behind.isEmpty() && createsAnother(behind.get(0).operation), operations, outcomes -> {
             for (int i = 0; i < closing.size(); i++) {
                 closed(closing.get(i), outcomes.get(i));
             }
-            outcomes.subList(closing.size(), outcomes.size()).forEach(handler);
+            for (int i = 0; i < behind.size(); i++) {
+                behind.get(i).handler.accept(outcomes.get(closing.size() + i));
+            }
         });
     }
 
@@ -236,7 +276,7 @@ final class LeaseKeeper {
         long now = nanoClock.getAsLong();
         int due = now - lease.unclosedSinceNanos >= CLOSE_NANOS ? lease.unclosed.size() : 0;
         for (; due > 0; due -= CLOSES_MAX) {
-            sendCloses(lease, List.of(), none -> {});
+            sendCloses(lease, List.of());
         }
         if (lease.fenced != null) {
             current = null;

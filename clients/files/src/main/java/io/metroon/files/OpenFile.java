@@ -40,6 +40,7 @@ public final class OpenFile implements AutoCloseable {
     private final Calls calls;
     private final SharedFile file;
     private final FileReader reader;
+    final DiskReader disk;
     private final OpenOptions options;
     private final boolean created;
     private final long inode;
@@ -68,6 +69,7 @@ public final class OpenFile implements AutoCloseable {
         this.calls = files.calls;
         this.file = file;
         this.reader = new FileReader(calls, files.cache, file);
+        this.disk = new DiskReader(files, file);
         this.options = options;
         this.created = opened != null && opened.answer().created();
         this.inode = file.known().inode();
@@ -102,6 +104,16 @@ public final class OpenFile implements AutoCloseable {
         onLoss = action;
     }
 
+    /**
+     * Puts the writes to this file behind something else. Each request with bytes is sent when the future that it gets from {@code gate}
+     * completes, and fails with it. The supplier must neither block nor take locks.
+     */
+    public void sendAfter(Supplier<CompletableFuture<?>> gate) {
+        synchronized (calls.monitor) {
+            file.queue.sendAfter(gate);
+        }
+    }
+
     /** Makes an open for reading {@linkplain OpenFiles#openLasting lasting}. It gets its handle in a second. */
     public void makeLasting() {
         synchronized (calls.monitor) {
@@ -114,7 +126,7 @@ public final class OpenFile implements AutoCloseable {
     /** Whether the whole file is here. */
     boolean isFetched() {
         synchronized (calls.monitor) {
-            return file.lastWhole() != null;
+            return disk.isKept() || file.lastWhole() != null;
         }
     }
 
@@ -151,9 +163,16 @@ public final class OpenFile implements AutoCloseable {
         if (barrier != null) {
             Waits.repeatable(barrier);
         }
+        int before = into.position();
+        if (options.onlyReads() && disk.read(this::path, Math.min(offset, SIZE_MAX), into)) {
+            return into.position() - before;
+        }
         try {
             return offset >= SIZE_MAX ? 0 : unfenced(() -> reader.read(path(), offset, into));
         } catch (RefusedException refused) {
+            if (handle == null && refused.is(ErrorCode.ESTALE) && disk.readCopy(offset, into, true)) {
+                return into.position() - before;
+            }
             synchronized (calls.monitor) {
                 ByteBuffer last = lasting && handle == null ? file.lastWhole() : null;
                 if (last == null || !Waits.isRefusal(refused, ErrorCode.ESTALE)) {
@@ -623,20 +642,29 @@ public final class OpenFile implements AutoCloseable {
                 return CompletableFuture.completedFuture(handle);
             }
             if (opening == null || opening.isCompletedExceptionally()) {
-                opening = files.leases.open(path, OpenOptions.READ).thenApply(opened -> {
-                    if (closed) {
-                        files.leases.closeSoon(opened.handle());
-                    } else {
-                        handle = opened.handle();
-                        if (file.opens.stream().allMatch(open -> open.handle != null)) {
-                            files.dropWhole(file);
-                        }
-                    }
-                    return opened.handle();
-                });
+                opening = files.leases.open(path, OpenOptions.READ).thenApply(this::adopt);
             }
             return opening;
         }
+    }
+
+    /** Takes a new handle, unless it needs none any more. Returns the one that counts. */
+    OpenHandle adopt(LeaseKeeper.Opened opened) {
+        if (closed || handle != null) {
+            files.leases.closeSoon(opened.handle());
+        } else {
+            handle = opened.handle();
+            disk.release();
+            if (file.opens.stream().allMatch(open -> open.handle != null)) {
+                files.dropWhole(file);
+            }
+        }
+        return Objects.requireNonNullElse(handle, opened.handle());
+    }
+
+    /** Whether it has no handle, and none is on its way. */
+    boolean lacksHandle() {
+        return !closed && handle == null && (opening == null || opening.isDone());
     }
 
     boolean writes() {
@@ -689,6 +717,8 @@ public final class OpenFile implements AutoCloseable {
                 return CompletableFuture.completedFuture(null);
             }
             closed = true;
+            reader.close();
+            disk.release();
             List<Operation> last = new ArrayList<>();
             for (FileLocks.Owner owner : file.locks.ownersThrough(this)) {
                 file.locks.forget(owner);

@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -75,6 +76,7 @@ public final class OpenFiles implements AutoCloseable {
     final LeaseKeeper leases;
     final WriteBuffer.Budget budget;
     final ReadCache cache;
+    final DiskCache disk;
     final Credits credits;
     final Losses losses = new Losses();
 
@@ -126,10 +128,20 @@ public final class OpenFiles implements AutoCloseable {
     /** Without a timer, the caller must call {@link #tick}. */
     OpenFiles(
             MetroonClient client, Settings settings, LongSupplier nanoClock, @Nullable ScheduledExecutorService timer) {
+        this(client, settings, DiskCache.NONE, nanoClock, timer);
+    }
+
+    OpenFiles(
+            MetroonClient client,
+            Settings settings,
+            DiskCache disk,
+            LongSupplier nanoClock,
+            @Nullable ScheduledExecutorService timer) {
+        this.disk = disk;
         this.calls = new Calls(client, nanoClock);
         this.leases = new LeaseKeeper(calls, settings.label(), nanoClock, this::tickSoon);
         this.budget = new WriteBuffer.Budget(settings.writeBytes());
-        this.cache = new ReadCache(settings.readBytes());
+        this.cache = new ReadCache(settings.readBytes(), calls.monitor);
         this.nanoClock = nanoClock;
         this.timer = timer;
         this.credits = new Credits(nanoClock, this::unstoredBytes);
@@ -138,6 +150,11 @@ public final class OpenFiles implements AutoCloseable {
     /** Sends nothing yet. {@link #close} leaves the client open. */
     public static OpenFiles over(MetroonClient client, Settings settings) {
         return new OpenFiles(client, settings, System::nanoTime, TIMER);
+    }
+
+    /** The same, with copies of the files that are read. {@link #close} leaves the cache open too. */
+    public static OpenFiles over(MetroonClient client, Settings settings, DiskCache disk) {
+        return new OpenFiles(client, settings, disk, System::nanoTime, TIMER);
     }
 
     private static ScheduledExecutorService timer() {
@@ -192,16 +209,65 @@ public final class OpenFiles implements AutoCloseable {
      * @param expectedSize decides only how much is fetched at first; {@link #WHOLE_BYTES_MAX} if it is not known
      */
     public OpenFile openLasting(MetroonPath path, long expectedSize) {
-        // A small read can share its request with others.
-        boolean medium = expectedSize > WriteQueue.SMALL_BYTES_MAX && expectedSize <= WHOLE_BYTES_MAX;
+        return lasting(path, firstBytes(expectedSize));
+    }
+
+    /**
+     * The same for a caller that has seen the file before. No content travels if the disk cache has that version.
+     *
+     * @param readBefore whether the caller's own cache probably has the first bytes
+     */
+    public OpenFile openLasting(MetroonPath path, Stat expected, boolean readBefore) {
+        return lasting(
+                path,
+                disk.has(expected) || (readBefore && expected.size() > WHOLE_BYTES_MAX)
+                        ? 0
+                        : firstBytes(expected.size()));
+    }
+
+    /** A lasting open of a version in the disk cache, without a request. The caller answers for its age and for the right to read it. */
+    public Optional<OpenFile> openCached(MetroonPath path, Stat version) {
+        synchronized (calls.monitor) {
+            requireOpen();
+            OpenFile open = add(shared(path, version), path, OpenOptions.READ, null, invalidations);
+            open.disk.keep();
+            if (!open.disk.isKept()) {
+                CompletableFuture<?> unused = open.startClose();
+                return Optional.empty();
+            }
+            open.makeLasting();
+            return Optional.of(open);
+        }
+    }
+
+    /** Copies files to the disk cache by the paths and sizes in their attributes: the first ones, as many as fit one request. */
+    public void prefetch(List<Stat> files) {
+        new Prefetch(calls.client, cache, disk).run(files);
+    }
+
+    /** A small read can share its request with others. A medium file may have grown a little. */
+    private static int firstBytes(long size) {
+        boolean medium = size > WriteQueue.SMALL_BYTES_MAX && size <= WHOLE_BYTES_MAX;
+        return (int) Math.min(WHOLE_BYTES_MAX, WriteQueue.SMALL_BYTES_MAX + (medium ? size : 0));
+    }
+
+    private OpenFile lasting(MetroonPath path, int firstBytes) {
+        int bytes = firstBytes;
         for (int replaced = 0; ; replaced++) {
-            OpenFile open = openByPath(path, medium ? WHOLE_BYTES_MAX : WriteQueue.SMALL_BYTES_MAX, true);
+            OpenFile open = openByPath(path, bytes, true);
             if (path.isInSnapshot()) {
                 return open;
             }
             open.makeLasting();
             if (open.isFetched()) {
                 return open;
+            }
+            long size = open.stat().size();
+            if (replaced == 0 && size > bytes && size <= WHOLE_BYTES_MAX) {
+                // It is not the expected version. A second read costs less than a handle.
+                open.close();
+                bytes = WHOLE_BYTES_MAX;
+                continue;
             }
             CompletableFuture<Boolean> gone = open.hold()
                     .handle((held, failure) ->
@@ -228,22 +294,30 @@ public final class OpenFiles implements AutoCloseable {
         tickSoon();
     }
 
-    /** Call it without the monitor. */
+    /** When the oldest open is due, the younger ones share its log entry. Call it without the monitor. */
     private void holdDue() {
         List<OpenFile> due;
         synchronized (calls.monitor) {
             long now = nanoClock.getAsLong();
+            if (unheld.isEmpty() || now - unheld.values().iterator().next() < UNHELD_NANOS) {
+                return;
+            }
             due = unheld.entrySet().stream()
-                    .takeWhile(since -> now - since.getValue() >= UNHELD_NANOS)
+                    .takeWhile(since -> now - since.getValue() >= TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS))
                     .map(Map.Entry::getKey)
                     .toList();
             due.forEach(unheld::remove);
         }
-        for (OpenFile open : due) {
-            try {
-                CompletableFuture<?> unused = open.hold();
-            } catch (RefusedException closedMeanwhile) {
-                // It needs none.
+        Map<OpenFile, MetroonPath> paths = new LinkedHashMap<>();
+        due.forEach(open -> paths.put(open, open.path()));
+        synchronized (calls.monitor) {
+            paths.keySet().removeIf(open -> !open.lacksHandle());
+            if (!paths.isEmpty()) {
+                Iterator<CompletableFuture<LeaseKeeper.Opened>> answers =
+                        leases.openAll(List.copyOf(paths.values())).iterator();
+                for (OpenFile open : paths.keySet()) {
+                    CompletableFuture<?> unused = answers.next().thenApply(open::adopt);
+                }
             }
         }
     }
@@ -288,7 +362,17 @@ public final class OpenFiles implements AutoCloseable {
             requireOpen();
             before = invalidations;
         }
-        Bytes first = Waits.repeatable(FileReader.fetch(calls.client, path, 0, firstBytes));
+        // However many threads open files, whole ones fit the cache. An open that finds no room fetches only the
+        // attributes.
+        try (ReadCache.Reservation room = cache.reserve(keepsWhole ? firstBytes : 0)) {
+            Bytes first =
+                    Waits.repeatable(FileReader.fetch(calls.client, path, 0, keepsWhole ? room.bytes() : firstBytes));
+            disk.offer(first);
+            return addReader(path, first, keepsWhole, before);
+        }
+    }
+
+    private OpenFile addReader(MetroonPath path, Bytes first, boolean keepsWhole, long before) {
         synchronized (calls.monitor) {
             SharedFile file = shared(path, first.stat());
             int length = first.buffer().remaining();
@@ -298,12 +382,20 @@ public final class OpenFiles implements AutoCloseable {
                 block.fetched.complete(first);
                 boolean unused = file.cache.add(block);
             }
-            if (keepsWhole && current && length == first.stat().size() && wholeBytes + length <= cache.limit() / 4) {
+            OpenFile open = add(file, path, OpenOptions.READ, null, before);
+            if (keepsWhole && !path.isInSnapshot()) {
+                open.disk.keep();
+            }
+            if (keepsWhole
+                    && !open.disk.isKept()
+                    && current
+                    && length == first.stat().size()
+                    && wholeBytes + length <= cache.limit() / 4) {
                 dropWhole(file);
                 file.whole = first;
                 wholeBytes += length;
             }
-            return add(file, path, OpenOptions.READ, null, before);
+            return open;
         }
     }
 

@@ -1,7 +1,7 @@
 package io.metroon.files;
 
 /**
- * Decides how far one open reads ahead: twice as far as it has read in sequence, up to a limit. A jump ends the sequence, so random
+ * Decides how far one open reads ahead: twice as far as it has read in sequence, up to its share of the cache. A jump ends the sequence, so random
  * reads fetch only their own bytes. A kernel sends the reads of a sequence from several threads, so they may come a little out of
  * order.
  */
@@ -11,13 +11,15 @@ final class ReadAhead {
     private static final int BLOCK_BYTES_MIN = 128 << 10;
     private static final int READS_OUT_OF_ORDER = 4;
 
-    private final int windowMax;
+    private final ReadCache cache;
+    private ReadCache.Sequence identity = new ReadCache.Sequence();
+    private int window;
     private long next;
     /** The bytes of the sequence, without its first read. */
     private long sequence;
 
-    ReadAhead(long cacheBytes) {
-        windowMax = (int) Math.min(WINDOW_BYTES_MAX, cacheBytes / 2);
+    ReadAhead(ReadCache cache) {
+        this.cache = cache;
     }
 
     void saw(long offset, int length) {
@@ -26,14 +28,23 @@ final class ReadAhead {
             sequence += length;
             next = Math.max(next, offset + length);
         } else {
-            sequence = 0;
+            restart();
             next = offset + length;
         }
+        window = sequence < WriteQueue.SMALL_BYTES_MAX / 2
+                ? 0
+                : (int) Math.min(Math.min(WINDOW_BYTES_MAX, 2 * sequence), cache.advance(identity, length));
     }
 
-    /** Forgets the sequence, because what was fetched for it is lost. */
+    /** Ends the sequence. What was fetched for it may then be evicted. */
     void restart() {
+        cache.end(identity);
+        identity = new ReadCache.Sequence();
         sequence = 0;
+    }
+
+    ReadCache.Sequence identity() {
+        return identity;
     }
 
     /** Where the window starts. */
@@ -43,11 +54,11 @@ final class ReadAhead {
 
     /** The length of the window; 0 for none. */
     int window() {
-        return sequence < WriteQueue.SMALL_BYTES_MAX / 2 ? 0 : (int) Math.min(windowMax, 2 * sequence);
+        return window;
     }
 
     /** How much to fetch with one request. */
     int blockBytes() {
-        return Math.min(windowMax, Math.max(BLOCK_BYTES_MIN, window() / BLOCKS_IN_WINDOW));
+        return Math.max(BLOCK_BYTES_MIN, window / BLOCKS_IN_WINDOW);
     }
 }

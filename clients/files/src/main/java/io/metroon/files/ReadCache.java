@@ -2,6 +2,8 @@ package io.metroon.files;
 
 import io.metroon.client.Bytes;
 import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -14,19 +16,58 @@ import org.jspecify.annotations.Nullable;
  * The bytes that were fetched before anybody read them, for all files under one bound. A block leaves when it has been read, since
  * the caller has a cache of its own, and otherwise when its room is needed, the oldest first. A block in flight keeps its room
  * until it has arrived.
+ *
+ * <p>The opens that read in sequence divide the room, and none evicts what another is about to read. A sequence ends with a jump or a close,
+ * or when the others have read the size of the cache several times since its last read.
  */
 final class ReadCache {
     private static final int BLOCK_OVERHEAD = 256;
 
+    private static final int TURNOVERS_UNTIL_IDLE = 4;
+
+    private final Object monitor;
     private final long limit;
     private final Set<Block> byAge = new LinkedHashSet<>();
+
+    /** The running sequences with {@link #bytesRead} at their last read, the oldest first. */
+    private final Map<Sequence, Long> sequences = new LinkedHashMap<>();
+
+    private long bytesRead;
+    private long reserved;
     private long used;
+
+    /** The identity of a series of adjacent reads. */
+    static final class Sequence {}
+
+    /** Room for an answer that is no block. */
+    final class Reservation implements AutoCloseable {
+        private final int bytes;
+
+        private Reservation(int bytes) {
+            this.bytes = bytes;
+        }
+
+        int bytes() {
+            return bytes;
+        }
+
+        @Override
+        public void close() {
+            synchronized (monitor) {
+                reserved -= bytes;
+                used -= bytes;
+            }
+        }
+    }
 
     /** A part of a file that has been asked for. */
     static final class Block {
         final long start;
         final int length;
         final CompletableFuture<Bytes> fetched = new CompletableFuture<>();
+        /** For which it was read ahead. */
+        @Nullable Sequence sequence;
+
         private @Nullable OfFile file;
         private long read;
 
@@ -40,7 +81,8 @@ final class ReadCache {
         }
     }
 
-    ReadCache(long limit) {
+    ReadCache(long limit, Object monitor) {
+        this.monitor = monitor;
         this.limit = limit;
     }
 
@@ -52,13 +94,39 @@ final class ReadCache {
         return used;
     }
 
+    /** Reserves so many bytes or none. It never waits, since the holders of the room may be waiting for a recall. Takes the monitor. */
+    Reservation reserve(int bytes) {
+        synchronized (monitor) {
+            int granted = reserved + bytes <= limit / 2 && makeRoom(bytes) ? bytes : 0;
+            reserved += granted;
+            used += granted;
+            return new Reservation(granted);
+        }
+    }
+
+    /** Notes a read of a sequence, and returns how far it may read ahead. The rest of its share is for the blocks at both ends. */
+    long advance(Sequence sequence, int bytes) {
+        bytesRead += bytes;
+        sequences.remove(sequence);
+        sequences.put(sequence, bytesRead);
+        for (Iterator<Long> oldest = sequences.values().iterator();
+                bytesRead - oldest.next() > TURNOVERS_UNTIL_IDLE * limit; ) {
+            oldest.remove();
+        }
+        return limit / 2 / sequences.size();
+    }
+
+    void end(Sequence sequence) {
+        sequences.remove(sequence);
+    }
+
     private boolean makeRoom(long bytes) {
         List<Block> evicted = new ArrayList<>();
         long after = used + bytes;
         for (Block block : byAge) {
             if (after <= limit) {
                 break;
-            } else if (block.fetched.isDone()) {
+            } else if (block.fetched.isDone() && !sequences.containsKey(block.sequence)) {
                 evicted.add(block);
                 after -= block.length + BLOCK_OVERHEAD;
             }

@@ -13,6 +13,7 @@ import io.metroon.client.Stat;
 import io.metroon.files.WriteBuffer.Range;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
@@ -20,7 +21,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +65,7 @@ final class WriteQueue {
     /** To be set behind what is in the buffer. */
     private Attributes deferred = Attributes.NONE;
 
+    private @Nullable Supplier<CompletableFuture<?>> gate;
     private int inFlightMax = IN_FLIGHT_MAX;
     private LongSupplier bufferAge = () -> 0;
 
@@ -154,6 +159,11 @@ final class WriteQueue {
     /** Sends one request at a time, so that a file that is written in sequence never has a gap, whenever its writer dies. */
     void keepOrder() {
         inFlightMax = 1;
+    }
+
+    /** See {@link OpenFile#sendAfter}. */
+    void sendAfter(Supplier<CompletableFuture<?>> earlier) {
+        gate = earlier;
     }
 
     /** Buffers at most one run of bytes. */
@@ -272,7 +282,7 @@ final class WriteQueue {
             if (operations.isEmpty()) {
                 finish(request, List.of());
             } else {
-                calls.send(isSmallWrite(operations), operations, outcomes -> {
+                send(operations, outcomes -> {
                     if (request.minSize > 0
                             && !request.abandoned
                             && Waits.isRefusal(Calls.failure(outcomes.get(0)), ErrorCode.ECONDITION)) {
@@ -284,6 +294,37 @@ final class WriteQueue {
                     pump();
                 });
             }
+        }
+    }
+
+    private void send(List<Operation> operations, Consumer<List<Outcome>> handler) {
+        Supplier<CompletableFuture<?>> earlier = gate;
+        if (earlier == null || !(operations.get(0) instanceof Operation.Write)) {
+            calls.send(isSmallWrite(operations), operations, handler);
+            return;
+        }
+        calls.start(() -> earlier.get().thenApply(passed -> operations), (same, failure) -> {
+            if (failure == null) {
+                calls.send(isSmallWrite(operations), operations, handler);
+            } else {
+                refuseWrites(operations, failure, handler);
+            }
+        });
+    }
+
+    /** The unlocks and the close behind failed writes still go out, as they do when the cluster refuses these. */
+    private void refuseWrites(List<Operation> operations, MetroonException failure, Consumer<List<Outcome>> handler) {
+        List<Operation> rest = operations.stream()
+                .dropWhile(one -> !(one instanceof LeaseOperation))
+                .toList();
+        List<Outcome> failed = Collections.nCopies(operations.size() - rest.size(), new Outcome.Failed(failure));
+        if (rest.isEmpty()) {
+            handler.accept(failed);
+        } else {
+            calls.send(
+                    rest,
+                    outcomes -> handler.accept(
+                            Stream.concat(failed.stream(), outcomes.stream()).toList()));
         }
     }
 

@@ -20,7 +20,8 @@
  * <p>The fourth and the sixth need feature level 12.
  *
  * <p>All opens of an inode share a {@code SharedFile}. Its {@code WriteBuffer} collects writes, and its {@code WriteQueue} sends
- * them and all other changes in order. {@code ReadCache} holds what was read ahead. An {@code OpenHandle} hangs on the lease that
+ * them and all other changes in order. {@code ReadCache} holds what was read ahead, and a {@code DiskCache} whole files.
+ * An {@code OpenHandle} hangs on the lease that
  * {@code LeaseKeeper} keeps.
  *
  * <p>One monitor guards the state of all these classes. It is held to copy bytes and to start requests, never to wait for one.

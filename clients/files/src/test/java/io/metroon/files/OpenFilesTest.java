@@ -37,6 +37,8 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The tests move the clock and tick by hand, so nothing is sent that they don't cause. */
 class OpenFilesTest {
@@ -103,6 +105,61 @@ class OpenFilesTest {
 
     private static RangeLock lock(long owner, RangeLock.Type type) {
         return new RangeLock(owner, false, type, 0, 9, 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {4, 8})
+    void sequentialReaders_divideTheCache_andFetchEachByteOnce(int readers) {
+        int size = 3 * MIB;
+        List<OpenFile> opens = IntStream.range(0, readers)
+                .mapToObj(i -> files.open(
+                        direct.putContent(MetroonPath.of("/" + i), new byte[size])
+                                .path(),
+                        OpenOptions.READ))
+                .toList();
+        ByteBuffer into = ByteBuffer.allocate(64 << 10);
+        for (int offset = 0; offset < size; offset += into.capacity()) {
+            for (OpenFile open : opens) {
+                assertThat(open.read(offset, into.clear())).isEqualTo(into.capacity());
+            }
+        }
+        assertThat(relay.replyBytes.get()).isLessThan(11L * readers * size / 10);
+    }
+
+    @Test
+    void theHandlesOfLastingReaders_shareALogEntry() {
+        List<OpenFile> opens = IntStream.range(0, 50)
+                .mapToObj(i ->
+                        files.openLasting(direct.putContent("/" + i, "text").path(), 4))
+                .toList();
+        long before = revision();
+        after(OpenFiles.UNHELD_NANOS);
+        eventually(() -> opens.stream().allMatch(open -> open.liveHandle().isPresent()));
+        assertThat(revision() - before).as("with the lease").isEqualTo(2);
+    }
+
+    @Test
+    void anOpenWithoutRoomForItsContent_takesAHandle() {
+        direct.putContent(A, "text".getBytes(UTF_8));
+        try (ReadCache.Reservation all = files.cache.reserve(MIB);
+                OpenFile file = files.openLasting(A, 4)) {
+            assertThat(all.bytes()).isEqualTo(MIB);
+            eventually(() -> file.liveHandle().isPresent());
+            direct.delete(A);
+            assertThat(read(file)).isEqualTo("text");
+        }
+    }
+
+    @Test
+    void aWriteThatItsGateRefuses_failsTheClose_whichStillEndsItsLocks() {
+        OpenFile file = files.open(A, CREATE);
+        file.lock(lock(1, RangeLock.Type.EXCLUSIVE));
+        file.sendAfter(() -> CompletableFuture.failedFuture(new RefusedException("EDQUOT", 507, A, "full")));
+        file.write(0, text("late"));
+        refused("EDQUOT", file::close);
+        assertThat(direct.readString(A)).isEmpty();
+        assertThat(others.open(A, CREATE).tryLock(lock(2, RangeLock.Type.EXCLUSIVE)))
+                .isTrue();
     }
 
     /** Runs a call in a thread, and returns when that waits. */

@@ -422,6 +422,13 @@ final class ClientOperations {
         });
     }
 
+    Pending<QuietSpan> quietSpan(MetroonPath path, long after) {
+        String target = "/v1/watch" + path.encoded() + "?live=false&after=" + after;
+        QuietSpanReader reader = new QuietSpanReader(after);
+        return Pending.ofRead(
+                inFlight.track(() -> calls.download(target, readMode, timeout, new Download(reader))), reader::result);
+    }
+
     /** Each subscriber gets its own streams, and its events on the given executor. */
     Flow.Publisher<WatchEvent> watch(MetroonPath path, long after, Executor receiver) {
         return watch(path, after, receiver, () -> {});

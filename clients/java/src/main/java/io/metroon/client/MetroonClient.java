@@ -351,6 +351,16 @@ public final class MetroonClient implements AutoCloseable {
         return watch(MetroonPath.of(path), after, broken);
     }
 
+    /** Tells a watcher that has reached the revision {@code after} how far it must get to know all changes so far, in this read mode. */
+    public CompletableFuture<QuietSpan> quietSpan(MetroonPath path, long after) {
+        return operations.quietSpan(path, after).on(executor);
+    }
+
+    /** Same as {@link #quietSpan(MetroonPath, long)}. */
+    public CompletableFuture<QuietSpan> quietSpan(String path, long after) {
+        return quietSpan(MetroonPath.of(path), after);
+    }
+
     /** Reads the state of the cluster, as the answering node sees it. */
     public CompletableFuture<Cluster> cluster() {
         return operations.cluster().on(executor);

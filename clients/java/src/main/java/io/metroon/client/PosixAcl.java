@@ -11,6 +11,7 @@ import java.util.OptionalInt;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * An access control list (acl(5)), in the text of the namespace or the bytes of Linux. A mode is a list of three
@@ -21,6 +22,7 @@ public record PosixAcl(List<Entry> entries) {
     private static final int LINUX_VERSION = 2;
     private static final int LINUX_ENTRY_BYTES = 8;
     private static final String LETTERS = "rwx";
+    private static final Pattern LINE = Pattern.compile("((user|group):[^:]*|mask:|other:):[r-][w-][x-]");
 
     /** The two lists of an entry, with the extended attributes that hold them. */
     public enum Use {
@@ -78,11 +80,16 @@ public record PosixAcl(List<Entry> entries) {
     public static Optional<PosixAcl> ofText(Octets text) {
         List<Entry> entries = new ArrayList<>();
         for (String line : text.toString().strip().split("\n", -1)) {
-            if (!line.matches("((user|group):[^:]*|mask:|other:):[r-][w-][x-]")) {
+            if (!LINE.matcher(line).matches()) {
                 return Optional.empty();
             }
             String[] parts = line.split(":", -1);
-            int rights = Integer.parseInt(parts[2].replace('-', '0').replaceAll("[rwx]", "1"), 2);
+            int rights = Integer.parseInt(
+                    parts[2].replace('-', '0')
+                            .replace('r', '1')
+                            .replace('w', '1')
+                            .replace('x', '1'),
+                    2);
             for (Tag tag : Tag.values()) {
                 if (tag.word.equals(parts[0]) && tag.isNamed() != parts[1].isEmpty()) {
                     entries.add(new Entry(tag, parts[1], rights));
