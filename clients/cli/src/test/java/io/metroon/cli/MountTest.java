@@ -59,6 +59,12 @@ class MountTest {
     }
 
     @Test
+    void aBoundWithoutMilliseconds_isAUsageError() {
+        assertThat(mount("--read", "bounded=1s", "/", directory.toString())).isEqualTo(ExitCode.USAGE);
+        assertThat(metroon.err()).contains("bounded=MS with 1 to 999999999 milliseconds");
+    }
+
+    @Test
     void mountWithoutPrograms_namesThePackagesToInstall() {
         requireDevice();
         assertThat(mount("/", directory.toString())).isEqualTo(ExitCode.REFUSED);

@@ -7,6 +7,7 @@ import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
 import io.metroon.client.RefusedException;
 import io.metroon.client.UnavailableException;
+import io.metroon.files.DiskCache;
 import io.metroon.fuse.host.Clock;
 import io.metroon.fuse.host.Host;
 import io.metroon.fuse.kernel.Activity;
@@ -55,9 +56,11 @@ public final class Mount {
      *
      * @param directory absolute, without symlinks
      * @param label what operators see of this mount in the list of leases
-     * @param heapBytes the heap that the mount has; its caches and buffers take 65 % of it at most, with delegations 75 %
+     * @param heapBytes the heap that the mount has; its caches and buffers take 70 % of it at most, with delegations 80 %
      * @param delegates whether to take delegations
      * @param failures is told why a program has got EIO, and of other trouble
+     * @param staleness how old the cache may be that answers opens for reading; zero if each asks the cluster
+     * @param disk for copies of the files that are read, from {@link #diskCache}. The caller closes it
      */
     public record Settings(
             MetroonPath path,
@@ -66,7 +69,28 @@ public final class Mount {
             String label,
             long heapBytes,
             boolean delegates,
-            BiConsumer<String, Throwable> failures) {}
+            BiConsumer<String, Throwable> failures,
+            Duration staleness,
+            DiskCache disk) {
+        /** Of a mount without a disk cache, whose opens ask the cluster. */
+        public Settings(
+                MetroonPath path,
+                Path directory,
+                Set<Flag> flags,
+                String label,
+                long heapBytes,
+                boolean delegates,
+                BiConsumer<String, Throwable> failures) {
+            this(path, directory, flags, label, heapBytes, delegates, failures, Duration.ZERO, DiskCache.NONE);
+        }
+    }
+
+    /** A disk cache of so many bytes, for a mount with this heap. */
+    public static DiskCache diskCache(Path directory, long bytes, long heapBytes) throws IOException {
+        return bytes == 0
+                ? DiskCache.NONE
+                : DiskCache.in(directory, bytes, (long) (heapBytes * Volume.DISK_INDEX_SHARE));
+    }
 
     /**
      * The client for a mount. Each call has its own request and connection, so that one which waits for a recall holds up no other. Nothing that

@@ -3,9 +3,12 @@ package io.metroon.fuse;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.Octets;
 import io.metroon.client.Outcome;
+import io.metroon.client.ReadMode;
+import io.metroon.files.DiskCache;
 import io.metroon.files.OpenFiles;
 import io.metroon.fuse.cache.Cache;
 import io.metroon.fuse.cache.Feed;
+import io.metroon.fuse.cache.Freshness;
 import io.metroon.fuse.cache.Invalidator;
 import io.metroon.fuse.delegation.DelegatedFileSystem;
 import io.metroon.fuse.delegation.DelegatedRemote;
@@ -26,6 +29,7 @@ import io.metroon.fuse.kernel.KernelCache;
 import io.metroon.fuse.kernel.MountPoint;
 import io.metroon.fuse.kernel.Operations;
 import io.metroon.fuse.kernel.WriteCalls;
+import io.metroon.fuse.plain.BoundedReads;
 import io.metroon.fuse.plain.ClusterFeatures;
 import io.metroon.fuse.plain.Exports;
 import io.metroon.fuse.plain.ExtendedAttributes;
@@ -51,21 +55,25 @@ import org.jspecify.annotations.Nullable;
  */
 final class Volume {
     /** Of the heap, for names and attributes; for data to send; and for data that is read ahead. */
-    private static final double NODES_SHARE = 0.25;
+    private static final double NODES_SHARE = 0.3;
 
-    private static final double WRITES_SHARE = 0.2;
-    private static final double READS_SHARE = 0.15;
+    private static final double WRITES_SHARE = 0.18;
+    private static final double READS_SHARE = 0.135;
+
+    static final double DISK_INDEX_SHARE = 0.04;
     /** For the pages that open directories have read. */
-    private static final double LISTINGS_SHARE = 0.05;
+    private static final double LISTINGS_SHARE = 0.045;
     /** With delegations: for changes to send, and as much for the content of small files. */
     private static final double DELEGATED_SHARE = 0.05;
 
-    /** The feed, the journal, the keeper of delegations, the request for one, the request for features, and the ticks. */
-    private static final int LOOPS = 6;
+    /** The feed, the journal, the writes behind it, the keeper of delegations, the request for one, the request for features, and the ticks. */
+    private static final int LOOPS = 7;
 
     final Cache cache;
     final Operations operations;
     private final OpenFiles files;
+    private final DiskCache disk;
+    private final BoundedReads bounded;
     private final @Nullable Delegations delegations;
     private final ScheduledExecutorService threads = new ScheduledThreadPoolExecutor(
             Invalidator.THREADS + LOOPS,
@@ -90,7 +98,9 @@ final class Volume {
         ShortReads kernel = new ShortReads(notified, host.clock());
         files = OpenFiles.over(
                 client,
-                new OpenFiles.Settings(settings.label(), share(settings, WRITES_SHARE), share(settings, READS_SHARE)));
+                new OpenFiles.Settings(settings.label(), share(settings, WRITES_SHARE), share(settings, READS_SHARE)),
+                settings.disk());
+        disk = settings.disk();
         Invalidator invalidator = new Invalidator(kernel, host, files, this::cache, threads, failures);
         cache = new Cache(
                 settings.path(),
@@ -114,7 +124,13 @@ final class Volume {
                 ? new Remote(client.blocking(), features, files, cache, failures)
                 : new DelegatedRemote(client.blocking(), features, files, cache, delegations, failures);
 
-        FileSystem plain = plain(new Inodes(cache, remote, owners), kernel, invalidator, settings);
+        Inodes inodes = new Inodes(cache, remote, owners);
+        MetroonClient sure = client.reading(ReadMode.LINEARIZABLE);
+        bounded = new BoundedReads(
+                inodes,
+                new Freshness(cache, settings.staleness(), after -> sure.quietSpan(settings.path(), after)),
+                disk);
+        FileSystem plain = plain(inodes, kernel, invalidator, settings);
         Operations inner = delegations == null
                 ? plain
                 : new DelegatedFileSystem(
@@ -137,8 +153,8 @@ final class Volume {
                 cache,
                 remote,
                 inodes,
-                new FileHandles(cache, remote, inodes, kernel, invalidator),
-                new OpenDirectories(cache, remote, inodes, share(settings, LISTINGS_SHARE)),
+                new FileHandles(cache, remote, inodes, kernel, invalidator, bounded),
+                new OpenDirectories(cache, remote, inodes, bounded, share(settings, LISTINGS_SHARE)),
                 new ExtendedAttributes(cache, remote, inodes, inodes::update));
     }
 
@@ -162,7 +178,7 @@ final class Volume {
         KernelPages pages = new KernelPages(inner, appends, cache, kernel, periods);
         SqliteWal databases = new SqliteWal(pages.files(), cache, plain.remote(), kernel, plain.files());
         EarlyOpens opens = new EarlyOpens(databases, pages, cache, threads);
-        CurrentPaths paths = new CurrentPaths(pages, opens, inodes, checks, periods, host);
+        CurrentPaths paths = new CurrentPaths(pages, opens, inodes, checks, periods, bounded, host);
         return new Exports(paths, inodes);
     }
 
@@ -184,6 +200,8 @@ final class Volume {
         return Map.of(
                 "cache_bytes",
                 cache.bytes(),
+                "disk_cache_bytes",
+                disk.bytes(),
                 "delegations",
                 delegations == null ? 0 : delegations.count(),
                 "recalls_total",

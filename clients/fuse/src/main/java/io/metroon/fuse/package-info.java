@@ -12,6 +12,7 @@
  *   <li>A write that has no room fails itself.
  *   <li>A descriptor means its file, with the rights and the fence of its open.
  *   <li>An open, a create and a removal resolve the whole path as it is now, with the rights as they are now ({@code CurrentPaths}).
+ *       With a bound, an open for reading may use those of that long ago ({@code Freshness}).
  *   <li>Nobody gets more through the mount than through REST ({@code KernelChecks}).
  *   <li>A pause is only a pause, and a handled signal is no error.
  *   <li>A call that waits holds up no other.
@@ -27,7 +28,7 @@
  *   <li>{@code Delegation.turns}, then {@code Delegation.returning}
  *   <li>the lock of a local file that is handed over
  *   <li>the gate of a node, then that of renames ({@code Gates})
- *   <li>{@code PendingGrant}; or {@code Demand}; or {@code SecondWalks}; or {@code LocalFiles}, then a {@code Delegation}
+ *   <li>{@code PendingGrant}; or {@code Demand}; or {@code SecondWalks}; or {@code Freshness}; or {@code LocalFiles}, then a {@code Delegation}
  *   <li>the {@code Cache}, then the {@code Journal}
  *   <li>a lane of the {@code Invalidator}
  *   <li>the monitor of {@code io.metroon.files}, or that of a {@code Node}

@@ -136,6 +136,9 @@ enum Bug {
     /** A read ends a lapsed delegation. The scene plants it. */
     REVOKES_FOR_READERS(ModelRun.PREFIX),
 
+    /** The cache answers for as long as the feed tells of no change. The scene plants it. */
+    TRUSTS_A_SILENT_FEED(BoundedReader.RULE),
+
     /** An unmount returns before the journal is stored. The scene plants it. */
     UNMOUNTS_EARLY(InterruptedJob.ENDS),
 

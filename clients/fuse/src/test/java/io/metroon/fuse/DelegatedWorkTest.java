@@ -1,16 +1,22 @@
 package io.metroon.fuse;
 
 import static io.metroon.fuse.Machine.ROOT;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.metroon.client.Attributes;
 import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.Lease;
 import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
 import io.metroon.client.Operation;
+import io.metroon.client.PosixAcl;
 import io.metroon.client.Quota;
+import io.metroon.client.ReadMode;
 import io.metroon.client.RenameMode;
+import io.metroon.client.Stat;
 import io.metroon.embedded.InMemoryNode;
 import io.metroon.fuse.ModelKernel.Descriptor;
 import io.metroon.fuse.cache.Cache;
@@ -24,7 +30,10 @@ import io.metroon.testing.Seeds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -141,6 +150,102 @@ class DelegatedWorkTest {
 
         assertThat(revision() - before).isLessThanOrEqualTo(40);
         assertThat(rest.readString("/m/d/959/f")).isEqualTo("old and new");
+    }
+
+    @Test
+    void aLogBesideTheWork_cutsNoBatch_andNeverOvertakesIt() {
+        Descriptor log = kernel.open(ROOT, "log", ModelKernel.O_WRONLY | ModelKernel.O_CREAT);
+        kernel.mkdir(ROOT, "d");
+        long before = revision();
+        kernel.clock.standingStill(() -> {
+            for (int i = 0; i < 200; i++) {
+                kernel.writeFile(ROOT, "d/" + i, "text");
+                kernel.write(log, i, ".");
+            }
+            kernel.close(log);
+            assertThat(rest.reading(ReadMode.STALE).stat("/m/d/199").version())
+                    .isLessThan(rest.stat("/m/log").version());
+        });
+        assertThat(revision() - before).isLessThanOrEqualTo(40);
+    }
+
+    @Test
+    void filesWithChunks_shareLogEntries_alsoIfAReplyIsLost() {
+        kernel.mkdir(ROOT, "d");
+        long before = revision();
+        kernel.clock.standingStill(() -> {
+            here.network.loseNextReply.set(true);
+            for (int i = 0; i < 50; i++) {
+                kernel.writeFile(ROOT, "d/" + i, Integer.toString(i % 7).repeat(100_000));
+            }
+            here.sync();
+        });
+        assertThat(revision() - before).isLessThanOrEqualTo(10);
+        for (int i = 0; i < 50; i++) {
+            assertThat(rest.readString("/m/d/" + i))
+                    .isEqualTo(Integer.toString(i % 7).repeat(100_000));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "user::rwx\ngroup::r-x\nother::---",
+                "user::rw-\nuser:7001:r--\ngroup::r-x\ngroup:900:rwx\ngroup:7000:--x\nmask::rwx\nother::r--"
+            })
+    void accessControlLists_areAnsweredAsTheClusterStoresThem(String text) {
+        rest.setAttributes("/m", Attributes.NONE.mode(02775).xattr(PosixAcl.Use.DEFAULT.inNamespace, Octets.of(text)));
+        here.catchUp();
+        byte[] list = PosixAcl.ofText(Octets.of(text))
+                .orElseThrow()
+                .linux((user, name) -> OptionalInt.of(Integer.parseInt(name)), unknown -> {});
+        Random random = new Random(Seeds.one("mount"));
+        Operations.Xattrs xattrs = here.operations().xattrs();
+        Map<String, Stat> answered = new HashMap<>();
+        kernel.mkdir(ROOT, "d");
+        long before = revision();
+        for (int i = 0; i < 100; i++) {
+            String path = "d/" + i;
+            boolean directory = random.nextBoolean();
+            if (directory) {
+                kernel.mkdir(ROOT, path);
+            } else {
+                kernel.writeFile(ROOT, path, "text");
+            }
+            long id = Operations.ROOT + kernel.stat(ROOT, path).inode();
+            for (int changes = random.nextInt(4); changes > 0; changes--) {
+                byte[] name = (directory && random.nextBoolean() ? PosixAcl.Use.DEFAULT : PosixAcl.Use.ACCESS)
+                        .inLinux.getBytes(UTF_8);
+                switch (random.nextInt(3)) {
+                    case 0 -> xattrs.set(ROOT, id, name, list, 0, false);
+                    case 1 -> xattrs.remove(ROOT, id, name);
+                    default -> kernel.chmod(ROOT, path, random.nextInt(01000) | (directory ? 02000 : 0));
+                }
+            }
+            answered.put("/m/" + path, here.volume.cache.node(id).stat);
+        }
+        here.sync();
+        assertThat(revision() - before).isLessThanOrEqualTo(20);
+        answered.forEach((path, shown) -> assertThat(rest.stat(path))
+                .extracting(Stat::mode, Stat::xattrs)
+                .as(path)
+                .containsExactly(shown.mode(), shown.xattrs()));
+    }
+
+    @Test
+    void dataThatAWorkerOnlyReads_isNotDelegatedToIt() {
+        List.of("/m/p", "/m/p/data", "/m/p/out").forEach(rest::createDirectory);
+        rest.putContent("/m/p/data/f", "shared");
+        here.catchUp();
+        for (int i = 0; i < 12; i++) {
+            kernel.readFile(ROOT, "p/data/f");
+            kernel.writeFile(ROOT, "p/out/" + i, "loss");
+        }
+        here.network.hold();
+        assertThat(rest.readString("/m/p/data/f")).isEqualTo("shared");
+        assertThat(rest.leases().list().stream().flatMap(lease -> lease.delegation().stream()))
+                .isNotEmpty()
+                .noneMatch(Lease.Delegation::recalled);
     }
 
     @Test

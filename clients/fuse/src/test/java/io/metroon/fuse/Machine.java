@@ -7,11 +7,13 @@ import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Operation;
 import io.metroon.embedded.InMemoryNode;
+import io.metroon.files.DiskCache;
 import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.Operations;
 import io.metroon.fuse.plain.Owners;
 import io.metroon.testing.Relay;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
@@ -28,12 +30,28 @@ final class Machine implements AutoCloseable {
     final Volume volume;
     final MetroonPath path;
     private final Operations operations;
+    private final DiskCache disk;
 
     Machine(InMemoryNode node, MetroonPath path, boolean delegates, Bug bug) {
         this(node, path, delegates, bug, Duration.ofMinutes(1));
     }
 
     Machine(InMemoryNode node, MetroonPath path, boolean delegates, Bug bug, Duration timeout) {
+        this(node, path, delegates, bug, timeout, Duration.ZERO);
+    }
+
+    /** One with {@code --read bounded}. */
+    static Machine bounded(InMemoryNode node, MetroonPath path, boolean delegates, Duration staleness) {
+        return new Machine(node, path, delegates, Bug.NONE, Duration.ofMinutes(1), staleness);
+    }
+
+    private Machine(
+            InMemoryNode node, MetroonPath path, boolean delegates, Bug bug, Duration timeout, Duration staleness) {
+        try {
+            disk = Mount.diskCache(Path.of(System.getProperty("java.io.tmpdir")), 256 << 20, 64 << 20);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
         this.path = path;
         network = new Relay(node.url());
         client = Mount.client(MetroonClient.builder()
@@ -50,7 +68,9 @@ final class Machine implements AutoCloseable {
                         "model",
                         64 << 20,
                         delegates,
-                        (what, failure) -> System.out.println(what + ": " + failure)),
+                        (what, failure) -> System.out.println(what + ": " + failure),
+                        staleness,
+                        disk),
                 client.blocking().execute(new Operation.GetStat(path, false)),
                 new Owners(client.blocking().accounts().caller(), 0, 0, kernel.clock),
                 bug.plant(kernel),
@@ -98,7 +118,8 @@ final class Machine implements AutoCloseable {
     @Override
     public void close() throws IOException {
         network.release();
-        try (network;
+        try (disk;
+                network;
                 client) {
             volume.close();
         }

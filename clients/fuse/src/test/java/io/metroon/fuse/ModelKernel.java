@@ -142,7 +142,9 @@ final class ModelKernel implements KernelCache, Host {
         if (!traceable || caller.pid() == 0) {
             return Intent.USES;
         }
-        return intent == Intent.EXAMINES || SystemCall.isOnlyLast(new String(name, UTF_8), paths)
+        return intent == Intent.EXAMINES
+                        || intent == Intent.READS
+                        || SystemCall.isOnlyLast(new String(name, UTF_8), paths)
                 ? intent
                 : Intent.USES;
     }
@@ -212,29 +214,33 @@ final class ModelKernel implements KernelCache, Host {
     }
 
     Descriptor open(Caller caller, String path, int flags) {
-        Descriptor file = call((flags & O_CREAT) == 0 ? Intent.USES : Intent.CREATES, path, () -> {
-            Name name = last(caller, path);
-            Entry entry = (flags & O_CREAT) == 0 ? existing(caller, name) : find(caller, name, false);
-            if (entry == null) {
-                require(caller, name.directory, 3);
-                Created made =
-                        walked().files().create(caller, new NewName(name.directory, name.bytes(), 0100666, 0), flags);
-                return new Descriptor(
-                        caller, added(name, made.entry()).node(), made.opened().handle(), flags);
-            }
-            requireType(entry, false);
-            require(caller, entry.node(), FileHandles.rights(flags));
-            Opened opened = walked().files().open(caller, entry.node(), flags & ~O_CREAT, false);
-            reach(Point.AFTER_OPEN_REPLY);
-            keptPages = opened.keepsPages();
-            if (!keptPages) {
-                pages.remove(entry.node());
-            }
-            if ((flags & O_TRUNC) != 0) {
-                dropAttributes(entry.node());
-            }
-            return new Descriptor(caller, entry.node(), opened.handle(), flags);
-        });
+        Descriptor file = call(
+                flags == O_RDONLY ? Intent.READS : (flags & O_CREAT) == 0 ? Intent.USES : Intent.CREATES, path, () -> {
+                    Name name = last(caller, path);
+                    Entry entry = (flags & O_CREAT) == 0 ? existing(caller, name) : find(caller, name, false);
+                    if (entry == null) {
+                        require(caller, name.directory, 3);
+                        Created made = walked().files()
+                                .create(caller, new NewName(name.directory, name.bytes(), 0100666, 0), flags);
+                        return new Descriptor(
+                                caller,
+                                added(name, made.entry()).node(),
+                                made.opened().handle(),
+                                flags);
+                    }
+                    requireType(entry, false);
+                    require(caller, entry.node(), FileHandles.rights(flags));
+                    Opened opened = walked().files().open(caller, entry.node(), flags & ~O_CREAT, false);
+                    reach(Point.AFTER_OPEN_REPLY);
+                    keptPages = opened.keepsPages();
+                    if (!keptPages) {
+                        pages.remove(entry.node());
+                    }
+                    if ((flags & O_TRUNC) != 0) {
+                        dropAttributes(entry.node());
+                    }
+                    return new Descriptor(caller, entry.node(), opened.handle(), flags);
+                });
         open.add(file);
         return file;
     }
@@ -390,7 +396,7 @@ final class ModelKernel implements KernelCache, Host {
     }
 
     long openDirectory(Caller caller, String path) {
-        return call(() -> {
+        return call(Intent.READS, path, () -> {
             long node = directory(caller, path);
             require(caller, node, 4);
             return mount.get().directories().open(caller, node, calls % 2 == 0 ? OpenDirectories.O_NONBLOCK : 0);
@@ -499,7 +505,11 @@ final class ModelKernel implements KernelCache, Host {
         }
         names.remove(name);
         try {
-            return keep(name, mount.get().lookup(caller, name.directory, name.bytes()));
+            Entry found = mount.get().lookup(caller, name.directory, name.bytes());
+            // For a reader, the mount renews the name of a file from its own cache.
+            usedCache |=
+                    intent == Intent.READS && !revalidates && !isDirectory(found) && lookups.containsKey(found.node());
+            return keep(name, found);
         } catch (ErrnoException failed) {
             if (cached != null) {
                 // fuse_dentry_revalidate() drops the name, and passes no error on.

@@ -61,7 +61,7 @@ final class ModelRun implements AutoCloseable {
 
     private static final String OK = "ok";
     /** A call that takes so long may be waiting for the feed, and gets it. */
-    private static final long PATIENCE_MILLIS = 30;
+    static final long PATIENCE_MILLIS = 30;
 
     private final InMemoryNode node = InMemoryNode.start();
     private final BlockingMetroonClient rest = Machine.direct(node);
@@ -119,6 +119,10 @@ final class ModelRun implements AutoCloseable {
         add(1, WAITS, this::circleOfWaits);
         add(1, FileScenes.DESCRIPTORS, this::fileHandle);
         add(1, RestedTree.RULE, () -> new RestedTree(here, rest, random, "rested-" + names++).play(40));
+        add(
+                1,
+                BoundedReader.RULE,
+                () -> new BoundedReader(node, random, "/bounded-" + names++).play(80, delegates, bug));
         FileScenes.BY_RULE.forEach(scene -> add(1, scene.getKey(), () -> {
             machines.forEach(machine -> machine.feed.release());
             scene.getValue().accept(new FileScenes(here, other(), rest, stage()));

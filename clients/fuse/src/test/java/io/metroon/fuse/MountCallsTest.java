@@ -15,9 +15,11 @@ import io.metroon.client.Octets;
 import io.metroon.client.PosixAcl;
 import io.metroon.client.Quota;
 import io.metroon.embedded.InMemoryNode;
+import io.metroon.files.DiskCache;
 import io.metroon.files.OpenFiles;
 import io.metroon.fuse.ModelKernel.Descriptor;
 import io.metroon.fuse.cache.Cache;
+import io.metroon.fuse.cache.Freshness;
 import io.metroon.fuse.guard.GracePeriods;
 import io.metroon.fuse.kernel.Forwarding;
 import io.metroon.fuse.kernel.Operations;
@@ -25,14 +27,17 @@ import io.metroon.fuse.kernel.Operations.Created;
 import io.metroon.fuse.kernel.Operations.Lock;
 import io.metroon.fuse.kernel.Operations.LockType;
 import io.metroon.fuse.kernel.Operations.NewName;
+import io.metroon.fuse.plain.BoundedReads;
 import io.metroon.fuse.plain.ClusterFeatures;
 import io.metroon.fuse.plain.Inodes;
 import io.metroon.fuse.plain.OpenDirectories;
 import io.metroon.fuse.plain.Owners;
 import io.metroon.fuse.plain.Remote;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -291,10 +296,15 @@ class MountCallsTest {
         Cache cache = here.volume.cache;
         try (OpenFiles files = OpenFiles.over(node.client(), OpenFiles.Settings.of("unused"))) {
             Remote remote = new Remote(rest, new ClusterFeatures(rest::features), files, cache, (what, failure) -> {});
+            Inodes inodes = new Inodes(cache, remote, new Owners(rest.accounts().caller(), 0, 0, kernel.clock));
             OpenDirectories withoutRoom = new OpenDirectories(
                     cache,
                     remote,
-                    new Inodes(cache, remote, new Owners(rest.accounts().caller(), 0, 0, kernel.clock)),
+                    inodes,
+                    new BoundedReads(
+                            inodes,
+                            new Freshness(cache, Duration.ZERO, after -> new CompletableFuture<>()),
+                            DiskCache.NONE),
                     0);
             ModelKernel reader = new ModelKernel(() -> new Forwarding(here.operations()) {
                 @Override

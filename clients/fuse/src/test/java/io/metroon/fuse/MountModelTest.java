@@ -2,12 +2,15 @@ package io.metroon.fuse;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.metroon.embedded.InMemoryNode;
 import io.metroon.testing.Effort;
 import io.metroon.testing.Seeds;
 import java.io.IOException;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +29,13 @@ class MountModelTest {
     @ValueSource(booleans = {false, true})
     void oneSeed(boolean delegates) throws IOException {
         run(Seeds.one("mount"), delegates, Bug.NONE, 120);
+    }
+
+    @Test
+    void aBoundedMount() {
+        try (InMemoryNode node = InMemoryNode.start()) {
+            new BoundedReader(node, new Random(Seeds.one("mount")), "/m").play(Effort.of(600, 6_000), false, Bug.NONE);
+        }
     }
 
     @Tag("full")

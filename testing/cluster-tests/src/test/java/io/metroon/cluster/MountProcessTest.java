@@ -107,7 +107,8 @@ class MountProcessTest {
         String endpoints = String.join(",endpoint=", cluster.urls()).replace("http:", "https:");
 
         assertThat(mounts.sh("export LC_ALL=C; mkdir m; " + Launcher.home().resolve("bin/mount.metroon")
-                        + " metroon:/fstab $PWD/m -o ro,_netdev,x-systemd.automount,endpoint=" + endpoints + ",ca="
+                        + " metroon:/fstab $PWD/m -o ro,_netdev,read=bounded=500,cache-dir=$PWD,cache-mib=8"
+                        + ",x-systemd.automount,endpoint=" + endpoints + ",ca="
                         + data.resolve("certs/ca.crt") + ",token-file=$PWD/token"
                         + "; findmnt -no SOURCE,FSTYPE $PWD/m; ls m; df m; ! mkdir m/new; umount m"))
                 .contains("metroon:/fstab fuse.metroon\ninside\n", "Read-only file system");

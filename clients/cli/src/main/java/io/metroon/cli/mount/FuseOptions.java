@@ -1,25 +1,46 @@
 package io.metroon.cli.mount;
 
 import io.metroon.client.ReadMode;
+import io.metroon.files.DiskCache;
+import io.metroon.fuse.Mount;
 import io.metroon.fuse.kernel.MountPoint.Flag;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /** The options of {@code mount} that a WebDAV mount doesn't have. */
 final class FuseOptions {
-    /** The read levels at which a mount sees its own changes. */
-    enum Read {
-        LINEARIZABLE,
-        LEASE,
-        QUORUM,
-        OWN_WRITES;
+    private static final Path CACHE_DIRECTORY = Path.of("/var/tmp");
+    private static final long CACHE_BYTES = 1L << 30;
 
+    /** The read levels at which a mount sees its own changes. */
+    static final class Level implements ITypeConverter<ReadMode> {
         @Override
-        public String toString() {
-            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        public ReadMode convert(String text) {
+            String level = text.toLowerCase(Locale.ROOT).replace('_', '-');
+            if (level.matches("bounded=[1-9][0-9]{0,8}")) {
+                return ReadMode.bounded(Duration.ofMillis(Long.parseLong(level.substring("bounded=".length()))));
+            }
+            return switch (level) {
+                case "linearizable" -> ReadMode.LINEARIZABLE;
+                case "lease" -> ReadMode.LEASE;
+                case "quorum" -> ReadMode.QUORUM;
+                case "own-writes" -> ReadMode.OWN_WRITES;
+                default ->
+                    throw new TypeConversionException(
+                            "expected linearizable, lease, quorum, own-writes or bounded=MS with 1 to 999999999 milliseconds, but was '"
+                                    + text + "'");
+            };
         }
     }
 
@@ -58,9 +79,23 @@ final class FuseOptions {
     @Option(
             names = "--read",
             paramLabel = "LEVEL",
+            converter = Level.class,
             description =
-                    "How fresh reads are: ${COMPLETION-CANDIDATES}. The last needs no majority. Default: the first.")
-    private Read read = Read.LINEARIZABLE;
+                    "How fresh reads are: linearizable (default), lease, quorum, own-writes (needs no majority), or bounded=MS (from the cache).")
+    private ReadMode read = ReadMode.LINEARIZABLE;
+
+    @Option(
+            names = "--cache-dir",
+            paramLabel = "DIR",
+            description = "Where to keep copies of files that were read. Default: /var/tmp.")
+    private @Nullable Path cacheDirectory;
+
+    @Option(
+            names = "--cache-mib",
+            paramLabel = "MIB",
+            description =
+                    "Room for these copies; 0 for none. Default: 1024, or a tenth of the free space if that is less.")
+    private @Nullable Integer cacheMib;
 
     @Option(
             names = "--allow-other",
@@ -82,7 +117,9 @@ final class FuseOptions {
                 || delegate
                 || trace
                 || allowOther
-                || read != Read.LINEARIZABLE
+                || !read.equals(ReadMode.LINEARIZABLE)
+                || cacheDirectory != null
+                || cacheMib != null
                 || !options.isEmpty();
     }
 
@@ -102,13 +139,35 @@ final class FuseOptions {
         return foreground;
     }
 
+    /** For requests to the cluster. A bound applies only to the mount's cache, since changes and locks depend on reads too. */
     ReadMode readMode() {
-        return switch (read) {
-            case LINEARIZABLE -> ReadMode.LINEARIZABLE;
-            case LEASE -> ReadMode.LEASE;
-            case QUORUM -> ReadMode.QUORUM;
-            case OWN_WRITES -> ReadMode.OWN_WRITES;
-        };
+        return read instanceof ReadMode.Bounded ? ReadMode.LINEARIZABLE : read;
+    }
+
+    Duration staleness() {
+        return read instanceof ReadMode.Bounded bounded ? bounded.staleness() : Duration.ZERO;
+    }
+
+    /** If no option asks for one and the usual directory can't be written, the mount says so and does without. */
+    DiskCache diskCache(Consumer<String> log) throws IOException {
+        if (cacheMib != null && cacheMib < 0) {
+            throw new IOException("--cache-mib must not be negative");
+        }
+        Path directory = Objects.requireNonNullElse(cacheDirectory, CACHE_DIRECTORY);
+        long bytes = cacheMib != null
+                ? (long) cacheMib << 20
+                : Math.min(CACHE_BYTES, 1 + directory.toFile().getUsableSpace() / 10);
+        try {
+            return Mount.diskCache(directory, bytes, Runtime.getRuntime().maxMemory());
+        } catch (IOException unusable) {
+            String problem = "can't create the disk cache in " + directory
+                    + ": give --cache-dir a writable directory, or use --cache-mib 0";
+            if (cacheDirectory != null || cacheMib != null) {
+                throw new IOException(problem, unusable);
+            }
+            log.accept(problem);
+            return DiskCache.NONE;
+        }
     }
 
     Set<Flag> flags() {

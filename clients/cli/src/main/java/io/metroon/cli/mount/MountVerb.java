@@ -6,6 +6,7 @@ import io.metroon.cli.console.ProductVersion;
 import io.metroon.cli.console.Terminal;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
+import io.metroon.files.DiskCache;
 import io.metroon.fuse.Mount;
 import io.metroon.fuse.kernel.MountPoint;
 import java.io.IOException;
@@ -97,7 +98,7 @@ public final class MountVerb implements Callable<Integer> {
         if (throughWebDav && fuse.areGiven()) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--webdav takes none of --read-only, --foreground, --at-boot, --delegate, --trace, --read, --allow-other and --options");
+                    "--webdav takes none of --read-only, --foreground, --at-boot, --delegate, --trace, --read, --cache-dir, --cache-mib, --allow-other and --options");
         }
         if (cluster.hasPassword()) {
             throw new IOException("a mount needs a token instead of a password: \"metroon token create --path " + path
@@ -131,7 +132,9 @@ public final class MountVerb implements Callable<Integer> {
         }
         String node = fuse.isAtBoot() ? cluster.awaitListener(WAIT_SECONDS) : cluster.listener();
         MountLog log = new MountLog(terminal.err(), process.log());
-        try (MetroonClient client = Mount.client(cluster.builder(WAIT_SECONDS).readMode(fuse.readMode()))) {
+        try (DiskCache disk = fuse.diskCache(log::line);
+                MetroonClient client =
+                        Mount.client(cluster.builder(WAIT_SECONDS).readMode(fuse.readMode()))) {
             Mount.Settings settings = new Mount.Settings(
                     path,
                     target,
@@ -139,7 +142,9 @@ public final class MountVerb implements Callable<Integer> {
                     label(target),
                     Runtime.getRuntime().maxMemory(),
                     fuse.delegates(),
-                    log);
+                    log,
+                    fuse.staleness(),
+                    disk);
             if (fuse.delegates() && machine.root()) {
                 MountTable.register("metroon:" + path.encoded(), target);
             }

@@ -13,7 +13,6 @@ import io.metroon.fuse.kernel.Errno;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -182,6 +181,37 @@ public final class Cache {
         return node.fresh;
     }
 
+    /** Whether the feed would have told of a change of any known name that leads to a node. */
+    public synchronized boolean isPlaced(Node node) {
+        return node == table.root
+                ? node.isLive()
+                : !node.links.isEmpty()
+                        && node.links.stream()
+                                .allMatch(link -> link.trusted
+                                        && table.firstOnWay(link.directory, Cache::lacksTrustedName) == table.root);
+    }
+
+    private static boolean lacksTrustedName(Node directory) {
+        Link link = directory.bestLink();
+        return link == null || !link.trusted;
+    }
+
+    /** A directory on a way to a node whose attributes may be outdated; null if there is none. */
+    public synchronized @Nullable Node outdatedAbove(Node node) {
+        for (Link link : node.links) {
+            Node found = table.firstOnWay(link.directory, passed -> !passed.fresh);
+            if (found != null) {
+                return found;
+            }
+        }
+        return null;
+    }
+
+    /** False for a node that was dropped, as any can be that the kernel doesn't know. */
+    public synchronized boolean holds(Node node) {
+        return table.holds(node);
+    }
+
     /** Whether it has no name because of this mount. */
     public synchronized boolean isRemoved(Node node) {
         return node.fate == Fate.REMOVED_HERE;
@@ -191,6 +221,12 @@ public final class Cache {
     public synchronized @Nullable Node child(Node directory, Octets name) {
         Link link = directory.child(name);
         return link == null ? null : link.node;
+    }
+
+    /** Whether a name is the only one of a regular file that the kernel knows. */
+    public synchronized boolean isFileOfKernel(Node directory, Octets name) {
+        Node node = child(directory, name);
+        return node != null && node.lookups > 0 && node.stat.type() == EntryType.FILE && node.stat.nlink() == 1;
     }
 
     public synchronized long shownParent(Node directory) {
@@ -245,7 +281,6 @@ public final class Cache {
         return directory.childLinks().stream()
                 .filter(link -> link.trusted)
                 .map(link -> new Item(link.name, link.node.inode, link.node.stat.type()))
-                .sorted(Comparator.comparing(Item::name))
                 .toList();
     }
 
@@ -413,7 +448,7 @@ public final class Cache {
         List<Item> items = new ArrayList<>(entries.size());
         for (Entry entry : entries) {
             Stat stat = entry.stat();
-            boolean wanted = following && directory.isLive() && table.bytes() < bytesMax + bytesMax / 4;
+            boolean wanted = following && directory.isLive() && table.bytes() < bytesMax + bytesMax / 6;
             listing.whole &= wanted
                     && !recent.hasChanged(stat.inode(), ticket.time())
                     && place(directory, entry.name(), stat, ticket).trusted;

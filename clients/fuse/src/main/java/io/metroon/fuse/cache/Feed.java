@@ -18,7 +18,7 @@ import java.util.function.BiConsumer;
  * {@link #GRACE}, the cache is dropped, and stays off until the feed has caught up.
  */
 public final class Feed implements Runnable {
-    private static final Duration GRACE = Duration.ofSeconds(1);
+    static final Duration GRACE = Duration.ofSeconds(1);
     private static final Duration RETRY = Duration.ofSeconds(5);
 
     /** How long an event waits for the answer to a change of this mount, whose echo it may be. */
@@ -140,10 +140,12 @@ public final class Feed implements Runnable {
             cache.told(revision, changes.changes());
             return;
         }
-        cache.told(revision, List.of());
         if (next.event instanceof WatchEvent.Gap) {
+            // In this order, so that nobody takes the old entries for those of this revision.
             cache.dropAll();
+            cache.told(revision, List.of());
         } else {
+            cache.told(revision, List.of());
             cache.following(true);
             own.progressed();
         }

@@ -7,7 +7,7 @@ import io.metroon.client.Stat;
 import io.metroon.fuse.host.Moment;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
 /** An entry that the kernel or the cache knows. Guarded by the {@link Cache}, except for what is final or volatile. */
@@ -61,7 +61,7 @@ public final class Node {
     Fate fate = Fate.EXISTS;
 
     /** The known names of a directory; null while there are none. */
-    public @Nullable Map<Octets, Link> children;
+    public @Nullable NavigableMap<Octets, Link> children;
 
     /** Whether a directory has no other names than its trusted links. */
     public boolean complete;
@@ -89,7 +89,13 @@ public final class Node {
     /** The last name that was found missing in a directory under a delegation, which stays so until this mount makes it. */
     public @Nullable Absent absent;
 
-    /** The delegation under which its names or its content were last read ahead. That is tried once. */
+    /** Whether {@link WalkAhead} has proposed it, and no program has used it since. */
+    public volatile boolean guessed;
+
+    /** Whether a directory had too many names to be listed together with others. */
+    public volatile boolean large;
+
+    /** The delegation under which its names were last read ahead. That is tried once. */
     public long readAheadBy;
 
     public record Absent(Octets name, long lease) {}
@@ -138,6 +144,13 @@ public final class Node {
     public boolean is(Stat found) {
         return found.inode() == inode
                 && (isLive() || found.type() != EntryType.FILE || found.contentVersion() == stat.contentVersion());
+    }
+
+    /** Whether the kernel has no other rights for it than the cache. */
+    @SuppressWarnings("ReferenceEquality") // only a shortcut
+    public boolean isAsShown() {
+        Stat shown = shownToKernel;
+        return shown == null || shown == stat || Stats.haveSameRights(shown, stat);
     }
 
     /** Whether another client may ever have taken this name from a directory while the kernel knew it. */

@@ -12,7 +12,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeTable {
     public static final Octets SNAPSHOTS = MetroonPath.SNAPSHOTS;
 
-    private static final int NODE_BYTES = 512;
+    private static final int NODE_BYTES = 448;
     private static final int LINK_BYTES = 110;
     private static final int DEPTH_MAX = 1024;
     private static final long FIRST_PAST_ID = 1L << 62;
@@ -42,9 +42,7 @@ public final class NodeTable {
     final MetroonPath rootPath;
 
     /** The least recently used first. */
-    private final Map<Long, Node> byId = new LinkedHashMap<>(1024, 0.75f, true);
-
-    private final Map<Long, Node> liveByInode = new HashMap<>();
+    private final Map<Long, Node> byId = new LinkedHashMap<>();
     /** Those without a link that still exist. */
     private final Set<Node> strays = new HashSet<>();
 
@@ -74,16 +72,20 @@ public final class NodeTable {
 
     /** Counts as a use. */
     @Nullable Node byId(long id) {
-        return byId.get(id);
+        Node node = byId.remove(id);
+        if (node != null) {
+            byId.put(id, node);
+        }
+        return node;
     }
 
     /** False for a node that was dropped, also if a new one has its id. */
-    private boolean holds(Node node) {
-        return node.isLive() ? live(node.inode) == node : byId.containsKey(node.id);
+    boolean holds(Node node) {
+        return byId.get(node.id) == node;
     }
 
     @Nullable Node live(long inode) {
-        return liveByInode.get(inode);
+        return root.isLive() && inode == root.inode ? root : inode > 0 ? byId.get(Operations.ROOT + inode) : null;
     }
 
     /** The node of an entry that was found under a name; a new one if there is none. */
@@ -126,9 +128,7 @@ public final class NodeTable {
     private Node add(long id, long snapshot, Stat stat) {
         Node node = new Node(id, snapshot, Stats.compact(stat));
         byId.put(node.id, node);
-        if (node.isLive()) {
-            liveByInode.put(node.inode, node);
-        }
+
         bytes += NODE_BYTES + Stats.extraBytes(stat);
         return node;
     }
@@ -147,7 +147,7 @@ public final class NodeTable {
             return old;
         }
         if (directory.children == null) {
-            directory.children = new HashMap<>();
+            directory.children = new TreeMap<>();
         }
         Link link = new Link(directory, name, node);
         directory.children.put(name, link);
@@ -217,7 +217,7 @@ public final class NodeTable {
         if (!unused || !byId.remove(node.id, node)) {
             return false;
         }
-        liveByInode.remove(node.inode, node);
+
         strays.remove(node);
         bytes -= NODE_BYTES + Stats.extraBytes(node.stat);
         for (Link link : List.copyOf(node.links)) {

@@ -22,6 +22,9 @@ final class ContentChange implements Supplier<List<Operation>> {
     /** One chunk. */
     static final int BYTES_MAX = 4 << 20;
 
+    /** With its path, such a write fits an operation of a transaction. The node makes a chunk of it. */
+    private static final int BATCHED_BYTES_MAX = 480 << 10;
+
     private static final int OWNER_WRITES = 0200;
 
     enum Kind {
@@ -33,18 +36,18 @@ final class ContentChange implements Supplier<List<Operation>> {
     final Node node;
     final Kind kind;
     private final MetroonPath path;
-    private final long lease;
+    private final Delegation held;
     private final long offset;
     private final Owners owners;
     private byte[] bytes = {};
     private int length;
     private Stat after;
 
-    ContentChange(Node node, Kind kind, MetroonPath path, long lease, long offset, Owners owners) {
+    ContentChange(Node node, Kind kind, MetroonPath path, Delegation held, long offset, Owners owners) {
         this.node = node;
         this.kind = kind;
         this.path = path;
-        this.lease = lease;
+        this.held = held;
         this.offset = offset;
         this.owners = owners;
         after = node.stat;
@@ -74,7 +77,7 @@ final class ContentChange implements Supplier<List<Operation>> {
     @Override
     public List<Operation> get() {
         if (length > LocalFiles.CONTENT_BYTES_MAX) {
-            return throughHandle();
+            return held.batchesChunks && length <= BATCHED_BYTES_MAX ? asChunk() : throughHandle();
         }
         if (kind == Kind.CREATES) {
             return List.of(put(length, owners.asNew(after)));
@@ -86,9 +89,29 @@ final class ContentChange implements Supplier<List<Operation>> {
         return isWritable() ? List.of(write) : List.of(set(Attributes.NONE.mode(OWNER_WRITES)), write);
     }
 
+    private List<Operation> asChunk() {
+        List<Operation> all = new ArrayList<>();
+        if (kind == Kind.CREATES) {
+            all.add(put(0, owners.asNew(after)));
+        }
+        if (!isWritable()) {
+            all.add(set(Attributes.NONE.mode(OWNER_WRITES)));
+        }
+        if (kind == Kind.REPLACES) {
+            all.add(put(0, Attributes.NONE));
+        }
+        all.add(new Operation.Write(
+                path,
+                offset,
+                ByteBuffer.wrap(bytes, 0, length),
+                Attributes.NONE.mtime(after.mtime()).mode(after.mode()),
+                Precondition.NONE));
+        return all;
+    }
+
     /** The bytes go as a chunk, outside of any transaction. A handle of the delegation keeps them from landing after that has ended. */
     private List<Operation> throughHandle() {
-        Handle handle = new Handle(lease, 1);
+        Handle handle = new Handle(held.lease, 1);
         Operation open =
                 new LeaseOperation.Open(handle, path, LeaseOperation.Access.WRITE, null, false, kind == Kind.REPLACES);
         List<Operation> all = new ArrayList<>();

@@ -235,6 +235,9 @@ public final class DelegatedFileSystem extends Forwarding {
             reads.confirm(node);
             if (local.set(node, change).isEmpty()) {
                 setting(node, returning(() -> inodes.update(node, change, atomic)));
+            } else if (node.shownToKernel != null) {
+                // The kernel drops the rights that it has when it sets an access control list.
+                node.shownToKernel = node.stat;
             }
         });
     }

@@ -117,7 +117,13 @@ record DelegatedFiles(
             }
         }
         if (open == null || !local.write(open.file, appends ? -1 : offset, from)) {
-            ordinary.write(caller, inOrder(handle), offset, from, flags, clearsSetId);
+            Node file = ordinary.node(handedOver(handle));
+            if (appends || Inodes.hasPrivileges(file.stat)) {
+                delegations.beforeWrite(file);
+            } else {
+                delegations.beforeBufferedWrite(file);
+            }
+            ordinary.write(caller, handle, offset, from, flags, clearsSetId);
         }
     }
 

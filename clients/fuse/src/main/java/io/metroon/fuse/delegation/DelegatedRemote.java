@@ -4,6 +4,7 @@ import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.client.Stat;
+import io.metroon.files.OpenFile;
 import io.metroon.files.OpenFiles;
 import io.metroon.fuse.cache.Cache;
 import io.metroon.fuse.cache.Cache.Found;
@@ -42,6 +43,21 @@ public final class DelegatedRemote extends Remote {
     @Override
     public <T> T list(Node directory, Function<MetroonPath, T> page) {
         return delegations.listing(directory, () -> super.list(directory, page));
+    }
+
+    @Override
+    public boolean mayListAhead(Node directory) {
+        return !delegations.areIn(directory) && !delegations.outdates(directory, Subject.LISTING);
+    }
+
+    @Override
+    public boolean isNearDelegation(Node directory) {
+        return delegations.of(directory) != null || delegations.areIn(directory);
+    }
+
+    @Override
+    public void orderWrites(Node node, OpenFile file) {
+        file.sendAfter(() -> delegations.writes.pass(node));
     }
 
     @Override

@@ -23,6 +23,9 @@ final class Delegation {
 
     /** Whether the cluster had wide delegations at the grant. Unsent changes depend on it, so it stays through an upgrade. */
     final boolean wide;
+
+    /** Whether a transaction can have writes above the inline limit. */
+    final boolean batchesChunks;
     /** Requests to the cluster share it, and a local change has it alone. So no answer is older than a local change. */
     final ReentrantReadWriteLock turns = new ReentrantReadWriteLock(true);
     /** Held while it is given back. */
@@ -36,6 +39,9 @@ final class Delegation {
     volatile boolean rooted;
     /** When the cluster last said whether it is recalled. */
     volatile long askedNanos;
+
+    /** Whether the cluster has said that it is. */
+    volatile boolean recalled;
 
     volatile long renewedNanos;
     volatile long expiryNanos;
@@ -55,7 +61,15 @@ final class Delegation {
 
     @GuardedBy("this") private long endInode;
 
-    Delegation(long lease, Node directory, MetroonPath path, long since, boolean wide, Clock clock) {
+    Delegation(
+            long lease,
+            Node directory,
+            MetroonPath path,
+            long since,
+            boolean wide,
+            boolean batchesChunks,
+            Clock clock) {
+        this.batchesChunks = batchesChunks;
         this.lease = lease;
         this.directory = directory;
         inode = directory.inode;

@@ -10,11 +10,10 @@ import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
 import io.metroon.client.ReadMode;
 import io.metroon.client.RefusedException;
-import io.metroon.client.Stat;
 import io.metroon.fuse.cache.Cache;
 import io.metroon.fuse.cache.Node;
 import io.metroon.fuse.cache.Node.Link;
-import io.metroon.fuse.cache.Stats;
+import io.metroon.fuse.host.Moment;
 import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.plain.ClusterFeatures;
@@ -52,6 +51,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The paths of such requests name the delegation. One that doesn't, or that concerns a directory above, recalls it as that of any client
  * does. Therefore giving one back never waits for a request.
+ *
+ * <p>A busy mount takes turns with other clients. It keeps a new delegation for a moment although it is recalled, then waits while the others
+ * have their turn, and asks again. That is faster than sending each change, as long as {@link Demand} finds that its turns pay.
  */
 public final class Delegations {
 
@@ -63,6 +65,9 @@ public final class Delegations {
 
     /** A change waits for that answer if the last one is older. */
     private static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** For a little less than this, the cluster grants nothing where a recalled delegation has ended. */
+    private static final long OTHERS_TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(120);
 
     /** In case the feed hangs. */
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -77,6 +82,7 @@ public final class Delegations {
     final Demand demand;
     final PendingGrant pending;
     final LostTrees lostTrees;
+    final WriteGate writes;
 
     private final ClusterFeatures features;
 
@@ -93,6 +99,9 @@ public final class Delegations {
     private final AtomicLong recalls = new AtomicLong();
 
     private volatile boolean on;
+
+    /** When a recalled delegation last ended. */
+    private volatile Moment yielded = Moment.NEVER;
 
     /** {@code bytesMax} bounds the journal, and again the content of local files. */
     public Delegations(
@@ -118,13 +127,18 @@ public final class Delegations {
                 client.timeout(),
                 this::lost);
         files = new LocalFiles(journal, bytesMax);
+        writes = new WriteGate(journal, lostTrees);
     }
 
     boolean areWide() {
         return features.has(Feature.WIDE_DELEGATIONS);
     }
 
-    /** Takes two threads until they are interrupted. */
+    boolean batchChunks() {
+        return features.has(Feature.BATCHED_CHUNKS);
+    }
+
+    /** Takes three threads until they are interrupted. */
     public void start(Executor threads) {
         on = true;
         cache.enterWith(node -> {
@@ -132,6 +146,7 @@ public final class Delegations {
             return held == null ? 0 : held.lease;
         });
         threads.execute(journal);
+        threads.execute(writes);
         threads.execute(this::keep);
     }
 
@@ -157,6 +172,20 @@ public final class Delegations {
         Delegation held = byInode.get(top == null ? node.inode : top.inode);
         // A wider one may have just taken its place.
         return held == null && top != null ? of(node) : held;
+    }
+
+    /** Whether an entry of this directory is delegated. */
+    boolean areIn(Node directory) {
+        if (byInode.isEmpty()) {
+            return false;
+        }
+        MetroonPath path = cache.path(directory);
+        return byInode.values().stream().anyMatch(held -> held.path.parent().equals(path));
+    }
+
+    /** Whether a read of this {@linkplain Subject subject} must wait for the journal. */
+    boolean outdates(Node node, Octets name) {
+        return journal.outdates(Subject.read(cache, node, name));
     }
 
     private void remove(Delegation held) {
@@ -202,11 +231,11 @@ public final class Delegations {
 
     /** Whether the cache is sure of a node and of each way to it, all ways lie in a delegation, and the kernel has the same rights. */
     boolean isCertain(Delegation held, Node node) {
-        if (!held.rooted || !node.fresh || !isAsShown(node)) {
+        if (!held.rooted || !node.fresh || !node.isAsShown()) {
             return false;
         }
         if (node.inode == held.inode) {
-            return cache.firstOnWay(node, passed -> !isAsShown(passed)) == null;
+            return cache.firstOnWay(node, passed -> !passed.isAsShown()) == null;
         }
         for (Link name : node.links) {
             if (!name.trusted || !leadsInto(held, name.directory)) {
@@ -223,13 +252,7 @@ public final class Delegations {
 
     private static boolean isTrusted(Node directory) {
         Link link = directory.bestLink();
-        return link != null && link.trusted && directory.fresh && isAsShown(directory);
-    }
-
-    @SuppressWarnings("ReferenceEquality") // only a shortcut
-    private static boolean isAsShown(Node node) {
-        Stat shown = node.shownToKernel;
-        return shown == null || shown == node.stat || Stats.haveSameRights(shown, node.stat);
+        return link != null && link.trusted && directory.fresh && directory.isAsShown();
     }
 
     /** The delegation of a node, if it can be used. Waits a moment for one that is about to be. */
@@ -304,7 +327,7 @@ public final class Delegations {
             ask(List.of(held), true);
         } else if (age > ANSWER_NANOS) {
             ask(List.of(held), false);
-        } else if (age > ASK_NANOS) {
+        } else if (age > ASK_NANOS && !held.recalled) {
             checkSoon();
         }
         journal.awaitRoom();
@@ -319,7 +342,7 @@ public final class Delegations {
     /** As {@link #asking}, for a request that reads only one {@linkplain Subject subject}. */
     <T> T reading(Node node, Octets name, Supplier<T> request) {
         return inTurn(node, request, held -> {
-            if (journal.outdates(Subject.read(cache, node, name))) {
+            if (outdates(node, name)) {
                 journal.drain();
             }
             return request.get();
@@ -404,7 +427,14 @@ public final class Delegations {
 
     /** Precedes a change through an ordinary open. */
     void beforeWrite(Node file) {
-        drainBeforeChange(file);
+        journal.drain();
+        beforeBufferedWrite(file);
+    }
+
+    /** The same for bytes that pass the {@link WriteGate}. */
+    void beforeBufferedWrite(Node file) {
+        journal.requireClusterRoom();
+        lostTrees.requireOutside(file);
         Delegation held = of(file);
         if (held != null) {
             held.usedNanos = cache.clock.nanos();
@@ -423,6 +453,14 @@ public final class Delegations {
     /** Holds back the requests in a directory that the mount will ask for. False if it is asking for one already. */
     boolean expect(Node directory) {
         return on && pending.begin(directory);
+    }
+
+    /** Waits until the cluster would grant what this mount has just had to give back. */
+    void awaitOwnTurn() throws InterruptedException {
+        Moment last = yielded;
+        if (last.happened()) {
+            TimeUnit.NANOSECONDS.sleep(last.nanos() + OTHERS_TURN_NANOS - cache.clock.nanos());
+        }
     }
 
     /** Adds a delegation in the place of those inside it, which have ended. False if the mount is closed. */
@@ -458,7 +496,11 @@ public final class Delegations {
     private void keep() {
         try {
             while (on) {
-                long pause = areWide() && cache.hasFollowedTo(0) ? CHECK_NANOS : ASK_NANOS;
+                long pause = areWide()
+                                && cache.hasFollowedTo(0)
+                                && held(one -> one.recalled).isEmpty()
+                        ? CHECK_NANOS
+                        : ASK_NANOS;
                 boolean unused =
                         checksWanted.tryAcquire(byInode.isEmpty() ? Long.MAX_VALUE : pause, TimeUnit.NANOSECONDS);
                 checksWanted.drainPermits();
@@ -504,12 +546,30 @@ public final class Delegations {
                 if (renews) {
                     held.renewed(done.lease(), sent);
                 }
+            } else if (answers.get(i) instanceof Outcome.Done) {
+                recalled(held);
             } else if (held.giveUp()) {
                 checkSoon();
-                if (answers.get(i) instanceof Outcome.Done) {
-                    recalls.incrementAndGet();
-                    demand.recalled(held.work());
-                }
+            }
+        }
+    }
+
+    private void recalled(Delegation held) {
+        boolean takesTurns = features.has(Feature.SHORT_PAUSES);
+        Demand.Work work = held.work();
+        long now = cache.clock.nanos();
+        held.recalled = true;
+        if (takesTurns
+                && work.changes() > 0
+                && now - work.nanos() < ASK_NANOS
+                && now - held.grantedNanos < ANSWER_NANOS) {
+            // The recall may be for lack of room, which only the grant has confirmed.
+            held.askedNanos = held.grantedNanos;
+        } else if (held.giveUp()) {
+            checkSoon();
+            recalls.incrementAndGet();
+            if (!(takesTurns && demand.resumes(work))) {
+                demand.recalled(work);
             }
         }
     }
@@ -553,6 +613,9 @@ public final class Delegations {
                 journal.drain();
                 files.handOver(held);
                 end(held.lease);
+                if (held.recalled) {
+                    yielded = cache.clock.now();
+                }
                 files.dropAll(held);
                 remove(held);
             }

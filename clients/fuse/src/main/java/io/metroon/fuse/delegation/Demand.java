@@ -8,6 +8,8 @@ import io.metroon.fuse.host.Clock;
 import io.metroon.fuse.kernel.Operations;
 import io.metroon.fuse.plain.Owners;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses the existing directories that are worth a delegation. Thread-safe.
  *
- * <p>After a few changes in a row, or one among many reads, it proposes the lowest directory above all of them, or the one from which a program
+ * <p>After a few changes in a row, or one among many reads, it proposes the lowest directory above these changes, or the one from which a program
  * has just listed its way down there. When the work goes on beside a delegation, it proposes
  * the lowest above both. It never climbs to a directory of another owner, or to the mounted one: a mount that dies would hold up people
- * who have nothing to do with its work.
+ * who have nothing to do with its work. For the same reason, reads count only below the directory that the changes have chosen.
  *
  * <p>A directory that is refused, or recalled before it has saved anything, is left alone for a time that doubles. So are those above it.
  */
@@ -67,24 +69,26 @@ public final class Demand {
         List<Work> all = Stream.concat(recent.stream(), delegated.stream())
                 .filter(work -> now - work.nanos < RECENT_NANOS)
                 .toList();
-        if (all.stream().allMatch(work -> work.changes == 0)) {
+        List<Work> changed = all.stream().filter(work -> work.changes > 0).toList();
+        if (changed.isEmpty()) {
             return null;
         }
-        List<Node> candidates = cache.way(directory).stream()
-                .takeWhile(above -> isCandidate(above, directory))
+        Node last = changes
+                ? directory
+                : Collections.max(changed, Comparator.comparingLong(work -> work.nanos - now)).directory;
+        List<Node> candidates = cache.way(last).stream()
+                .takeWhile(above -> isCandidate(above, last))
                 .toList();
         int top = 0;
         long count = 0;
-        int reads = 0;
-        for (Work work : all) {
+        for (Work work : changed) {
             int common = lowestAbove(work.directory, candidates);
             if (common >= 0) {
                 top = Math.max(top, common);
                 count += work.changes;
-                reads += work.changes == 0 ? 1 : 0;
             }
         }
-        if (count == 0 || count + reads / READS_A_CHANGE < changesNeeded) {
+        if (count == 0) {
             return null;
         }
         while (top + 1 < candidates.size()
@@ -92,8 +96,15 @@ public final class Demand {
                 && wasListed(candidates.get(top + 1), now)) {
             top++;
         }
+        Node chosen = candidates.get(top);
+        long reads = all.stream()
+                .filter(work -> work.changes == 0 && cache.isAtOrBelow(work.directory, chosen))
+                .count();
+        if (!cache.isAtOrBelow(directory, chosen) || count + reads / READS_A_CHANGE < changesNeeded) {
+            return null;
+        }
         recent.clear();
-        return candidates.get(top);
+        return chosen;
     }
 
     /** Counts the open of a directory as a read, for the next change. So a program that walks a tree to change it needs only one. */
@@ -155,6 +166,16 @@ public final class Demand {
     synchronized void refused(Node directory) {
         changesNeeded = Math.min(CHANGES_MAX, 2 * changesNeeded);
         avoid(directory);
+    }
+
+    /** If a recalled delegation has paid, lets the next change there ask for it again. */
+    synchronized boolean resumes(Work done) {
+        if (done.changes < CHANGES_THAT_PAY) {
+            return false;
+        }
+        cache.way(done.directory).forEach(above -> setbacks.remove(above.inode));
+        add(done);
+        return true;
     }
 
     /** For a delegation that another client has needed. The cluster grants none there for a moment in any case. */

@@ -6,7 +6,6 @@ import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
-import io.metroon.client.PosixAcl;
 import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
 import io.metroon.client.Transaction;
@@ -44,10 +43,8 @@ public record Grants(
 
     /** Whether to ask for a new directory in this one. Makes room for it. */
     boolean wantIn(Node parent) {
-        // Only the cluster works out what entries inherit from a default list.
-        if (delegations.of(parent) != null
-                || delegations.demand.isShared(parent)
-                || parent.stat.xattrs().containsKey(PosixAcl.Use.DEFAULT.inNamespace)) {
+
+        if (delegations.of(parent) != null || delegations.demand.isShared(parent)) {
             return false;
         }
         makeRoom();
@@ -81,6 +78,7 @@ public record Grants(
                 create.path().anchored(null),
                 0,
                 delegations.areWide(),
+                delegations.batchChunks(),
                 cache.clock);
         held.renewed(granted.lease(), sent);
         if (!delegations.hold(held, List.of())) {
@@ -89,8 +87,12 @@ public record Grants(
         return found;
     }
 
-    /** Precedes a change in a directory, or a change or an open of a file. Doesn't wait. */
+    /** Precedes a change in a directory, or a change or an open of a file. A change waits for the end of a recalled delegation. */
     void note(Node node, boolean changes) {
+        Delegation held = delegations.of(node);
+        if (changes && held != null && held.recalled && !held.isKept()) {
+            delegations.giveBack(held);
+        }
         List<Node> way = cache.way(node);
         Node directory = node.stat.isDirectory() || way.size() == 1 ? node : way.get(1);
         if (!node.isLive() || delegations.of(node) != null) {
@@ -120,6 +122,7 @@ public record Grants(
     private void take(Node top) {
         List<Lock> locked = new ArrayList<>();
         try {
+            delegations.awaitOwnTurn();
             makeRoom();
             boolean ready = delegations.pending.awaitQuiet(top, cache.clock.nanos() + PendingGrant.WAIT_NANOS);
             MetroonPath path = cache.path(top);
@@ -168,8 +171,14 @@ public record Grants(
             }
             return false;
         }
-        Delegation held =
-                new Delegation(granted.lease().id(), top, path.anchored(null), granted.revision(), wide, cache.clock);
+        Delegation held = new Delegation(
+                granted.lease().id(),
+                top,
+                path.anchored(null),
+                granted.revision(),
+                wide,
+                delegations.batchChunks(),
+                cache.clock);
         held.renewed(granted.lease(), sent);
         held.countChanges(inside.isEmpty() ? Demand.CHANGES_MIN : 0);
         held.notePath(wide ? PATH_BYTES_GRANTED : Integer.MAX_VALUE);

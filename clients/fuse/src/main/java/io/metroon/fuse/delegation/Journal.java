@@ -1,6 +1,7 @@
 package io.metroon.fuse.delegation;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.metroon.client.Anchor;
 import io.metroon.client.LeaseOperation;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Operation;
@@ -88,6 +89,8 @@ final class Journal implements Runnable {
     /** Why the cluster has put off the transaction in flight; null if it has not. */
     @GuardedBy("this") private @Nullable Errno noRoom;
 
+    private volatile boolean empty = true;
+
     /**
      * One change.
      *
@@ -132,6 +135,7 @@ final class Journal implements Runnable {
         waiting.add(step);
         bytes += step.bytes();
         added++;
+        empty = false;
         for (Subject subject : subjects) {
             outdated.put(subject, added);
         }
@@ -188,6 +192,18 @@ final class Journal implements Runnable {
         return finished >= count;
     }
 
+    /** Whether all changes are stored or lost. Takes no lock. */
+    boolean isEmpty() {
+        return empty;
+    }
+
+    /** Fails while the cluster has no room for the transaction in flight. */
+    synchronized void requireClusterRoom() {
+        if (noRoom != null) {
+            throw noRoom.exception();
+        }
+    }
+
     /** Waits until another change fits. */
     synchronized void awaitRoom() {
         if (bytes >= bytesMax) {
@@ -210,9 +226,7 @@ final class Journal implements Runnable {
             // In slices, so that a pause of this process counts as one.
             long waitedNanos = 0;
             while (!done.getAsBoolean()) {
-                if (noRoom != null) {
-                    throw noRoom.exception();
-                }
+                requireClusterRoom();
                 if (waitedNanos >= timeout.toNanos()) {
                     throw Errno.EIO.exception();
                 }
@@ -305,7 +319,7 @@ final class Journal implements Runnable {
                 operations.add(stamp);
                 for (Operation operation : batch.get(i).operations().get()) {
                     if (operation instanceof Operation.Write write
-                            && write.content().remaining() > LocalFiles.CONTENT_BYTES_MAX) {
+                            && write.path().anchor() instanceof Anchor.Opened) {
                         stored(batch.subList(done, i), cluster.applyAsLong(operations));
                         done = i;
                         stored(List.of(), cluster.applyAsLong(List.of(write)));
@@ -329,6 +343,7 @@ final class Journal implements Runnable {
         }
         bytes -= batch.stream().mapToLong(Step::bytes).sum();
         finished += batch.size();
+        empty = finished == added;
         sentNanos = clock.nanos();
         outdated.values().removeIf(this::hasFinished);
         notifyAll();
@@ -348,6 +363,7 @@ final class Journal implements Runnable {
         waiting.clear();
         bytes = 0;
         finished = added;
+        empty = true;
         notifyAll();
         outdated.clear();
         return lastLoss;

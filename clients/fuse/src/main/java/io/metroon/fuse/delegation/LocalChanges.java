@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * The changes that the mount answers itself under a delegation. Each goes into the cache and the journal in one step. Thread-safe.
  *
  * <p>A change is local only if the cache proves that the cluster will accept it, with exactly this result. Otherwise the method returns
- * nothing, and the caller asks the cluster. So no rule for errors, access control lists, set-ID bits or other users' entries is repeated here.
+ * nothing, and the caller asks the cluster. So no rule for errors, set-ID bits of files or other users' entries is repeated here.
  *
  * <p>Local attributes keep the last version that the cluster has told, so that whatever it tells later counts as newer.
  */
@@ -132,7 +132,7 @@ final class LocalChanges {
                             file.node.pagesVersion = 0;
                             log(
                                     held,
-                                    new ContentChange(file.node, Kind.CREATES, path, held.lease, 0, owners)
+                                    new ContentChange(file.node, Kind.CREATES, path, held, 0, owners)
                                             .step(new LeaseOperation.Stamp(
                                                     held.lease,
                                                     file.node.inode,
@@ -145,8 +145,9 @@ final class LocalChanges {
     private Optional<MetroonPath> freePath(
             Delegation held, Node parent, Octets name, EntryType type, Attributes wanted) {
         int inherited = type == EntryType.DIRECTORY ? parent.stat.mode() & Stats.SET_GROUP : 0;
+        Octets list = parent.stat.xattrs().get(PosixAcl.Use.DEFAULT.inNamespace);
         boolean plain = reads.lacks(held, parent, name)
-                && !parent.stat.xattrs().containsKey(PosixAcl.Use.DEFAULT.inNamespace)
+                && (list == null || LocalAcls.isValid(list))
                 && (wanted.mode() == null || isPlain(type, wanted.mode() & ~inherited));
         return plain ? path(held, parent).map(path -> path.resolve(name)) : Optional.empty();
     }
@@ -173,7 +174,7 @@ final class LocalChanges {
                 target,
                 Map.of(),
                 null);
-        return cache.created(parent, name, stat, cache.localTicket());
+        return cache.created(parent, name, LocalAcls.inherited(parent.stat, stat), cache.localTicket());
     }
 
     // Content and attributes
@@ -202,7 +203,7 @@ final class LocalChanges {
                                 log(
                                         held,
                                         written(
-                                                new ContentChange(node, Kind.REPLACES, path, held.lease, 0, owners),
+                                                new ContentChange(node, Kind.REPLACES, path, held, 0, owners),
                                                 0,
                                                 stamp(held)),
                                         Subject.changed(node));
@@ -274,7 +275,7 @@ final class LocalChanges {
         }
         // An older cluster takes only whole files.
         ContentChange change = new ContentChange(
-                node, held.wide ? Kind.WRITES : Kind.REPLACES, path, held.lease, held.wide ? start : 0, owners);
+                node, held.wide ? Kind.WRITES : Kind.REPLACES, path, held, held.wide ? start : 0, owners);
         change.append(held.wide ? from : ByteBuffer.wrap(Objects.requireNonNull(content)));
         log(held, written(change, size, stamp(held)), Subject.changed(node));
         return true;
@@ -331,7 +332,13 @@ final class LocalChanges {
 
     private boolean set(Delegation held, Node node, MetroonPath path, Attributes wanted) {
         Stat before = node.stat;
-        Step last = wanted.size() == null && wanted.xattrs().isEmpty() ? openStep(node) : null;
+        // A default list would cut the mode of a create.
+        boolean inherits = Optional.ofNullable(node.bestLink())
+                .filter(link -> link.directory.stat.xattrs().containsKey(PosixAcl.Use.DEFAULT.inNamespace))
+                .isPresent();
+        Step last = wanted.size() == null && wanted.xattrs().isEmpty() && !(inherits && wanted.mode() != null)
+                ? openStep(node)
+                : null;
         if (last != null
                 && last.operations() instanceof ContentChange change
                 && change.kind == Kind.CREATES
@@ -344,7 +351,11 @@ final class LocalChanges {
                 })) {
             return true;
         }
-        Stat after = Stats.changed(before, wanted, Objects.requireNonNullElse(wanted.size(), before.size()), now());
+        Stat after = Stats.changed(
+                before,
+                LocalAcls.inStep(before, wanted),
+                Objects.requireNonNullElse(wanted.size(), before.size()),
+                now());
         List<Subject> subjects = Subject.changed(node);
         if (before.isDirectory() && !Stats.haveSameRights(before, after)) {
             if (held.since != 0 && before.version() != 0) {
@@ -353,7 +364,7 @@ final class LocalChanges {
             }
             subjects.add(new Subject(node.inode, Subject.PASSAGE));
         }
-        if (!fits(before, wanted, after)) {
+        if (!fits(before, wanted, after) || (after.mode() != before.mode() && !isPlainMode(before, after.mode()))) {
             return false;
         }
         if (wanted.size() != null) {
@@ -383,7 +394,9 @@ final class LocalChanges {
         }
         return (hasSameOwners(before, after) || after.size() <= ContentChange.BYTES_MAX)
                 && (wanted.xattrs().isEmpty()
-                        || (owners.allows(before, WRITE) && Stats.extraBytes(after) <= XATTR_BYTES_MAX));
+                        || ((owners.allows(before, WRITE)
+                                        || wanted.xattrs().keySet().stream().allMatch(LocalAcls::isList))
+                                && Stats.extraBytes(after) <= XATTR_BYTES_MAX));
     }
 
     private static boolean hasSameOwners(Stat one, Stat other) {
@@ -394,16 +407,38 @@ final class LocalChanges {
         boolean givesAway = (wanted.owner() != null && !wanted.owner().equals(stat.owner()))
                 || (wanted.group() != null && !wanted.group().equals(stat.group()));
         // The cluster shows extended attributes only to those who may read.
-        return arePlain(wanted.xattrs())
+        return arePlain(stat, wanted)
                 && arePlain(stat.xattrs())
                 && (stat.version() == 0 || owners.allows(stat, READ))
                 && (stat.isDirectory() || isPlain(stat.type(), stat.mode()))
-                && (wanted.mode() == null || isPlain(stat.type(), wanted.mode()))
+                && (wanted.mode() == null || isPlainMode(stat, wanted.mode()))
                 && (!givesAway || owners.isSuperuser());
     }
 
-    private static boolean arePlain(Map<String, ?> xattrs) {
-        return xattrs.isEmpty() || xattrs.keySet().stream().allMatch(PLAIN_XATTR.asMatchPredicate());
+    private static boolean arePlain(Map<String, Octets> xattrs) {
+        return xattrs.isEmpty()
+                || xattrs.entrySet().stream()
+                        .allMatch(one -> LocalAcls.isList(one.getKey())
+                                ? LocalAcls.isValid(one.getValue())
+                                : PLAIN_XATTR.matcher(one.getKey()).matches());
+    }
+
+    private boolean arePlain(Stat stat, Attributes wanted) {
+        return wanted.xattrs().isEmpty()
+                || wanted.xattrs().entrySet().stream()
+                        .allMatch(one -> LocalAcls.isList(one.getKey())
+                                ? isPlainMode(stat, stat.mode())
+                                        && LocalAcls.maySet(
+                                                stat,
+                                                wanted,
+                                                one.getKey(),
+                                                one.getValue().value())
+                                : PLAIN_XATTR.matcher(one.getKey()).matches());
+    }
+
+    /** The directories of a team hand on their group, and copying tools keep that bit. */
+    private boolean isPlainMode(Stat stat, int mode) {
+        return isPlain(stat.type(), stat.isDirectory() && owners.mayActInGroup(stat) ? mode & ~Stats.SET_GROUP : mode);
     }
 
     private boolean isPlain(EntryType type, int mode) {

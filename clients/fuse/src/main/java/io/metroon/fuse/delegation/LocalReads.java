@@ -13,9 +13,9 @@ import io.metroon.fuse.cache.Cache.Listed;
 import io.metroon.fuse.cache.Cache.Ticket;
 import io.metroon.fuse.cache.Node;
 import io.metroon.fuse.cache.Node.Link;
+import io.metroon.fuse.cache.WalkAhead;
 import io.metroon.fuse.delegation.Delegations.Use;
 import io.metroon.fuse.delegation.LocalFiles.LocalFile;
-import io.metroon.fuse.host.Moment;
 import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.plain.Inodes;
@@ -23,11 +23,9 @@ import io.metroon.fuse.plain.Owners;
 import io.metroon.fuse.plain.Remote;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,8 +36,6 @@ import org.jspecify.annotations.Nullable;
 final class LocalReads {
     private static final int AHEAD_FILES_MAX = 64;
     private static final int AHEAD_BYTES_MAX = 512 << 10;
-    private static final int SORTED_NAMES_MAX = 4_096;
-    private static final long WALK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Cache cache;
     private final Remote remote;
@@ -47,8 +43,7 @@ final class LocalReads {
     private final LocalFiles files;
     private final Owners owners;
 
-    /** When a small file was last fetched. */
-    private volatile Moment fetched = Moment.NEVER;
+    private final WalkAhead ahead;
 
     LocalReads(Inodes inodes, Delegations delegations) {
         this.delegations = delegations;
@@ -56,6 +51,7 @@ final class LocalReads {
         remote = inodes.remote();
         owners = inodes.owners();
         files = delegations.files;
+        ahead = new WalkAhead(cache, AHEAD_FILES_MAX);
     }
 
     /** Reads what the cache lacks to be sure of a node in a delegation. */
@@ -133,7 +129,9 @@ final class LocalReads {
         }
         attempt(() -> delegations.reading(directory, Subject.LISTING, () -> {
             Listed listed = new Listed(directory.stat.version(), cache.ticket());
-            Page page = remote.at(directory, path -> remote.client.list(path, Listing.FIRST));
+            Page page = remote.at(
+                    directory,
+                    path -> remote.pages.sized(limit -> remote.client.list(path, Listing.FIRST.withLimit(limit))));
             return cache.listed(directory, listed, page.entries(), page.revision(), page.cursor() == null);
         }));
     }
@@ -198,6 +196,8 @@ final class LocalReads {
     void read(LocalFile file, long offset, ByteBuffer into) {
         if (file.content == null && file.node.stat.size() <= LocalFiles.CONTENT_BYTES_MAX) {
             fetch(file);
+        } else {
+            ahead.hit(file.node);
         }
         byte[] content = file.content;
         if (content == null) {
@@ -245,37 +245,24 @@ final class LocalReads {
         }
     }
 
-    /** From its second file on, a program is taken to read all of a directory, most likely in the order of their names. */
     private List<LocalFile> withFollowing(Delegation held, LocalFile first) {
         List<LocalFile> all = new ArrayList<>(List.of(first));
-        Link name = first.node.bestLink();
-        boolean walks = fetched.isAfter(cache.clock.nanos() - WALK_NANOS);
-        fetched = cache.clock.now();
-        Map<Octets, Link> siblings = name == null ? null : name.directory.children;
-        if (name == null || siblings == null || !walks || siblings.size() > SORTED_NAMES_MAX) {
-            return all;
-        }
         long bytes = 0;
-        for (Link link : siblings.values().stream()
-                .filter(other -> other.node.readAheadBy != held.lease
-                        && other.node.stat.type() == EntryType.FILE
-                        && other.node.stat.size() <= LocalFiles.CONTENT_BYTES_MAX)
-                .sorted(Comparator.comparing((Link other) -> other.name.compareTo(name.name) < 0)
-                        .thenComparing(other -> other.name))
-                .limit(AHEAD_FILES_MAX)
-                .toList()) {
-            Node node = link.node;
-            LocalFile known = files.of(node);
-            if (bytes < AHEAD_BYTES_MAX
-                    && node.opens == 0
-                    && (known == null || (known != first && known.content == null))
-                    && delegations.isCertain(held, node)
-                    && files.makeRoom()) {
-                node.readAheadBy = held.lease;
+        for (Node node : ahead.miss(first.node, other -> lacksContent(held, other))) {
+            if (node != first.node && bytes < AHEAD_BYTES_MAX && files.makeRoom()) {
                 bytes += node.stat.size();
-                all.add(known == null ? files.add(node, held) : known);
+                all.add(Objects.requireNonNullElseGet(files.of(node), () -> files.add(node, held)));
             }
         }
         return all;
+    }
+
+    private boolean lacksContent(Delegation held, Node node) {
+        LocalFile known = files.of(node);
+        return node.stat.type() == EntryType.FILE
+                && node.stat.size() <= LocalFiles.CONTENT_BYTES_MAX
+                && node.opens == 0
+                && (known == null || known.content == null)
+                && delegations.isCertain(held, node);
     }
 }

@@ -29,6 +29,10 @@ final class LostTrees {
         trees.add(new Tree(trees.size() < TREES_MAX ? lost.path : MetroonPath.ROOT, lost.inode));
     }
 
+    boolean isEmpty() {
+        return trees.isEmpty();
+    }
+
     boolean contain(Node node) {
         return !trees.isEmpty()
                 && trees.stream()

@@ -25,9 +25,11 @@ import io.metroon.fuse.kernel.Operations.NewName;
 import io.metroon.fuse.kernel.Operations.Opened;
 import io.metroon.fuse.kernel.Operations.Status;
 import io.metroon.fuse.kernel.SystemCall.Intent;
+import io.metroon.fuse.plain.BoundedReads;
 import io.metroon.fuse.plain.FileHandles;
 import io.metroon.fuse.plain.FileSystem;
 import io.metroon.fuse.plain.Inodes;
+import io.metroon.fuse.plain.NamesAhead;
 import io.metroon.fuse.plain.Remote;
 import java.nio.file.Files;
 import java.util.List;
@@ -51,6 +53,7 @@ import org.jspecify.annotations.Nullable;
  * how long, and {@link SecondWalks} when the kernel has walked again.
  *
  * <p>A lookup is answered from the cache only if a later request will find out when that was wrong, or if the program just reads attributes.
+ * With {@link BoundedReads}, the cache also answers a program that opens for reading.
  */
 public final class CurrentPaths extends Forwarding {
     /** A thread that has made an entry within this time is taken to be filling its directories. */
@@ -69,6 +72,8 @@ public final class CurrentPaths extends Forwarding {
     private final Host host;
     private final KernelChecks checks;
     private final SecondWalks walks;
+    private final NamesAhead namesAhead;
+    private final BoundedReads bounded;
     private final OpenNodes openFiles = new OpenNodes();
     private final OpenNodes openDirectories = new OpenNodes();
 
@@ -109,8 +114,16 @@ public final class CurrentPaths extends Forwarding {
     }
 
     public CurrentPaths(
-            Operations next, EarlyOpens files, Inodes inodes, KernelChecks checks, GracePeriods periods, Host host) {
+            Operations next,
+            EarlyOpens files,
+            Inodes inodes,
+            KernelChecks checks,
+            GracePeriods periods,
+            BoundedReads bounded,
+            Host host) {
         super(next);
+        this.bounded = bounded;
+        namesAhead = new NamesAhead(inodes);
         this.files = files;
         this.inodes = inodes;
         this.checks = checks;
@@ -170,25 +183,42 @@ public final class CurrentPaths extends Forwarding {
                             parent, name, cache.clock.nanos() - TimeUnit.SECONDS.toNanos(Inodes.SNAPSHOT_SECONDS));
         }
         boolean covered = remote.isExclusive(parent);
-        boolean lacks = cache.lacks(parent, name);
-        if (!covered) {
-            if (retry || (!lacks && cache.child(parent, name) == null)) {
-                if (!retry && createsAnother(caller, parent, bytes)) {
-                    throw Errno.ENOENT.exception();
-                }
-                return null;
-            }
-            boolean suffices = switch (host.intent(caller, bytes)) {
-                case EXAMINES -> !lacks || isFilling(caller, parent);
-                // The kernel would refuse by the type of an outdated entry.
-                case CREATES, REPLACES -> lacks;
-                case USES -> false;
-            };
-            if (!suffices) {
-                return null;
-            }
+        Node entry = cache.child(parent, name);
+        Optional.ofNullable(entry).ifPresent(namesAhead::hit);
+        boolean known = entry != null || cache.lacks(parent, name);
+        if (covered && known) {
+            return known(parent, name);
         }
-        if (lacks) {
+        if (retry) {
+            return null;
+        }
+        Intent intent = host.intent(caller, bytes);
+        boolean recent = (intent == Intent.EXAMINES || intent == Intent.READS) && bounded.coversNames(parent);
+        if (!known && (recent || intent == Intent.EXAMINES)) {
+            namesAhead.miss(parent, name, recent);
+        } else if (!known && !covered && intent == Intent.CREATES && createsAnother(caller, parent)) {
+            throw Errno.ENOENT.exception();
+        }
+        if (recent) {
+            return known(parent, name);
+        }
+        boolean lacks = cache.lacks(parent, name);
+        boolean suffices = switch (intent) {
+            case EXAMINES -> !lacks || isFilling(caller, parent);
+            // The kernel would refuse by the type of an outdated entry.
+            case CREATES, REPLACES -> lacks;
+            // The name has expired in the kernel, which would otherwise still use it. The open confirms it.
+            case READS -> cache.isFileOfKernel(parent, name);
+            case USES -> false;
+        };
+        if (suffices && lacks) {
+            throw Errno.ENOENT.exception();
+        }
+        return suffices ? cache.find(parent, name) : null;
+    }
+
+    private @Nullable Found known(Node parent, Octets name) {
+        if (cache.lacks(parent, name)) {
             throw Errno.ENOENT.exception();
         }
         return cache.find(parent, name);
@@ -201,13 +231,12 @@ public final class CurrentPaths extends Forwarding {
     }
 
     /** A program that has just made an entry here has the right to, and its next name is probably free too. If not, its create finds out. */
-    private boolean createsAnother(Caller caller, Node directory, byte[] name) {
+    private boolean createsAnother(Caller caller, Node directory) {
         Made made = lastMadeIn.get(slot(directory.id));
         return made != null
                 && made.directory == directory.id
                 && made.isRecentBy(caller, cache.clock)
-                && !directory.rightsChanged.happened()
-                && host.intent(caller, name) == Intent.CREATES;
+                && !directory.rightsChanged.happened();
     }
 
     private int slot(long directory) {
@@ -365,7 +394,11 @@ public final class CurrentPaths extends Forwarding {
 
                 try {
                     Opened opened = opening(
-                            caller, node, checkedRights(flags), () -> super.open(caller, node, flags, clearsSetId));
+                            caller,
+                            node,
+                            checkedRights(flags),
+                            mayReadCached(caller, node, flags),
+                            () -> super.open(caller, node, flags, clearsSetId));
                     openFiles.add(opened.handle(), node);
                     return opened;
                 } catch (ErrnoException failed) {
@@ -416,7 +449,7 @@ public final class CurrentPaths extends Forwarding {
         return new OfDirectories(super.directories()) {
             @Override
             public long open(Caller caller, long node, int flags) {
-                long handle = opening(caller, node, READ, () -> super.open(caller, node, flags));
+                long handle = opening(caller, node, READ, true, () -> super.open(caller, node, flags));
                 openDirectories.add(handle, node);
                 return handle;
             }
@@ -453,9 +486,16 @@ public final class CurrentPaths extends Forwarding {
         return new End(cache.node(directory), FileSystem.name(name), true, WRITE_AND_SEARCH);
     }
 
-    private <T> T opening(Caller caller, long id, int rights, Supplier<T> request) {
+    /** The kernel hides O_CREAT of an existing file. flock(1) opens its empty file so, and must lock the one that has the name now. */
+    private boolean mayReadCached(Caller caller, long node, int flags) {
+        return bounded.isOn()
+                && (FileHandles.rights(flags) & WRITE) == 0
+                && (cache.node(node).stat.size() > 0 || host.intent(caller, new byte[0]) == Intent.READS);
+    }
+
+    private <T> T opening(Caller caller, long id, int rights, boolean onlyReads, Supplier<T> request) {
         Node node = cache.node(id);
-        return resolving(caller, List.of(new End(node, rights)), () -> {
+        return arriving(caller, List.of(new End(node, rights)), onlyReads, walk -> {
             checks.requireOpenToday(caller, node);
             return request.get();
         });
@@ -464,7 +504,7 @@ public final class CurrentPaths extends Forwarding {
     private <T> T creating(Caller caller, NewName name, Function<Evidence, T> request) {
         long directory = name.directory();
         lastMadeIn.set(slot(directory), null);
-        T made = arriving(caller, List.of(newName(directory, name.name())), request);
+        T made = arriving(caller, List.of(newName(directory, name.name())), false, request);
         Made now = new Made(caller, directory, cache.clock.nanos());
         lastMade = now;
         lastMadeIn.set(slot(directory), now);
@@ -472,16 +512,16 @@ public final class CurrentPaths extends Forwarding {
     }
 
     private <T> T resolving(Caller caller, List<End> ends, Supplier<T> request) {
-        return arriving(caller, ends, walk -> request.get());
+        return arriving(caller, ends, false, walk -> request.get());
     }
 
-    private <T> T arriving(Caller caller, List<End> ends, Function<Evidence, T> request) {
+    private <T> T arriving(Caller caller, List<End> ends, boolean onlyReads, Function<Evidence, T> request) {
         Evidence walk = walks.arrived(caller, ends);
         if (!walk.maybeSecond()) {
             files.cancel(caller);
         }
         try {
-            return periods.serving(() -> checked(caller, ends, walk, () -> request.apply(walk)));
+            return periods.serving(() -> checked(caller, ends, walk, onlyReads, () -> request.apply(walk)));
         } catch (ErrnoException failed) {
             if (failed.errno() == Errno.ESTALE) {
                 walks.expect(caller, ends, Refused.REQUEST, walk);
@@ -492,7 +532,7 @@ public final class CurrentPaths extends Forwarding {
         }
     }
 
-    private <T> T checked(Caller caller, List<End> ends, Evidence walk, Supplier<T> request) {
+    private <T> T checked(Caller caller, List<End> ends, Evidence walk, boolean onlyReads, Supplier<T> request) {
         long since = periods.walksUnsureSince();
         boolean opened = files.hasOpened(caller, ends.get(0).node());
         Runnable guard = () -> {
@@ -505,7 +545,9 @@ public final class CurrentPaths extends Forwarding {
         boolean inAnchors = !walk.maybeSecond()
                 && checks.concern(caller)
                 && ends.stream().allMatch(end -> checks.fitAnchor(caller, end));
-        if (!inAnchors && !confirm(caller, ends)) {
+        Node last = ends.get(0).node();
+        boolean cached = onlyReads && !walk.maybeSecond() && bounded.prepare(last) && checks.areAsCached(caller, last);
+        if (!cached && !inAnchors && !confirm(caller, ends)) {
             throw Errno.ESTALE.exception();
         }
         try {
@@ -523,6 +565,11 @@ public final class CurrentPaths extends Forwarding {
                         @Override
                         public void check() {
                             guard.run();
+                        }
+
+                        @Override
+                        public boolean acceptsCached() {
+                            return cached;
                         }
                     },
                     request);

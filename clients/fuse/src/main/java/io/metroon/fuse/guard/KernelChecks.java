@@ -83,6 +83,15 @@ public record KernelChecks(Cache cache, Remote remote, Owners owners, KernelCach
                 && stat.xattrs().containsKey(PosixAcl.Use.ACCESS.inNamespace);
     }
 
+    /** Whether the kernel has checked the rights that the cache has, on each way to a node. */
+    boolean areAsCached(Caller caller, Node node) {
+        return !concern(caller)
+                || (node.isAsShown()
+                        && cache.kernelLinks(node).stream()
+                                .allMatch(link ->
+                                        cache.firstOnWay(link.directory, passed -> !passed.isAsShown()) == null));
+    }
+
     /** Whether the request itself can confirm the rights that the kernel has checked, which saves the round trip of {@link #confirm}. */
     boolean fitAnchor(Caller caller, End end) {
         Node node = end.node();

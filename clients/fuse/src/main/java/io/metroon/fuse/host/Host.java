@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 public interface Host {
     Clock clock();
 
-    /** Only a hint, which saves the lookup before a create a round trip. {@code USES} is right for every call. */
+    /** Only a hint, which saves lookups a round trip. {@code USES} is right for every call. */
     Intent intent(Caller caller, byte[] name);
 
     /** Runs a task again and again, each time after the kernel's threads have had time to run. */

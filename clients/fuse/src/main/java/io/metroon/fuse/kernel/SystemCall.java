@@ -18,6 +18,10 @@ public record SystemCall(int pid, List<String> words) {
     private static final int WORDS = 9;
     private static final int LOOKS_MAX = 2;
     private static final int O_CREAT = 0100;
+
+    /** O_WRONLY, O_RDWR, O_CREAT and O_TRUNC. */
+    private static final int O_CHANGING = 01103;
+
     private static final int PATH_BYTES_MAX = 4_096;
 
     /** By number, on this processor. */
@@ -27,6 +31,8 @@ public record SystemCall(int pid, List<String> words) {
     public enum Intent {
         /** It only reads attributes. */
         EXAMINES,
+        /** It opens for reading, and creates nothing. */
+        READS,
         /** It creates the name if that is missing. */
         CREATES,
         /** It moves an entry to the name, whether that exists or not. */
@@ -38,6 +44,7 @@ public record SystemCall(int pid, List<String> words) {
     /** Calls with the same arguments. Those are counted from 1, and 0 is none. */
     private enum Kind {
         STAT(0, 0, "4 5 6 21 89 191 192 194 195 262 267 269 332 439", "8 9 11 12 48 78 79 80 291 439"),
+        EXEC(0, 0, "59 322", "221 281"),
         OPEN(1, 0, "2", ""),
         OPENAT(2, 0, "257", "56"),
         MKDIR(1, 0, "83 85 133", ""),
@@ -93,8 +100,12 @@ public record SystemCall(int pid, List<String> words) {
         if (kind == null) {
             return Intent.USES;
         }
+        if ((kind == Kind.OPEN || kind == Kind.OPENAT) && (argument(kind.newPath + 1) & O_CHANGING) == 0) {
+            return Intent.READS;
+        }
         Intent atItsEnd = switch (kind) {
             case STAT -> Intent.EXAMINES;
+            case EXEC -> Intent.READS;
             case OPEN, OPENAT -> (argument(kind.newPath + 1) & O_CREAT) == 0 ? Intent.USES : Intent.CREATES;
             case MKDIR, MKDIRAT, SYMLINKAT, LINK, LINKAT -> Intent.CREATES;
             case RENAME, RENAMEAT -> Intent.REPLACES;

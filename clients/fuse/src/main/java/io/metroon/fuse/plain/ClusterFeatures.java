@@ -18,7 +18,9 @@ public final class ClusterFeatures {
     /** {@code GET /v1} lists them in lower case, with hyphens. */
     public enum Feature {
         ANCHOR_RIGHTS,
+        BATCHED_CHUNKS,
         FIND_INODE,
+        SHORT_PAUSES,
         SUCCESSORS,
         TEMPORARY_FILES,
         WIDE_DELEGATIONS

@@ -62,6 +62,7 @@ public final class FileHandles implements Operations.Files {
     private final Inodes inodes;
     private final KernelCache kernel;
     private final Invalidator invalidator;
+    private final BoundedReads bounded;
     private final Map<Long, Handle> open = new ConcurrentHashMap<>();
     private final AtomicLong handles = new AtomicLong();
 
@@ -75,7 +76,14 @@ public final class FileHandles implements Operations.Files {
     /** An open file, with those who have taken locks through it. */
     private record Handle(Node node, OpenFile file, boolean writes, Set<Owner> owners) {}
 
-    public FileHandles(Cache cache, Remote remote, Inodes inodes, KernelCache kernel, Invalidator invalidator) {
+    public FileHandles(
+            Cache cache,
+            Remote remote,
+            Inodes inodes,
+            KernelCache kernel,
+            Invalidator invalidator,
+            BoundedReads bounded) {
+        this.bounded = bounded;
         this.cache = cache;
         this.remote = remote;
         this.inodes = inodes;
@@ -99,12 +107,16 @@ public final class FileHandles implements Operations.Files {
         return remote.gates.opening(
                 node,
                 () -> remote.changing(() -> {
+                    Optional<OpenFile> cached = bounded.open(node);
+                    if (cached.isPresent()) {
+                        return add(nextHandle(), node, cached.get(), flags);
+                    }
                     Stat before = node.stat;
                     Ticket ticket = cache.ticket();
                     // A file without a name is opened through /proc. One that has lost it elsewhere is looked up again.
                     Function<MetroonPath, OpenFile> opening = path -> options.writes()
                             ? remote.files.open(path, options)
-                            : remote.files.openLasting(path, before.size());
+                            : remote.files.openLasting(path, before, node.pagesVersion == before.contentVersion());
                     OpenFile file = cache.isRemoved(node) ? remote.atFile(node, opening) : remote.at(node, opening);
                     Stat stat = file.stat();
                     if (!node.is(stat)) {
@@ -207,6 +219,9 @@ public final class FileHandles implements Operations.Files {
         Handle handle = new Handle(node, file, (flags & O_ACCMODE) != 0, ConcurrentHashMap.newKeySet());
         file.follow(() -> cache.path(node));
         file.onLoss(() -> invalidator.lostWrites(node));
+        if (handle.writes) {
+            remote.orderWrites(node, file);
+        }
         count(handle, 1);
 
         open.put(number, handle);
@@ -455,6 +470,7 @@ public final class FileHandles implements Operations.Files {
         if (!tryLock(handle, range)) {
             throw Errno.EAGAIN.exception();
         }
+        bounded.lockGranted();
         Stat stat = handle.file.stat();
         long version = node.stat.version();
         cache.learn(node, stat, ticket);

@@ -149,7 +149,7 @@ public record Inodes(Cache cache, Remote remote, Owners owners) {
         return withoutPrivileges(caller, stat, changes.clearsSetId() || (empty && mayClear), wanted);
     }
 
-    static boolean hasPrivileges(Stat stat) {
+    public static boolean hasPrivileges(Stat stat) {
         return (stat.mode() & (Stats.SET_USER | Stats.SET_GROUP)) != 0
                 || stat.xattrs().containsKey(CAPABILITY);
     }

@@ -42,21 +42,23 @@ public final class OpenDirectories implements Operations.Directories {
     public static final int O_NONBLOCK = 04000;
 
     private static final int READ = 4;
-    private static final int READ_AND_SEARCH = 5;
+    static final int READ_AND_SEARCH = 5;
     private static final int ITEM_BYTES = 88;
-    private static final long WALK_NANOS = TimeUnit.SECONDS.toNanos(5);
+    static final long WALK_NANOS = TimeUnit.SECONDS.toNanos(5);
     /** A listing that begins within this time after its open needs no second confirmation. */
     private static final long CONFIRMED_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final Cache cache;
     private final Remote remote;
     private final Inodes inodes;
+    private final BoundedReads bounded;
     private final Map<Long, Reading> open = new ConcurrentHashMap<>();
     private final AtomicLong handles = new AtomicLong();
 
     private final AtomicLong freeBytes;
 
-    public OpenDirectories(Cache cache, Remote remote, Inodes inodes, long bytesMax) {
+    public OpenDirectories(Cache cache, Remote remote, Inodes inodes, BoundedReads bounded, long bytesMax) {
+        this.bounded = bounded;
         freeBytes = new AtomicLong(bytesMax);
         this.cache = cache;
         this.remote = remote;
@@ -66,7 +68,7 @@ public final class OpenDirectories implements Operations.Directories {
     @Override
     public long open(Caller caller, long id, int flags) {
         Node node = cache.node(id);
-        boolean asks = !remote.isExclusive(node) && !cache.isRemoved(node);
+        boolean asks = !remote.acceptsCached() && !remote.isExclusive(node) && !cache.isRemoved(node);
         remote.checkGuard();
         Reading reading = new Reading(node);
         // An open must confirm its path, which the first page does too.
@@ -251,7 +253,7 @@ public final class OpenDirectories implements Operations.Directories {
             cursor = null;
             lastName = null;
             directory.listedNanos = cache.clock.nanos();
-            List<Item> items = remote.isExclusive(directory) ? cache.knownItems(directory) : null;
+            List<Item> items = remote.isExclusive(directory) ? cache.knownItems(directory) : bounded.list(directory);
             if (items == null && cache.isListed(directory)) {
                 if (!isConfirmed()) {
                     remote.refresh(directory);
@@ -266,31 +268,40 @@ public final class OpenDirectories implements Operations.Directories {
         }
 
         private List<Item> next() {
-            return remote.list(directory, path -> {
-                Page answer = null;
-                if (cursor != null) {
-                    try {
-                        answer = remote.client.list(path, Listing.FIRST.after(cursor));
-                    } catch (RefusedException refused) {
-                        // The program was slow, the node that held the listing is gone, or the directory has moved.
-                        if (!refused.is(ErrorCode.ESTALE) && !refused.is(ErrorCode.EINVAL)) {
-                            throw refused;
+            return remote.list(
+                    directory,
+                    path -> remote.pages.sized(limit -> {
+                        Page answer = null;
+                        if (cursor != null) {
+                            try {
+                                answer = remote.client.list(
+                                        path, Listing.FIRST.withLimit(limit).after(cursor));
+                            } catch (RefusedException refused) {
+                                // The program was slow, the node that held the listing is gone, or the directory has
+                                // moved.
+                                if (!refused.is(ErrorCode.ESTALE) && !refused.is(ErrorCode.EINVAL)) {
+                                    throw refused;
+                                }
+                            }
                         }
-                    }
-                }
-                if (answer == null || listed == null) {
-                    listed = new Listed(directory.stat.version(), cache.ticket());
-                    answer = remote.client.list(path, Listing.FIRST);
-                }
-                cursor = answer.cursor();
-                Octets done = lastName;
-                List<Item> items =
-                        cache.listed(directory, listed, answer.entries(), answer.revision(), cursor == null).stream()
-                                .filter(item -> done == null || item.name().compareTo(done) > 0)
-                                .toList();
-                lastName = items.isEmpty() ? done : items.get(items.size() - 1).name();
-                return items;
-            });
+                        if (answer == null || listed == null) {
+                            listed = new Listed(directory.stat.version(), cache.ticket());
+                            answer = remote.client.list(path, Listing.FIRST.withLimit(limit));
+                        }
+                        cursor = answer.cursor();
+                        Octets done = lastName;
+                        List<Item> items =
+                                cache
+                                        .listed(directory, listed, answer.entries(), answer.revision(), cursor == null)
+                                        .stream()
+                                        .filter(item ->
+                                                done == null || item.name().compareTo(done) > 0)
+                                        .toList();
+                        lastName = items.isEmpty()
+                                ? done
+                                : items.get(items.size() - 1).name();
+                        return items;
+                    }));
         }
     }
 }

@@ -148,6 +148,11 @@ public final class Owners {
         return stat.mode() & ~(keepsGroup ? Stats.SET_USER : Stats.SET_USER | Stats.SET_GROUP);
     }
 
+    /** Whether the cluster lets the mount's user set the set-group-ID bit of an entry. */
+    public boolean mayActInGroup(Stat stat) {
+        return superuser || groups.contains(stat.group());
+    }
+
     public boolean mayActAsOwner(Stat stat) {
         return superuser || stat.owner().equals(userName);
     }

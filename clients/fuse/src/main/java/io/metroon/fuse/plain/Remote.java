@@ -10,6 +10,7 @@ import io.metroon.client.Outcome;
 import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
 import io.metroon.client.UnavailableException;
+import io.metroon.files.OpenFile;
 import io.metroon.files.OpenFiles;
 import io.metroon.fuse.cache.Cache;
 import io.metroon.fuse.cache.Cache.Found;
@@ -46,6 +47,7 @@ public class Remote implements Feed.OwnChanges {
     public final ClusterFeatures features;
 
     public final OpenFiles files;
+    public final PageBudget pages = new PageBudget();
     final Gates gates = new Gates();
     private final Cache cache;
     private final BiConsumer<String, Throwable> failures;
@@ -71,6 +73,11 @@ public class Remote implements Feed.OwnChanges {
 
         /** Takes the place of {@link #pass} for a request that the mount answers itself. */
         default void check() {}
+
+        /** Whether the request only reads, and may be answered by {@link BoundedReads}. */
+        default boolean acceptsCached() {
+            return false;
+        }
     }
 
     /** Serves a request of the kernel under a guard. */
@@ -86,6 +93,11 @@ public class Remote implements Feed.OwnChanges {
     /** See {@link Guard#check}. */
     public void checkGuard() {
         guard.get().check();
+    }
+
+    /** See {@link Guard#acceptsCached}. */
+    boolean acceptsCached() {
+        return guard.get().acceptsCached();
     }
 
     /** Calls with the anchored path of a node. */
@@ -243,6 +255,21 @@ public class Remote implements Feed.OwnChanges {
     /** As {@link #at}, for a page of a directory's names. */
     public <T> T list(Node directory, Function<MetroonPath, T> page) {
         return at(directory, page);
+    }
+
+    /** Whether {@link #list} would neither wait for unstored changes nor end a delegation. */
+    public boolean mayListAhead(Node directory) {
+        return true;
+    }
+
+    /** Whether this mount may have answered changes of a directory or of its entries that the cluster doesn't have. */
+    public boolean isNearDelegation(Node directory) {
+        return false;
+    }
+
+    /** Puts the buffered writes of an open file behind the changes that were answered before them. */
+    public void orderWrites(Node node, OpenFile file) {
+        // All of these are stored.
     }
 
     /** Runs reads of the names and rights on the ways to a node. */

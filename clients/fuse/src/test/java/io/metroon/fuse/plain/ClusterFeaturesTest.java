@@ -23,7 +23,14 @@ class ClusterFeaturesTest {
                     throw new UnavailableException("no node answers");
                 },
                 Set::of,
-                () -> Set.of("anchor-rights", "find-inode", "successors", "temporary-files", "wide-delegations")));
+                () -> Set.of(
+                        "anchor-rights",
+                        "batched-chunks",
+                        "short-pauses",
+                        "find-inode",
+                        "successors",
+                        "temporary-files",
+                        "wide-delegations")));
         Queue<Runnable> due = new ArrayDeque<>();
         ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(0) {
             @Override

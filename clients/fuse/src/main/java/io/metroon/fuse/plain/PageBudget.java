@@ -1,0 +1,28 @@
+package io.metroon.fuse.plain;
+
+import io.metroon.client.Listing;
+import java.util.concurrent.Semaphore;
+import java.util.function.IntFunction;
+
+/**
+ * Bounds the heap for the pages of directories that are on their way. When many threads list at once, the later ones get short pages. None
+ * waits for another, which may be waiting for a recall. Thread-safe.
+ */
+public final class PageBudget {
+    private static final int FULL_PAGES_MAX = 8;
+    private static final int SHORT_PAGE_ENTRIES = 32;
+
+    private final Semaphore fullPages = new Semaphore(FULL_PAGES_MAX);
+
+    /** Runs a request with the number of entries that it may ask for. */
+    public <T> T sized(IntFunction<T> request) {
+        if (!fullPages.tryAcquire()) {
+            return request.apply(SHORT_PAGE_ENTRIES);
+        }
+        try {
+            return request.apply(Listing.FIRST.limit());
+        } finally {
+            fullPages.release();
+        }
+    }
+}

@@ -1,0 +1,181 @@
+package io.metroon.fuse;
+
+import static io.metroon.fuse.Machine.ROOT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.LeaseOperation;
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
+import io.metroon.client.Operation;
+import io.metroon.embedded.InMemoryNode;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What reading costs in requests, bytes and log entries, and that the savings keep open files readable. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "owners come from the C library of Linux")
+class ReadCostTest {
+    private final InMemoryNode node = InMemoryNode.start();
+    private final BlockingMetroonClient rest = Machine.direct(node);
+    private final MetroonPath top = rest.createDirectory("/m").path();
+
+    private record Cost(long requests, long bytes, long entries) {}
+
+    @AfterEach
+    void close() {
+        node.close();
+    }
+
+    private Machine mount(boolean bounded) {
+        return Machine.bounded(node, top, false, bounded ? Duration.ofHours(1) : Duration.ZERO);
+    }
+
+    private Cost total(Machine here) {
+        return new Cost(
+                here.client.requestsSent(),
+                here.network.replyBytes.get(),
+                rest.execute(new Operation.GetStat("/")).revision());
+    }
+
+    private Cost cost(Machine here, Runnable job) {
+        Cost before = total(here);
+        job.run();
+        Cost after = total(here);
+        return new Cost(after.requests - before.requests, after.bytes - before.bytes, after.entries - before.entries);
+    }
+
+    /** Makes directories below ten others, with files that contain their own paths. */
+    private List<String> plant(int directories, int files) {
+        List<String> all = new ArrayList<>();
+        for (int d = 0; d < directories; d++) {
+            for (int f = 0; f < files; f++) {
+                all.add(String.format(Locale.ROOT, "d%d/d%03d/f%04d", d % 10, d, f));
+            }
+        }
+        all.stream().map(path -> path.substring(0, 2)).distinct().forEach(path -> rest.createDirectory("/m/" + path));
+        all.stream().map(path -> path.substring(0, 7)).distinct().forEach(path -> rest.createDirectory("/m/" + path));
+        for (int first = 0; first < all.size(); first += 500) {
+            rest.batch(all.stream()
+                    .skip(first)
+                    .limit(500)
+                    .map(path -> new Operation.PutContent("/m/" + path, path))
+                    .toList());
+        }
+        return all;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5_000, 100_000, 600_000})
+    void anUnchangedFile_travelsOnce_andStaysReadableWhenItIsDeleted(int size) throws IOException {
+        String content = "x".repeat(size);
+        rest.putContent("/m/f", content);
+        try (Machine here = mount(false)) {
+            here.kernel.readFile(ROOT, "f");
+            Cost again = cost(
+                    here,
+                    () -> IntStream.range(0, 20)
+                            .forEach(i ->
+                                    assertThat(here.kernel.readFile(ROOT, "f")).isEqualTo(content)));
+            assertThat(again.bytes).isLessThan(20 * 1_000);
+            assertThat(again.entries)
+                    .as("the end of the first reader's handle and lease")
+                    .isLessThanOrEqualTo(2);
+
+            ModelKernel.Descriptor reader = here.kernel.open(ROOT, "f", ModelKernel.O_RDONLY);
+            rest.delete("/m/f");
+            here.volume.cache.dropAll();
+            assertThat(here.kernel.read(reader)).isEqualTo(content);
+        }
+    }
+
+    @Test
+    void statsOfATree_takeTwoRequestsADirectory_andOneForEachFurtherPage() throws IOException {
+        List<String> files = plant(3, 1_100);
+        try (Machine here = mount(false)) {
+            assertThat(cost(
+                                    here,
+                                    () -> here.kernel.clock.standingStill(
+                                            () -> files.forEach(file -> here.kernel.stat(ROOT, file))))
+                            .requests)
+                    .isLessThanOrEqualTo(2 * 7 + 3);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void whatIsFetchedAhead_recallsNothing(boolean bounded) throws IOException {
+        List<String> files = plant(1, 20);
+        long lease = rest.execute(new LeaseOperation.Delegate(
+                        rest.createDirectory("/m/d0/d000/hung").path(), "hung"))
+                .lease()
+                .id();
+        try (Machine here = mount(bounded)) {
+            files.forEach(file -> here.kernel.stat(ROOT, file));
+            files.forEach(file -> here.kernel.readFile(ROOT, file));
+        }
+        assertThat(rest.execute(new LeaseOperation.Get(lease))
+                        .lease()
+                        .delegation()
+                        .orElseThrow()
+                        .recalled())
+                .isFalse();
+    }
+
+    @Test
+    void withABound_aColdTreeTakesOneRequestForTenFiles_andAWarmOneNone() throws IOException {
+        List<String> files = plant(150, 6);
+        rest.createSymlink(top.resolve("link"), Octets.of("d0"));
+        try (Machine here = mount(true)) {
+            assertThat(cost(here, () -> assertThat(grep(here, "")).isEqualTo(files.size())).requests)
+                    .isLessThanOrEqualTo(files.size() / 10);
+            assertThat(cost(here, () -> {
+                        grep(here, "");
+                        here.kernel.readFile(Machine.NOBODY, "link/d000/f0000");
+                        assertThatThrownBy(() -> here.kernel.readFile(ROOT, "link/missing"))
+                                .hasMessage("ENOENT");
+                    }))
+                    .isEqualTo(new Cost(0, 0, 0));
+        }
+    }
+
+    private static int grep(Machine here, String directory) {
+        int files = 0;
+        for (String name : here.kernel.list(ROOT, directory)) {
+            String path = directory.isEmpty() ? name : directory + "/" + name;
+            if (name.startsWith("d")) {
+                files += grep(here, path);
+            } else if (name.startsWith("f")) {
+                assertThat(here.kernel.readFile(ROOT, path)).isEqualTo(path);
+                files++;
+            }
+        }
+        return files;
+    }
+
+    @Test
+    void withABound_aMountSeesItsOwnChangesAtOnce() throws IOException {
+        rest.createDirectory("/m/d");
+        try (Machine here = mount(true)) {
+            here.feed.hold();
+            for (String text : List.of("one", "two")) {
+                here.kernel.writeFile(ROOT, "d/f", text);
+                assertThat(here.kernel.readFile(ROOT, "d/f")).isEqualTo(text);
+                assertThat(here.kernel.list(ROOT, "d")).containsExactly("f");
+            }
+            here.kernel.rename(ROOT, "d/f", "d/g");
+            assertThat(here.kernel.list(ROOT, "d")).containsExactly("g");
+            assertThatThrownBy(() -> here.kernel.readFile(ROOT, "d/f")).hasMessage("ENOENT");
+        }
+    }
+}

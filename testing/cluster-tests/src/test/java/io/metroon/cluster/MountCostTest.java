@@ -1,0 +1,117 @@
+package io.metroon.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What real programs cost in a mount: round trips, bytes and log entries. */
+@Tag("full")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class MountCostTest {
+    private static final int MIB = 1 << 20;
+    private static final String PACKAGES = "/usr/lib/python3/dist-packages";
+
+    private static TestCluster cluster;
+    private static Mounts mounts;
+    private static MountCosts costs;
+
+    @BeforeAll
+    static void start() throws Exception {
+        Program.requireMounts();
+        Program.require("python3", "git", "rsync", "setfacl", "ss");
+        cluster = TestCluster.start(1);
+        mounts = new Mounts(cluster);
+        costs = new MountCosts(cluster, mounts);
+        mounts.mount("/", "fast", "--delegate");
+        mounts.mount("/", "plain");
+        mounts.mount("/", "bounded", "--read", "bounded=5000");
+        mounts.sh("""
+        for d in 0 1 2 3 4; do mkdir -p source/$d; head -c 200000 /dev/urandom | split -b 2000 - source/$d/; done
+        tar -cf source.tar source
+        mkdir fast/team; chmod 2775 fast/team; setfacl -d -m g:100:rwx fast/team
+        """);
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        try {
+            if (mounts != null) {
+                mounts.close();
+            }
+        } finally {
+            if (cluster != null) {
+                cluster.close();
+            }
+        }
+    }
+
+    /** First, so that no housekeeping for the other tests counts. */
+    @Order(1)
+    @Test
+    void pythonPackages_areSearchedInBatches_andImportedAgainWithoutTheirContent() throws Exception {
+        assumeTrue(Files.exists(Path.of(PACKAGES, "pandas")), "needs Debian's python3-pandas");
+        long files = Long.parseLong(mounts.sh(
+                        "mkdir fast/env; tar -C " + PACKAGES
+                                + " --exclude tests -c numpy pandas | tar -C fast/env -x; find fast/env -type f | wc -l; touch fast")
+                .strip());
+        String script = "cd %s/env; /usr/bin/python3 -B -c 'import numpy, pandas; assert \"/env/\" in pandas.__file__'";
+
+        assertThat(costs.of("bounded", "grep -rc --exclude '*.so' import bounded/env")
+                        .roundTrips())
+                .isLessThanOrEqualTo(files / 10);
+        for (String mount : List.of("plain", "bounded")) {
+            mounts.sh(script.replace("%s", mount));
+            MountCosts.Cost warm = costs.of(mount, script.replace("%s", mount));
+            assertThat(warm.bytes()).isLessThanOrEqualTo(MIB);
+            // The import takes about a second. On a busy machine, each further one can have a batch of handles and a
+            // renewal.
+            long delays = 2 * Math.max(0, warm.seconds() - 1);
+            assertThat(warm.entries()).isLessThanOrEqualTo(10 + delays);
+            if (mount.equals("bounded")) {
+                assertThat(warm.roundTrips()).isLessThanOrEqualTo(20 + delays);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "tar -C $to -xvf source.tar >&7",
+                "cp -r source $to",
+                "cp -a source $to",
+                "rsync -a source $to",
+                "python3 -c \"import shutil; shutil.copytree('source', '$to/source')\""
+            })
+    void aCopyOf500Files_besideALog_belowADefaultList_isBatched(String copy) throws Exception {
+        assertThat(costs.entries("exec 7>fast/log; to=$(mktemp -dp fast/team); " + copy + "; sync $to"))
+                .isLessThanOrEqualTo(100);
+    }
+
+    @Test
+    void aCopyOf500FilesWithChunks_isBatched() throws Exception {
+        mounts.sh("mkdir photos; head -c 50000000 /dev/urandom | split -b 100000 - photos/");
+        assertThat(costs.entries("cp -r photos fast/; sync fast")).isLessThanOrEqualTo(100);
+        mounts.sh("diff -r photos plain/photos");
+    }
+
+    @Test
+    void aCopyOf500Files_besideAPoller_isBatched() throws Exception {
+        mounts.sh("git init -q plain/polled");
+        assertThat(costs.entries("""
+        for i in $(seq 60); do [ -e copied ] && break; git -C plain/polled --no-optional-locks status -uall >/dev/null; sleep 1; done &
+        tar -C fast/polled -xf source.tar; sync fast; touch copied; wait $!""")).isLessThanOrEqualTo(100);
+    }
+}
