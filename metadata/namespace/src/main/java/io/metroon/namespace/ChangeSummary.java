@@ -2,8 +2,10 @@ package io.metroon.namespace;
 
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.object.ObjectAcl;
 import io.metroon.namespace.model.object.ObjectChange;
 import java.util.Collections;
+import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -256,6 +258,10 @@ public record ChangeSummary(
                 return between("copy", copy.source().path(), copy.path());
             } else if (change instanceof ObjectChange.Begin) {
                 return on("begin-upload", change.path());
+            } else if (change instanceof ObjectChange.Label label) {
+                return on(label.labels().containsKey(ObjectAcl.HEADER) ? "s3-acl" : "s3-tags", change.path());
+            } else if (change instanceof ObjectChange.Configure configure) {
+                return on("s3-" + configure.kind().name().toLowerCase(Locale.ROOT), change.path());
             }
             return on(change.removes() ? "delete" : "write", change.path());
         }

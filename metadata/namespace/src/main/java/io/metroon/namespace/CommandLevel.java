@@ -3,6 +3,7 @@ package io.metroon.namespace;
 import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.ContentChange;
 import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.object.ObjectChange;
 
 /** The first {@link FeatureLevel} that knows a command. Replicas refuse by it, so the answers for released commands never change. */
 final class CommandLevel implements Command.Handler<Integer> {
@@ -128,7 +129,12 @@ final class CommandLevel implements Command.Handler<Integer> {
 
     @Override
     public Integer handle(Command.OnObjects command) {
-        return Feature.OBJECTS.level();
+        ObjectChange change = command.change();
+        boolean later = change instanceof ObjectChange.Label
+                || change instanceof ObjectChange.Configure
+                || change instanceof ObjectChange.Expire
+                || (change instanceof ObjectChange.Copy copy && !copy.labels().isEmpty());
+        return (later ? Feature.SHARED_OBJECTS : Feature.OBJECTS).level();
     }
 
     @Override

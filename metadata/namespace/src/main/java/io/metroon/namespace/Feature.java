@@ -88,7 +88,9 @@ public enum Feature {
     /** A stored batch renews its delegation. Reads pass one that has lapsed, and only a change that succeeds there ends it. */
     LASTING_DELEGATIONS(13),
     /** The pause after a recall ends soon after the last delegation that it has waited for. */
-    SHORT_PAUSES(13);
+    SHORT_PAUSES(13),
+    /** Objects have tags and ACLs, and buckets have settings. S3 widens no rights, hides directories that others use, and metadata ends with its content. */
+    SHARED_OBJECTS(13);
 
     private final int level;
 

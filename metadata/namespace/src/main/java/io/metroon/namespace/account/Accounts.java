@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,11 @@ public record Accounts(View view) {
     /** The tokens after a number. */
     Stream<Token> tokens(long after) {
         return view.scan(new AccountKey.OfToken(after + 1), 0).stream().map(Accounts::token);
+    }
+
+    /** Whether a token is limited to one of these entries. Reads all tokens. */
+    public boolean hasTokenFor(Set<Long> inodes) {
+        return tokens(0).anyMatch(token -> inodes.contains(token.scope().inode()));
     }
 
     public static byte[] encode(User user, long revision) {

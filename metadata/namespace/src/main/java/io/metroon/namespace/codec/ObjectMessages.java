@@ -7,12 +7,16 @@ import io.metroon.namespace.model.object.ObjectChange;
 import io.metroon.namespace.model.object.ObjectInfo;
 import io.metroon.namespace.model.object.ObjectKey;
 import io.metroon.namespace.model.object.ObjectMatch;
+import io.metroon.namespace.model.object.ObjectSetting;
+import io.metroon.namespace.wire.ConfigureBucketMessage;
 import io.metroon.namespace.wire.CopyObjectMessage;
+import io.metroon.namespace.wire.ExpireObjectMessage;
 import io.metroon.namespace.wire.ObjectKeyMessage;
 import io.metroon.namespace.wire.ObjectMatchMessage;
 import io.metroon.namespace.wire.ObjectMessage;
 import io.metroon.namespace.wire.PutObjectMessage;
 import java.util.List;
+import java.util.Map;
 
 /** Converts changes of objects to protobuf messages and back. */
 final class ObjectMessages {
@@ -33,6 +37,7 @@ final class ObjectMessages {
         } else if (change instanceof ObjectChange.Copy copy) {
             message.setCopy(CopyObjectMessage.newBuilder()
                     .setSource(key(copy.source()))
+                    .setLabels(labels(copy.labels()))
                     .setOfSource(match(copy.ofSource()))
                     .setMatch(match(copy.match())));
             if (copy.headers() != null) {
@@ -42,6 +47,15 @@ final class ObjectMessages {
             message.setDelete(match(delete.match()));
         } else if (change instanceof ObjectChange.Begin begin) {
             message.setBegin(begin.drawn()).setInfo(info(ObjectInfo.NONE.with(begin.headers())));
+        } else if (change instanceof ObjectChange.Label label) {
+            message.setLabel(labels(label.labels()));
+        } else if (change instanceof ObjectChange.Configure configure) {
+            message.setConfigure(configure(configure));
+        } else if (change instanceof ObjectChange.Expire expire) {
+            message.setExpire(ExpireObjectMessage.newBuilder()
+                    .setRules(expire.rules())
+                    .setSeen(expire.seen())
+                    .setMtimeNanos(expire.mtimeNanos()));
         } else if (change instanceof ObjectChange.Abort abort) {
             message.setAbort(OperationMessages.path(abort.path()));
         } else {
@@ -71,13 +85,55 @@ final class ObjectMessages {
                         key(message.getCopy().getSource()),
                         match(message.getCopy().getOfSource()),
                         message.hasInfo() ? info.headers() : null,
-                        match(message.getCopy().getMatch()));
+                        match(message.getCopy().getMatch()),
+                        labels(message.getCopy().getLabels()));
             case DELETE -> new ObjectChange.Delete(key(message.getKey()), match(message.getDelete()));
             case BEGIN -> new ObjectChange.Begin(key(message.getKey()), message.getBegin(), info.headers());
             case ABORT -> new ObjectChange.Abort(OperationMessages.path(message.getAbort()));
             case DELETE_BUCKET -> new ObjectChange.DeleteBucket(OperationMessages.path(message.getDeleteBucket()));
+            case LABEL -> new ObjectChange.Label(key(message.getKey()), labels(message.getLabel()));
+            case CONFIGURE -> configure(message.getConfigure());
+            case EXPIRE ->
+                new ObjectChange.Expire(
+                        key(message.getKey()),
+                        message.getExpire().getRules(),
+                        message.getExpire().getSeen(),
+                        message.getExpire().getMtimeNanos());
             case CHANGE_NOT_SET -> throw new IllegalArgumentException("unknown change of objects");
         };
+    }
+
+    private static ConfigureBucketMessage.Builder configure(ObjectChange.Configure change) {
+        ConfigureBucketMessage.Builder message = ConfigureBucketMessage.newBuilder()
+                .setPath(OperationMessages.path(change.path()))
+                .setKind(change.kind().name());
+        return change.value() == null
+                ? message
+                : message.setValue(
+                        UnsafeByteOperations.unsafeWrap(change.value().encode()));
+    }
+
+    private static ObjectChange configure(ConfigureBucketMessage message) {
+        try {
+            return new ObjectChange.Configure(
+                    OperationMessages.path(message.getPath()),
+                    ObjectSetting.Kind.valueOf(message.getKind()),
+                    message.hasValue()
+                            ? ObjectSetting.Value.decode(message.getValue().toByteArray())
+                            : null);
+        } catch (IndexOutOfBoundsException cut) {
+            throw new IllegalArgumentException("the setting of a bucket is cut off", cut);
+        }
+    }
+
+    private static ByteString labels(Map<String, String> labels) {
+        return labels.isEmpty() ? ByteString.EMPTY : info(ObjectInfo.NONE.with(labels));
+    }
+
+    private static Map<String, String> labels(ByteString bytes) {
+        return bytes.isEmpty()
+                ? Map.of()
+                : ObjectInfo.decode(bytes.toByteArray(), 0).headers();
     }
 
     private static ByteString info(ObjectInfo info) {

@@ -154,8 +154,7 @@ public record Barrier(
         } else if (query instanceof Query.GetStat stat) {
             walk(tree, stat.path(), stat.follow(), Reach.NONE);
         } else if (query instanceof Query.OnObjects objects) {
-            boolean deep = objects.about() instanceof ObjectQuery.Keys keys && !keys.delimited();
-            walk(tree, objects.about().path(), false, deep ? Reach.BELOW : Reach.NONE);
+            check(objects.about(), tree);
         } else if (query instanceof Query.Find find && find.cursor() == null) {
             walk(tree, find.path(), false, Reach.BELOW);
         } else if (query instanceof Query.GetDifferences diff && diff.cursor() == null) {
@@ -206,6 +205,20 @@ public record Barrier(
                     Query.GetChanges.class,
                     Query.Account.class,
                     Query.As.class);
+        }
+    }
+
+    private static void check(ObjectQuery query, VisibleTree tree) {
+        if (query instanceof ObjectQuery.Keys keys) {
+            if (keys.selection() != ObjectQuery.Selection.DELETABLE
+                    && keys.selection() != ObjectQuery.Selection.BUCKETS_WITH_LIFECYCLE) {
+                walk(tree, keys.path(), false, keys.delimited() ? Reach.NONE : Reach.BELOW);
+            }
+        } else if (query instanceof ObjectQuery.Bucket && !query.path().isRoot()) {
+            walk(tree, query.path().parent(), false, Reach.NONE);
+        } else if (!(query instanceof ObjectQuery.Publisher || query instanceof ObjectQuery.Uploads)) {
+            // No holder begins an upload.
+            walk(tree, query.path(), false, Reach.NONE);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.metroon.namespace.object;
 
 import io.metroon.namespace.Reply;
+import io.metroon.namespace.lease.Leases;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.Stat;
@@ -8,11 +9,13 @@ import io.metroon.namespace.model.object.ObjectEntry;
 import io.metroon.namespace.model.object.ObjectInfo;
 import io.metroon.namespace.model.object.ObjectKey;
 import io.metroon.namespace.model.object.ObjectQuery;
+import io.metroon.namespace.model.object.ObjectSetting;
 import io.metroon.namespace.run.Lookahead;
 import io.metroon.namespace.run.Row;
 import io.metroon.namespace.tree.Dentry;
 import io.metroon.namespace.tree.Inode;
 import io.metroon.namespace.tree.PathWalk;
+import io.metroon.namespace.tree.Permissions;
 import io.metroon.namespace.tree.TreeView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -20,6 +23,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -131,22 +135,82 @@ final class KeyPage {
         TreeView tree = level.tree.below(name);
         Inode inode = tree.inode(child.dentry());
         if (inode.isDirectory() && !query.delimited()) {
-            enter(tree, level.path.child(Name.owning(name)), inode, key, "");
-        } else if (inode.isDirectory() || inode.isFile()) {
+            if (isEntered(tree, inode)) {
+                enter(tree, level.path.child(Name.owning(name)), inode, key, "");
+            }
+        } else if ((inode.isDirectory() || inode.isFile())
+                && key.compareTo(position) > 0
+                && isSelected(tree, () -> level.path.child(Name.owning(name)), inode)) {
             offer(tree, key, inode, inode.isFile());
         }
         if (!full && key.compareTo(position) > 0) {
             // Clients go on behind the last entry of a full page.
             position = entries.size() < query.limit() ? key : position;
-            full = ++visited >= ROWS_MAX;
+            visited++;
         }
+        full |= visited >= ROWS_MAX && position.compareTo(query.after()) > 0;
+    }
+
+    private boolean isEntered(TreeView tree, Inode directory) {
+        return switch (query.selection()) {
+            case PUBLIC -> new PublicObjects(tree).isOpen(directory, "");
+            case DELETABLE -> tree.permissions().mayList(directory);
+            case OBJECTS, BUCKETS, BUCKETS_WITH_LIFECYCLE, PUBLISHED -> true;
+        };
+    }
+
+    private boolean isSelected(TreeView tree, Supplier<FilePath> path, Inode entry) {
+        return switch (query.selection()) {
+            case OBJECTS -> isVisible(tree, entry);
+            case DELETABLE ->
+                tree.permissions().allows(tree.directory(open.element().number), Permissions.WRITE)
+                        && !new Leases(tree.view()).isOpen(entry.number());
+            case PUBLIC ->
+                new PublicObjects(tree).isOpen(entry, tree.permissions().user()) && isVisible(tree, entry);
+            case BUCKETS -> entry.isDirectory();
+            case BUCKETS_WITH_LIFECYCLE ->
+                entry.isDirectory()
+                        && ObjectSetting.of(ObjectSetting.Kind.LIFECYCLE, path.get(), xattrs(tree, entry))
+                                .isPresent();
+            case PUBLISHED -> isPublished(path.get(), entry, xattrs(tree, entry));
+        };
+    }
+
+    private static boolean isPublished(FilePath path, Inode entry, Map<String, byte[]> xattrs) {
+        return ObjectSetting.publicAcl(path, entry.mode(), xattrs).isPresent()
+                || ObjectSetting.of(ObjectSetting.Kind.POLICY, path, xattrs).isPresent();
+    }
+
+    private Map<String, byte[]> xattrs(TreeView tree, Inode entry) {
+        Map<String, byte[]> xattrs = tree.xattrs(entry);
+        count(xattrs);
+        return xattrs;
+    }
+
+    /** Large attributes take their time too. */
+    private void count(Map<String, byte[]> xattrs) {
+        xattrs.forEach((name, value) -> visited += 1 + (value.length >> 8));
+    }
+
+    private boolean isVisible(TreeView tree, Inode entry) {
+        if (entry.isFile()) {
+            return true;
+        }
+        HiddenDirectories search = new HiddenDirectories(tree);
+        boolean hidden = search.isHidden(entry);
+        visited += search.visited();
+        return !hidden;
     }
 
     /** A closed directory refuses the page: a client that mirrors a listing would delete what is left out. */
     private void enter(TreeView tree, FilePath path, Inode directory, String key, String prefix) {
         tree.permissions().requireListable(path, directory);
         String from = query.after().startsWith(key + prefix) ? query.after().substring(key.length()) : prefix;
-        if (!key.isEmpty() && prefix.isEmpty() && ObjectRules.isObject(tree, directory, true)) {
+        if (!key.isEmpty()
+                && prefix.isEmpty()
+                && (query.selection() == ObjectQuery.Selection.PUBLISHED
+                        ? isSelected(tree, () -> path, directory)
+                        : ObjectRules.isObject(tree, directory, true))) {
             offer(tree, key, directory, true);
         }
         open.push(new Level(tree, path, directory.number(), key, prefix, from));
@@ -168,8 +232,7 @@ final class KeyPage {
 
     private ObjectInfo info(TreeView tree, Inode object) {
         Stat stat = tree.stat(FilePath.ROOT, object);
-        // Large attributes take their time too.
-        stat.xattrs().forEach((name, value) -> visited += 1 + (value.length >> 8));
+        count(stat.xattrs());
         return ObjectInfo.of(stat).with(Map.of());
     }
 }

@@ -2,6 +2,7 @@ package io.metroon.namespace.object;
 
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.extent.Extents;
 import io.metroon.namespace.lock.LockRules;
@@ -9,8 +10,8 @@ import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
-import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.model.Stat;
+import io.metroon.namespace.model.object.ObjectAcl;
 import io.metroon.namespace.model.object.ObjectChange;
 import io.metroon.namespace.model.object.ObjectInfo;
 import io.metroon.namespace.model.object.ObjectKey;
@@ -18,7 +19,6 @@ import io.metroon.namespace.model.object.ObjectMatch;
 import io.metroon.namespace.operation.ContentHandler;
 import io.metroon.namespace.operation.CreateHandler;
 import io.metroon.namespace.operation.DeleteHandler;
-import io.metroon.namespace.operation.SetAttributesHandler;
 import io.metroon.namespace.snapshot.VisibleTree;
 import io.metroon.namespace.tree.Acl;
 import io.metroon.namespace.tree.AttributeRules;
@@ -28,6 +28,8 @@ import io.metroon.namespace.tree.LookupResult;
 import io.metroon.namespace.tree.PathWalk;
 import io.metroon.namespace.tree.Permissions;
 import io.metroon.namespace.tree.Tree;
+import io.metroon.namespace.tree.TreeView;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -35,7 +37,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Puts, copies and deletes objects. Apply thread only. */
+/** Puts and copies objects, and passes the other changes on. Apply thread only. */
 public record ObjectHandler(Tree tree, LockRules locks, DeleteHandler deletes) {
     public Reply handle(ObjectChange change) {
         if (change instanceof ObjectChange.Put put) {
@@ -45,13 +47,19 @@ public record ObjectHandler(Tree tree, LockRules locks, DeleteHandler deletes) {
         } else if (change instanceof ObjectChange.Begin begin) {
             return uploads().begin(begin);
         } else if (change instanceof ObjectChange.Delete delete) {
-            delete(delete.key(), delete.match());
+            new ObjectDeletes(tree, locks, deletes).delete(delete.key(), delete.match());
+        } else if (change instanceof ObjectChange.Expire expire) {
+            new ObjectDeletes(tree, locks, deletes).expire(expire);
+        } else if (change instanceof ObjectChange.Label label) {
+            new ObjectSettings(tree, locks).handle(label);
+        } else if (change instanceof ObjectChange.Configure configure) {
+            new ObjectSettings(tree, locks).handle(configure);
         } else if (change instanceof ObjectChange.Abort abort) {
             uploads().abort(abort.path());
         } else {
             FilePath bucket = ((ObjectChange.DeleteBucket) change).path();
             uploads().abortAllIn(bucket);
-            remove(bucket);
+            new ObjectDeletes(tree, locks, deletes).deleteBucket(bucket);
         }
         return new Reply.Done();
     }
@@ -61,15 +69,39 @@ public record ObjectHandler(Tree tree, LockRules locks, DeleteHandler deletes) {
     }
 
     private Reply handle(ObjectChange.Put put) {
-        if (!put.info().upload().isEmpty()) {
-            uploads().complete(put.key(), put.info().upload());
+        ObjectInfo info = put.info();
+        if (!info.upload().isEmpty()
+                && uploads().complete(put.key(), info.upload())
+                && ObjectAcl.in(info.headers()) != ObjectAcl.PUBLIC_READ) {
+            info = info.amended(ObjectAcl.OWNER_ONLY.asHeaders());
         }
         if (put.staged() == null && put.chunks().isEmpty()) {
-            return put(put.key(), put.info(), put.match(), put.bytes(), null);
+            return put(put.key(), info, put.match(), put.bytes(), null, Source.NONE);
         }
         ContentHandler.requireChunks(put.chunks(), 0);
         return put(
-                put.key(), put.info(), put.match(), put.bytes(), tree.extents().complete(put.staged(), put.chunks()));
+                put.key(),
+                info,
+                put.match(),
+                put.bytes(),
+                tree.extents().complete(put.staged(), put.chunks()),
+                Source.NONE);
+    }
+
+    /**
+     * What a copy takes from its source besides the content.
+     *
+     * @param closed its rights, unless everybody may read it
+     * @param xattrs its {@code user.} attributes
+     */
+    private record Source(ObjectRights.@Nullable Model closed, Map<String, byte[]> xattrs) {
+        static final Source NONE = new Source(null, Map.of());
+
+        static Source of(TreeView tree, Inode file) {
+            ObjectRights.Model rights = ObjectRights.Model.of(tree, file);
+            return new Source(
+                    rights.isClosed() ? rights : null, tree.xattrs(file).subMap("user.", "user/"));
+        }
     }
 
     private Reply handle(ObjectChange.Copy copy) {
@@ -78,29 +110,42 @@ public record ObjectHandler(Tree tree, LockRules locks, DeleteHandler deletes) {
         Inode source = ObjectRules.requireReadable(from, copy.source());
         ObjectRules.requireBytes(copy.source(), source);
         Stat stat = from.tree().stat(copy.source().path(), source);
-        require(copy.ofSource(), stat);
+        ObjectRules.require(copy.ofSource(), stat);
         ObjectInfo old = ObjectInfo.of(stat);
         ObjectInfo info = new ObjectInfo(
                 old.etag(), old.checksum(), "", 0, Objects.requireNonNullElse(copy.headers(), old.headers()));
+        info = info.amended(Map.of(ObjectInfo.TAGS, old.headers().getOrDefault(ObjectInfo.TAGS, "")))
+                .amended(copy.labels());
         // The content is taken first, since the source may be what the copy replaces.
         return put(
                 copy.key(),
                 info,
                 copy.match(),
                 from.tree().content(source),
-                source.isChunked() ? tree.extents().copy(source.chunks()) : null);
+                source.isChunked() ? tree.extents().copy(source.chunks()) : null,
+                tree.has(Feature.SHARED_OBJECTS) ? Source.of(from.tree(), source) : Source.NONE);
     }
 
-    private Reply put(ObjectKey key, ObjectInfo info, ObjectMatch match, byte[] bytes, Extents.@Nullable Whole chunks) {
+    private Reply put(
+            ObjectKey key,
+            ObjectInfo info,
+            ObjectMatch match,
+            byte[] bytes,
+            Extents.@Nullable Whole chunks,
+            Source source) {
         FilePath path = key.path();
         LookupResult place = tree.openLiteral(tree, path, missing -> makeParent(key, missing))
                 .place();
         Inode old = place.dentry() == null ? null : tree.inode(place.dentry());
+        if (old != null && ObjectRules.yieldsTo(tree, old, key)) {
+            deletes.pastTheTrash(new Command.Delete(path, true, true, Condition.NONE));
+            old = null;
+        }
         if (old != null) {
             ObjectRules.requireSameType(key, old);
         }
         if (old != null && ObjectRules.isObject(tree, old, key.directory())) {
-            require(match, tree.stat(path, old));
+            ObjectRules.require(match, tree.stat(path, old));
         } else if (!match.ifMatch().isEmpty()) {
             throw ObjectRules.absent(key);
         }
@@ -109,11 +154,19 @@ public record ObjectHandler(Tree tree, LockRules locks, DeleteHandler deletes) {
                 throw Checks.refused(
                         ErrorCode.EISDIR, path, "a key that ends with a slash is a directory, and has no content");
             }
-            return putDirectory(place, old, info);
+            return putDirectory(place, old, withoutAcl(info), source);
         }
-        Attributes attributes = attributes(info, old);
+        List<ObjectRights.Model> models = Stream.of(
+                        old != null && tree.has(Feature.SHARED_OBJECTS) ? ObjectRights.Model.of(tree, old) : null,
+                        source.closed())
+                .filter(Objects::nonNull)
+                .toList();
+        ObjectAcl acl = tree.has(Feature.SHARED_OBJECTS) ? ObjectAcl.in(info.headers()) : ObjectAcl.DEFAULT;
+        // A part keeps its ACL for the completion.
+        boolean isPart = path.parent().name().toString().startsWith(ObjectKey.UPLOAD_PREFIX);
+        Attributes attributes = attributes(isPart ? info : withoutAcl(info), old, source, false);
         if (old != null) {
-            remove(path);
+            deletes.handle(new Command.Delete(path, false, false, Condition.NONE));
         }
         AttributeRules rules = new AttributeRules(tree);
         Inode made = new CreateHandler(tree, locks)
@@ -124,24 +177,39 @@ public record ObjectHandler(Tree tree, LockRules locks, DeleteHandler deletes) {
                         chunks == null
                                 ? draft -> rules.setContent(path, draft, bytes)
                                 : draft -> rules.setChunked(draft, chunks));
+        made = new ObjectRights(tree).apply(place.with(made.dentry()), made, models, acl);
         return new Reply.Stated(tree.stat(path, made), old == null);
     }
 
-    /** A new file has the rights of the one that it replaces, as far as the caller may give them. */
-    private Attributes attributes(ObjectInfo info, @Nullable Inode old) {
-        Map<String, byte[]> xattrs =
-                new TreeMap<>(Map.of(ObjectInfo.XATTR, info.encode(tree.rows().revision())));
-        if (old == null) {
+    private static ObjectInfo withoutAcl(ObjectInfo info) {
+        return info.headers().containsKey(ObjectAcl.HEADER) ? info.amended(Map.of(ObjectAcl.HEADER, "")) : info;
+    }
+
+    /** A new entry has the rights of the one that it replaces, or else of a closed source, as far as the caller may give them. */
+    private Attributes attributes(ObjectInfo info, @Nullable Inode old, Source source, boolean directory) {
+        Map<String, byte[]> xattrs = new TreeMap<>(source.xattrs());
+        xattrs.put(ObjectInfo.XATTR, info.encode(tree.rows().revision()));
+        ObjectRights.Model closed = source.closed();
+        if (old != null) {
+            return like(old, tree.xattrs(old).get(Acl.ACCESS), xattrs);
+        }
+        if (closed == null || closed.file().isDirectory() != directory) {
             return ObjectRules.attributes(null, xattrs);
         }
+        return directory
+                ? ObjectRules.attributes(0700, xattrs)
+                : like(closed.file(), closed.acl() == null ? null : closed.acl().text(), xattrs);
+    }
+
+    private Attributes like(Inode file, byte @Nullable [] acl, Map<String, byte[]> xattrs) {
         Map<String, Attributes.Setting> settings =
                 new TreeMap<>(ObjectRules.attributes(null, xattrs).xattrs());
-        settings.put(Acl.ACCESS, new Attributes.Setting(tree.xattrs(old).get(Acl.ACCESS)));
+        settings.put(Acl.ACCESS, new Attributes.Setting(acl));
         Permissions caller = tree.permissions();
         return new Attributes(
-                old.mode() & 0777,
-                caller.isSuperuser() ? old.owner() : null,
-                caller.isMember(old.group()) ? old.group() : null,
+                file.mode() & 0777,
+                caller.isSuperuser() ? file.owner() : null,
+                caller.isMember(file.group()) ? file.group() : null,
                 null,
                 null,
                 null,
@@ -149,20 +217,16 @@ public record ObjectHandler(Tree tree, LockRules locks, DeleteHandler deletes) {
                 null);
     }
 
-    private Reply putDirectory(LookupResult place, @Nullable Inode old, ObjectInfo info) {
+    private Reply putDirectory(LookupResult place, @Nullable Inode old, ObjectInfo info, Source source) {
         if (old != null) {
-            return setInfo(place.path(), info.encode(old.contentVersion()));
+            return new ObjectSettings(tree, locks).setInfo(place.path(), info.encode(old.contentVersion()));
         }
-        Inode made =
-                new CreateHandler(tree, locks).make(place, EntryType.DIRECTORY, attributes(info, null), draft -> {});
+        Inode made = new CreateHandler(tree, locks)
+                .make(place, EntryType.DIRECTORY, attributes(info, null, source, true), draft -> {});
+        if (tree.has(Feature.SHARED_OBJECTS) && source.closed() == null) {
+            new ImplicitParents(tree).mark(made);
+        }
         return new Reply.Stated(tree.stat(place.path(), made), true);
-    }
-
-    private Reply setInfo(FilePath directory, byte @Nullable [] info) {
-        Attributes set = new Attributes(
-                null, null, null, null, null, null, Map.of(ObjectInfo.XATTR, new Attributes.Setting(info)), null);
-        return new SetAttributesHandler(tree, locks)
-                .handle(new Command.SetAttributes(directory, false, true, set, Condition.NONE));
     }
 
     /** A missing bucket stays missing. */
@@ -173,55 +237,5 @@ public record ObjectHandler(Tree tree, LockRules locks, DeleteHandler deletes) {
         LookupResult made = new CreateHandler(tree, locks).makeParent(missing);
         new ImplicitParents(tree).mark(tree.inode(Checks.requireDentry(made)));
         return made;
-    }
-
-    private static void require(ObjectMatch match, Stat object) {
-        if (!match.isExpected(object) || !match.isModified(object)) {
-            throw Checks.refused(
-                    ErrorCode.ECONDITION, object.path(), "the object is not in the state that the request expects");
-        }
-    }
-
-    private void delete(ObjectKey key, ObjectMatch match) {
-        LookupResult place;
-        try {
-            place = tree.openLiteral(key.path());
-        } catch (RefusedException refusal) {
-            if (ObjectRules.leadsNowhere(refusal, key.bucketDepth())) {
-                return;
-            }
-            throw refusal;
-        }
-        Inode entry = place.dentry() == null ? null : tree.inode(place.dentry());
-        if (entry == null || !ObjectRules.isObject(tree, entry, key.directory())) {
-            return;
-        }
-        require(match, tree.stat(key.path(), entry));
-        if (entry.isDirectory() && !tree.isEmpty(entry.number())) {
-            setInfo(key.path(), null);
-            new ImplicitParents(tree).mark(tree.directory(entry.number()));
-        } else {
-            remove(key.path());
-            removeParents(key, place);
-        }
-    }
-
-    private void removeParents(ObjectKey key, LookupResult removed) {
-        LookupResult below = removed;
-        for (int depth = key.path().names().size() - 1;
-                depth > key.bucketDepth() && new ImplicitParents(tree).isUnused(below.directory());
-                depth--) {
-            try {
-                remove(key.path().prefix(depth));
-            } catch (RefusedException stays) {
-                // Rights, a lock or a snapshot keep it. A delete checks before it changes anything.
-                return;
-            }
-            below = Objects.requireNonNull(below.above());
-        }
-    }
-
-    private void remove(FilePath path) {
-        deletes.handle(new Command.Delete(path, false, false, Condition.NONE));
     }
 }

@@ -6,6 +6,7 @@ import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.model.Stat;
+import io.metroon.namespace.model.Token;
 import io.metroon.namespace.model.object.ObjectEntry;
 import io.metroon.namespace.model.object.ObjectInfo;
 import io.metroon.namespace.model.object.ObjectKey;
@@ -17,6 +18,7 @@ import io.metroon.namespace.tree.Dentry;
 import io.metroon.namespace.tree.Inode;
 import io.metroon.namespace.tree.LookupResult;
 import io.metroon.namespace.tree.PathWalk;
+import io.metroon.namespace.tree.Permissions;
 import io.metroon.namespace.usage.Standings;
 import java.util.Collections;
 import java.util.Iterator;
@@ -38,6 +40,14 @@ public record ObjectReader(VisibleTree tree) {
             return answer(get);
         } else if (query instanceof ObjectQuery.Keys keys) {
             return answer(keys);
+        } else if (query instanceof ObjectQuery.Bucket bucket) {
+            return answer(bucket);
+        } else if (query instanceof ObjectQuery.Publisher wanted) {
+            tree.permissions().requireOperator();
+            return new Reply.ObjectPage(
+                    List.of(new ObjectEntry(
+                            wanted.key(), 0, 0, new PublicObjects(tree).requirePublisher(wanted), null)),
+                    null);
         }
         return query instanceof ObjectQuery.Uploads uploads ? answer(uploads) : answer((ObjectQuery.CheckPut) query);
     }
@@ -46,7 +56,71 @@ public record ObjectReader(VisibleTree tree) {
         return PathWalk.find(tree, path, false, 0);
     }
 
+    /** The bucket in a directory to which, or to a part of which, the caller's token is limited. */
+    private @Nullable Stat bucketOfToken(FilePath root) {
+        Token token = tree.principal().token();
+        if (token == null) {
+            return null;
+        }
+        Inode scope = tree.find(token.scope().inode());
+        FilePath path = scope == null || !scope.isDirectory()
+                ? token.scope().path()
+                : new Standings(tree).pathOf(scope.number());
+        int depth = root.names().size();
+        if (path == null || path.names().size() <= depth || !path.prefix(depth).equals(root)) {
+            return null;
+        }
+        // Refuses a token that no longer leads there.
+        LookupResult place = find(path).place();
+        for (int below = path.names().size() - depth - 1; below > 0; below--) {
+            place = Objects.requireNonNull(place.above());
+        }
+        Dentry bucket = tree.lookup(place.directory(), Checks.requireName(place));
+        return bucket == null || !bucket.isDirectory()
+                ? null
+                : tree.inode(bucket).stat(path.prefix(depth + 1), Map.of(), null);
+    }
+
+    private Reply answer(ObjectQuery.Bucket query) {
+        try {
+            PathWalk.Found found = find(query.path());
+            Inode bucket = found.tree().inode(Checks.requireDirectory(found.place()));
+            found.tree()
+                    .permissions()
+                    .require(
+                            query.path(),
+                            bucket,
+                            switch (query.use()) {
+                                case FIND -> 0;
+                                case READ -> Permissions.READ;
+                                case WRITE -> Permissions.WRITE;
+                            });
+            return new Reply.Stated(found.tree().stat(query.path(), bucket), false);
+        } catch (RefusedException refusal) {
+            Stat own = refusal.code() == ErrorCode.EACCES
+                            && query.use() != ObjectQuery.Bucket.Use.READ
+                            && !query.path().isRoot()
+                    ? bucketOfToken(query.path().parent())
+                    : null;
+            if (own == null || !own.path().equals(query.path())) {
+                throw refusal;
+            }
+            return new Reply.Stated(own, false);
+        }
+    }
+
+    private void requirePublic(FilePath bucket, ObjectQuery.Publisher.Action action, String key) {
+        new PublicObjects(tree).requirePublisher(new ObjectQuery.Publisher(bucket, action, key));
+    }
+
     private Reply answer(ObjectQuery.Get get) {
+        if (get.onlyPublic()) {
+            int depth = get.key().bucketDepth();
+            requirePublic(
+                    get.path().prefix(depth),
+                    ObjectQuery.Publisher.Action.READ,
+                    get.key().below(depth));
+        }
         PathWalk.Found found = find(get.path());
         Inode object = ObjectRules.requireReadable(found, get.key());
         Stat stat = found.tree().stat(get.path(), object);
@@ -90,6 +164,16 @@ public record ObjectReader(VisibleTree tree) {
 
     private Reply answer(ObjectQuery.Keys query) {
         requireLimit(query.limit());
+        if (query.selection() == ObjectQuery.Selection.PUBLIC) {
+            requirePublic(query.bucket(), ObjectQuery.Publisher.Action.LIST, query.prefix());
+        }
+        Stat only = query.selection() == ObjectQuery.Selection.BUCKETS ? bucketOfToken(query.bucket()) : null;
+        if (only != null) {
+            String key = ObjectKey.text(only.path().name().bytes()) + '/';
+            boolean wanted = key.startsWith(query.prefix()) && key.compareTo(query.after()) > 0;
+            return new Reply.ObjectPage(
+                    wanted ? List.of(new ObjectEntry(key, 0, only.mtimeNanos(), only.owner(), null)) : List.of(), null);
+        }
         FilePath path = query.path();
         PathWalk.Found top = findDirectory(query.bucket(), path);
         boolean impossible = path.equals(query.bucket()) && query.prefix().contains("/");
@@ -146,10 +230,13 @@ public record ObjectReader(VisibleTree tree) {
         }
     }
 
-    /** Null for an entry that is no upload, or whose attributes the caller may not read. */
+    /** Null for an entry that is no upload, or that the caller can neither read nor abort. */
     private @Nullable ObjectEntry upload(int bucketDepth, FilePath directory, Row row) {
         FilePath path = directory.child(Name.owning(Dentry.name(row.key())));
-        Stat stat = tree.stat(path, tree.inode(Dentry.decode(row.value())));
+        Inode entry = tree.inode(Dentry.decode(row.value()));
+        Stat stat = entry.isDirectory() && tree.permissions().isOwner(tree.directory(entry.parent()))
+                ? entry.stat(path, tree.xattrs(entry), null)
+                : tree.stat(path, entry);
         if (!Uploads.isUpload(path, stat.xattrs())) {
             return null;
         }

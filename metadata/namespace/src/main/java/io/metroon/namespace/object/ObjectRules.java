@@ -1,12 +1,15 @@
 package io.metroon.namespace.object;
 
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.model.Stat;
+import io.metroon.namespace.model.object.DirectoryMarks;
 import io.metroon.namespace.model.object.ObjectInfo;
 import io.metroon.namespace.model.object.ObjectKey;
+import io.metroon.namespace.model.object.ObjectMatch;
 import io.metroon.namespace.tree.Checks;
 import io.metroon.namespace.tree.Inode;
 import io.metroon.namespace.tree.LookupResult;
@@ -25,10 +28,26 @@ final class ObjectRules {
     private ObjectRules() {}
 
     static boolean isObject(TreeView tree, Inode entry, boolean directory) {
-        return directory
-                ? entry.isDirectory()
-                        && (tree.xattrs(entry).containsKey(ObjectInfo.XATTR) || tree.isEmpty(entry.number()))
-                : entry.isFile();
+        if (!directory || !entry.isDirectory()) {
+            return !directory && entry.isFile();
+        }
+        Map<String, byte[]> xattrs = tree.xattrs(entry);
+        return xattrs.containsKey(ObjectInfo.XATTR)
+                || (!xattrs.containsKey(DirectoryMarks.DELETED) && tree.isEmpty(entry.number()));
+    }
+
+    /** What is stored with an object, whoever asks. Its ETag is empty unless S3 has written the content. */
+    static ObjectInfo storedInfo(TreeView tree, Inode object) {
+        byte[] stored = tree.xattrs(object).get(ObjectInfo.XATTR);
+        return stored == null ? ObjectInfo.NONE : ObjectInfo.decode(stored, object.contentVersion());
+    }
+
+    /** Whether an entry is a hidden directory that a put of this key removes. */
+    static boolean yieldsTo(TreeView tree, Inode entry, ObjectKey key) {
+        return entry.isDirectory()
+                && !key.directory()
+                && tree.has(Feature.SHARED_OBJECTS)
+                && new HiddenDirectories(tree.withOverlay()).isReplaceable(entry);
     }
 
     static Inode requireReadable(PathWalk.Found found, ObjectKey key) {
@@ -73,7 +92,10 @@ final class ObjectRules {
         if (place.dentry() == null) {
             tree.permissions().requireAddable(place);
         } else {
-            requireSameType(key, tree.inode(place.dentry()));
+            Inode entry = tree.inode(place.dentry());
+            if (!yieldsTo(tree, entry, key)) {
+                requireSameType(key, entry);
+            }
             tree.permissions().requireRemovable(place, tree.inode(place.dentry()));
         }
         return place;
@@ -93,5 +115,12 @@ final class ObjectRules {
         Map<String, Attributes.Setting> settings = new TreeMap<>();
         xattrs.forEach((name, value) -> settings.put(name, new Attributes.Setting(value)));
         return new Attributes(mode, null, null, null, null, null, settings, null);
+    }
+
+    static void require(ObjectMatch match, Stat object) {
+        if (!match.isExpected(object) || !match.isModified(object)) {
+            throw Checks.refused(
+                    ErrorCode.ECONDITION, object.path(), "the object is not in the state that the request expects");
+        }
     }
 }

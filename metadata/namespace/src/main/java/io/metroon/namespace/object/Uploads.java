@@ -13,6 +13,7 @@ import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.RefusedException;
+import io.metroon.namespace.model.object.ObjectAcl;
 import io.metroon.namespace.model.object.ObjectChange;
 import io.metroon.namespace.model.object.ObjectInfo;
 import io.metroon.namespace.model.object.ObjectKey;
@@ -26,6 +27,7 @@ import io.metroon.namespace.tree.Checks;
 import io.metroon.namespace.tree.Dentry;
 import io.metroon.namespace.tree.Inode;
 import io.metroon.namespace.tree.LookupResult;
+import io.metroon.namespace.tree.Principal;
 import io.metroon.namespace.tree.Tree;
 import io.metroon.namespace.tree.TreeView;
 import io.metroon.namespace.usage.Standings;
@@ -106,21 +108,43 @@ public record Uploads(Tree tree, LockRules locks, DeleteHandler deletes) {
         return directory;
     }
 
-    /** Deletes the parts one by one: the entries of a detached directory would count for their owner's quota beside the object. */
-    void complete(ObjectKey key, String id) {
+    /** Deletes the parts one by one: the entries of a detached directory would count for their owner's quota beside the object. Returns whether one was copied from a closed file. */
+    boolean complete(ObjectKey key, String id) {
+        boolean closed = false;
         FilePath path = directory(key, id);
         for (Row part : tree.withOverlay().children(open(path).number(), new byte[0], PARTS_MAX)) {
+            closed = closed || (tree.has(Feature.SHARED_OBJECTS) && isClosed(Dentry.decode(part.value())));
             deletes.handle(
                     new Command.Delete(path.child(Name.owning(Dentry.name(part.key()))), false, false, Condition.NONE));
         }
         abort(path);
+        return closed;
     }
 
+    private boolean isClosed(Dentry entry) {
+        TreeView shown = tree.withOverlay();
+        Inode part = shown.inode(entry);
+        return (part.mode() & 0077) == 0
+                && ObjectAcl.in(ObjectRules.storedInfo(shown, part).headers()) == ObjectAcl.OWNER_ONLY;
+    }
+
+    /** The owner of the directory that holds an upload may abort it too, since it counts for that directory's quota. */
     void abort(FilePath path) {
         Inode directory = open(path);
         long expiry =
                 ByteWriter.int64At(Objects.requireNonNull(tree.xattrs(directory).get(XATTR)), 0);
-        deletes.pastTheTrash(new Command.Delete(path, true, true, Condition.NONE));
+        Principal caller = tree.principal();
+        if (tree.has(Feature.SHARED_OBJECTS)
+                && !tree.permissions().isOwner(directory)
+                && tree.permissions().isOwner(tree.directory(directory.parent()))) {
+            tree.permissions().requireRemovable(tree.openLiteral(path), directory);
+            tree.serve(Principal.SYSTEM);
+        }
+        try {
+            deletes.pastTheTrash(new Command.Delete(path, true, true, Condition.NONE));
+        } finally {
+            tree.serve(caller);
+        }
         tree.rows().remove(new Expiry(expiry, directory.number()));
     }
 

@@ -1,10 +1,11 @@
 /**
- * Objects over the tree, for S3. A file is an object. A directory is the object {@code name/} if it was put as one, or while it is empty.
+ * Objects over the tree, for S3. A file is an object. A directory is the object {@code name/} if it was put as one, or while it is empty
+ * and S3 hasn't deleted it.
  * Symlinks and special files are no objects, and no key leads through a symlink.
  *
  * <p>Each change is one command, built from the handlers of files and with the caller's rights. Conditions on tags are decided there, so
- * they are linearizable. The state is three hidden extended attributes, which snapshots, restores and backups keep like any other:
- * {@code ObjectInfo}, the mark of {@link io.metroon.namespace.object.ImplicitParents}, and the key of an upload. The only rows of
+ * they are linearizable. The state is hidden extended attributes, which snapshots, restores and backups keep like any other:
+ * {@code ObjectInfo}, {@code ObjectSetting}, the {@code DirectoryMarks}, and the key of an upload. The only rows of
  * this package say when {@link io.metroon.namespace.object.Uploads} expire.
  */
 @NullMarked

@@ -191,6 +191,22 @@ public record Acl(SortedMap<Subject, Integer> rights) {
         return rights.getOrDefault(subject, 0);
     }
 
+    /** The rights that everybody but the owner has. */
+    public int leastRights() {
+        return rights.entrySet().stream()
+                .filter(entry -> !entry.getKey().equals(OWNER))
+                .mapToInt(Map.Entry::getValue)
+                .reduce(7, (all, bits) -> all & bits);
+    }
+
+    /** This list for another owning group, whose members must gain nothing. */
+    public Acl forOtherGroup() {
+        SortedMap<Subject, Integer> changed = new TreeMap<>(rights);
+        changed.put(GROUP, leastRights());
+        changed.put(OTHER, rightsOf(OTHER) & rightsOf(GROUP));
+        return new Acl(changed);
+    }
+
     /** This list after a change of the mode. */
     public Acl after(int mode) {
         return combined(mode, (before, bits) -> bits);

@@ -7,6 +7,7 @@ import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Piece;
 import io.metroon.namespace.model.Stat.ContentState;
+import io.metroon.namespace.model.object.ObjectInfo;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
@@ -30,7 +31,7 @@ public record AttributeRules(Tree tree) {
         if (attributes.layout() != null) {
             // A new layout means that the storage system has written bytes.
             draft.setLayout(attributes.layout().value());
-            draft.bytesChanged();
+            bytesChanged(draft);
         }
         if (attributes.size() != null && attributes.size() != draft.size) {
             if (before != null && tree.has(Feature.POSIX) && isWritable(before) && attributes.layout() == null) {
@@ -147,11 +148,33 @@ public record AttributeRules(Tree tree) {
         draft.size = size;
         draft.holeBytes = 0;
         draft.content = content;
+        bytesChanged(draft);
+    }
+
+    private void bytesChanged(Inode.Draft draft) {
         draft.bytesChanged();
+        if (draft.hasXattrs && tree.cause().isVisible() && tree.has(Feature.SHARED_OBJECTS)) {
+            SortedMap<String, byte[]> xattrs = xattrs(draft);
+            byte[] stored = xattrs.get(ObjectInfo.XATTR);
+            byte[] lasting = stored == null
+                    ? null
+                    : ObjectInfo.decode(stored, 0).afterWrite().encode(0);
+            if (!Arrays.equals(stored, lasting)) {
+                xattrs.put(ObjectInfo.XATTR, lasting);
+                draft.setXattrs(xattrs);
+            }
+        }
+    }
+
+    /** With what the draft has changed so far. */
+    private SortedMap<String, byte[]> xattrs(Inode.Draft draft) {
+        byte[] changed =
+                tree.has(Feature.SHARED_OBJECTS) ? draft.payloads.get(new TreeKey.Xattrs(draft.number())) : null;
+        return changed == null ? tree.xattrs(draft.done()) : TreeView.decodeXattrs(changed);
     }
 
     private void setXattrs(FilePath path, Inode.Draft draft, Attributes attributes) {
-        SortedMap<String, byte[]> xattrs = tree.xattrs(draft.done());
+        SortedMap<String, byte[]> xattrs = xattrs(draft);
         attributes.xattrs().forEach((name, setting) -> {
             byte[] value = setting.value();
             if (value != null) {

@@ -145,7 +145,7 @@ public final class Checks {
         }
     }
 
-    static void requireXattrsFit(FilePath path, Map<String, byte[]> xattrs, Limits limits) {
+    public static void requireXattrsFit(FilePath path, Map<String, byte[]> xattrs, Limits limits) {
         long bytes = 0;
         for (Map.Entry<String, byte[]> xattr : xattrs.entrySet()) {
             bytes += xattr.getKey().getBytes(StandardCharsets.UTF_8).length + (long) xattr.getValue().length;

@@ -13,6 +13,7 @@ import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.object.ObjectSetting;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -136,7 +137,9 @@ public record OwnerRules(Tree tree) {
     }
 
     private static boolean stays(String xattr, boolean privileged, boolean replaces) {
-        return (replaces && Acl.isAcl(xattr)) || (!privileged && Permissions.isPrivileged(xattr));
+        return (replaces && Acl.isAcl(xattr))
+                || ObjectSetting.isStoredIn(xattr)
+                || (!privileged && Permissions.isPrivileged(xattr));
     }
 
     // Changes

@@ -8,12 +8,14 @@ import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Limits;
+import io.metroon.namespace.model.object.DirectoryMarks;
 import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.RowKey;
 import io.metroon.namespace.store.Rows;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -38,6 +40,7 @@ public final class Tree extends TreeView {
     private List<TreeObserver> observers = List.of();
     private Cause cause = Cause.REQUEST;
     private PathGuard guard = PathGuard.NONE;
+    private boolean ofObjects;
     private long reservedNumber;
     private long nowNanos;
     private long clockMillis;
@@ -419,6 +422,9 @@ public final class Tree extends TreeView {
 
     private Inode move(LookupResult from, Inode inode, LookupResult to, int replacedDirectories) {
         Move move = new Move(from, inode, to, moved(inode, to));
+        if (cause.isVisible()) {
+            dropMarks(move.after());
+        }
         moveName(move);
         observers.forEach(observer -> observer.move(from, inode, to, move.after()));
         Inode moved = write(to, move.after(), true);
@@ -490,15 +496,31 @@ public final class Tree extends TreeView {
 
     /** Sets version and times of a directory whose names have changed, and which has got so many more subdirectories. */
     public void touch(long directory, int subdirectories) {
+        touch(directory, subdirectories, false);
+    }
+
+    private void touch(long directory, int subdirectories, boolean used) {
         LookupResult itself = LookupResult.itself(FilePath.ROOT, directory);
         during(
                 Cause.BACKGROUND,
                 () -> update(itself, directory(directory), draft -> {
                     draft.mtimeNanos = draft.ctimeNanos;
+                    if (used) {
+                        dropMarks(draft);
+                    }
                     if (subdirectories != 0 && has(Feature.POSIX)) {
                         draft.nlink = draft.nlink > 1 ? draft.nlink + subdirectories : countLinks(directory);
                     }
                 }));
+    }
+
+    private void dropMarks(Inode.Draft used) {
+        if (used.hasXattrs && used.type == EntryType.DIRECTORY && !ofObjects && has(Feature.SHARED_OBJECTS)) {
+            SortedMap<String, byte[]> xattrs = xattrs(used.done());
+            if (xattrs.keySet().removeAll(DirectoryMarks.ALL)) {
+                used.setXattrs(xattrs);
+            }
+        }
     }
 
     /** The {@code nlink} of a directory from before {@link Feature#POSIX}; 1 if it has too many entries to count. */
@@ -519,7 +541,7 @@ public final class Tree extends TreeView {
     /** A restore takes the times and counts of directories from its snapshot. */
     private void namesChanged(LookupResult place, int subdirectories) {
         if (cause.isVisible()) {
-            touch(place.directory(), subdirectories);
+            touch(place.directory(), subdirectories, true);
         }
     }
 
@@ -554,6 +576,16 @@ public final class Tree extends TreeView {
             return changes.get();
         } finally {
             cause = outer;
+        }
+    }
+
+    /** Makes changes for S3, which leave the {@link DirectoryMarks} as they are. */
+    public <T> T asObjects(Supplier<T> changes) {
+        ofObjects = true;
+        try {
+            return changes.get();
+        } finally {
+            ofObjects = false;
         }
     }
 

@@ -247,12 +247,13 @@ public class TreeView {
 
     /** The extended attributes, sorted by name. */
     public SortedMap<String, byte[]> xattrs(Inode inode) {
+        return inode.hasXattrs() ? decodeXattrs(required(new TreeKey.Xattrs(inode.number()))) : new TreeMap<>();
+    }
+
+    static SortedMap<String, byte[]> decodeXattrs(byte[] payload) {
         SortedMap<String, byte[]> xattrs = new TreeMap<>();
-        if (inode.hasXattrs()) {
-            ByteReader in = new ByteReader(required(new TreeKey.Xattrs(inode.number())), 0);
-            while (!in.atEnd()) {
-                xattrs.put(in.string(), in.bytes());
-            }
+        for (ByteReader in = new ByteReader(payload, 0); !in.atEnd(); ) {
+            xattrs.put(in.string(), in.bytes());
         }
         return xattrs;
     }

@@ -39,11 +39,13 @@ import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.model.Token;
+import io.metroon.namespace.model.object.ObjectAcl;
 import io.metroon.namespace.model.object.ObjectChange;
 import io.metroon.namespace.model.object.ObjectInfo;
 import io.metroon.namespace.model.object.ObjectKey;
 import io.metroon.namespace.model.object.ObjectMatch;
 import io.metroon.namespace.model.object.ObjectQuery;
+import io.metroon.namespace.model.object.ObjectSetting;
 import io.metroon.namespace.restore.RollbackTest;
 import io.metroon.namespace.store.MemoryRunFiles;
 import io.metroon.namespace.store.NamespaceStore;
@@ -408,7 +410,25 @@ class AllCommandsTest {
         return new ObjectKey(path.names().size() < 2 ? path("/d/n1/n2") : path, 1, random.nextInt(5) == 0);
     }
 
+    private ObjectChange objectSetting() {
+        return switch (random.nextInt(4)) {
+            case 0 ->
+                new ObjectChange.Label(
+                        key(path(existing())), pick(List.of(ObjectAcl.values())).asHeaders());
+            case 1 -> new ObjectChange.Label(key(path(existing())), Map.of(ObjectInfo.TAGS, "a=b"));
+            case 2 -> new ObjectChange.Expire(key(path(existing())), 1, 1, 0);
+            default ->
+                new ObjectChange.Configure(
+                        path(existing()),
+                        pick(List.of(ObjectSetting.Kind.values())),
+                        random.nextBoolean() ? null : new ObjectSetting.Value(new byte[0], List.of("*"), List.of("*")));
+        };
+    }
+
     private ObjectChange objectChange() {
+        if (random.nextInt(5) == 0) {
+            return objectSetting();
+        }
         ObjectKey key = key(path(pick(List.of(existing(), free(), free() + "/n0"))));
         return switch (random.nextInt(8)) {
             case 0, 1 ->
@@ -534,7 +554,14 @@ class AllCommandsTest {
             case 11 ->
                 new Query.OnObjects(pick(List.of(
                         new ObjectQuery.Get(key(anywhere()), true),
-                        new ObjectQuery.Keys(anywhere(), "", false, "", 20),
+                        new ObjectQuery.Keys(
+                                anywhere(),
+                                "",
+                                random.nextBoolean(),
+                                "",
+                                20,
+                                pick(List.of(ObjectQuery.Selection.values()))),
+                        new ObjectQuery.Bucket(anywhere(), ObjectQuery.Bucket.Use.WRITE),
                         new ObjectQuery.Uploads(anywhere(), "n1/", "", "", 5))));
             case 0 -> new Query.GetLocks(anywhere());
             case 1 -> new Query.GetDifferences(directory, snapshot.name(), null, 1 + random.nextInt(20), null);

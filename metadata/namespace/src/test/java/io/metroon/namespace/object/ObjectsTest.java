@@ -19,6 +19,7 @@ import io.metroon.namespace.Command;
 import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Quota;
+import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.machine.Tester;
@@ -28,12 +29,13 @@ import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.Stat;
+import io.metroon.namespace.model.object.ObjectAcl;
 import io.metroon.namespace.model.object.ObjectChange;
-import io.metroon.namespace.model.object.ObjectEntry;
 import io.metroon.namespace.model.object.ObjectInfo;
 import io.metroon.namespace.model.object.ObjectKey;
 import io.metroon.namespace.model.object.ObjectMatch;
 import io.metroon.namespace.model.object.ObjectQuery;
+import io.metroon.namespace.model.object.ObjectSetting;
 import io.metroon.namespace.run.Row;
 import io.metroon.namespace.snapshot.VisibleTree;
 import io.metroon.namespace.store.Table;
@@ -84,7 +86,7 @@ class ObjectsTest {
                 bytes(text),
                 null,
                 List.of(),
-                new ObjectInfo("tag" + text, "", upload, 0, Map.of("h", text)),
+                new ObjectInfo("tag" + text, "", upload, 0, Map.of("h", text, "x-amz-meta-md5", text)),
                 ObjectMatch.NONE));
     }
 
@@ -160,7 +162,7 @@ class ObjectsTest {
             compare(random, snapshotted, ".snapshot/" + snapshot + "/");
         }
         model.forEach(key -> tester.must(remove(key)));
-        assertThat(tester.names("/b")).singleElement().asString().startsWith(ObjectKey.UPLOAD_PREFIX);
+        assertThat(list("", true, "", 10)).isEmpty();
         new Tester().load(tester.snapshot());
     }
 
@@ -244,11 +246,15 @@ class ObjectsTest {
         assertThat(made.mode()).isEqualTo(0600);
         assertThat(ObjectInfo.of(tester.must(chmod("/b/f", 0640))).etag()).isEqualTo("tagnew");
 
+        tester.must(take("/b", "s"));
         ObjectInfo written = ObjectInfo.of(tester.must(write("/b/f", 0, "N")));
         assertThat(written.etag())
                 .endsWith("-1")
                 .isNotEqualTo(ObjectInfo.of(tester.must(write("/b/f", 0, "M"))).etag());
-        assertThat(written.headers()).containsEntry("h", "new");
+        assertThat(written.headers()).isEqualTo(Map.of("h", "new"));
+        tester.must(new Command.Snapshot(new SnapshotChange.Rollback(BUCKET, Name.of("s"), Name.of("kept"))));
+        assertThat(ObjectInfo.of(((Reply.Content) tester.ask(get("f"))).stat()).headers())
+                .containsEntry("x-amz-meta-md5", "new");
     }
 
     @Test
@@ -283,9 +289,87 @@ class ObjectsTest {
 
         Query keys = new Query.As(
                 new Caller("root", List.of()), new Query.OnObjects(new ObjectQuery.Keys(BUCKET, "", false, "", 10)));
-        assertThat(((Reply.ObjectPage) tester.ask(keys)).entries())
-                .map(ObjectEntry::key)
-                .isEqualTo(kept.stream().map(name -> name + "/").toList());
+        assertThat(((Reply.ObjectPage) tester.ask(keys)).entries()).isEmpty();
+        for (String name : kept) {
+            tester.must(by("root", put(name + "/", "")), by("root", remove(name + "/")));
+            assertThat(tester.run(by("root", directory("/b/" + name)))).as(name).isInstanceOf(Refusal.class);
+            assertThat(tester.run(by("root", put(name, ""))) instanceof Reply.Stated)
+                    .as(name)
+                    .isEqualTo(name.equals("made"));
+        }
+    }
+
+    @Test
+    void aDirectoryThatOthersHaveUsed_isHidden_untilItGetsAnEntry() {
+        List.of("alone/d/", "alone/d/f", "old/f", "used/d/f", "written/f").forEach(key -> tester.must(put(key, "")));
+        tester.must(
+                rename("/b/old", "/b/renamed", Command.RenameMode.NOREPLACE),
+                content("/b/used/d/g", ""),
+                Tester.delete("/b/used/d/g"),
+                write("/b/written/f", 0, "x"),
+                directory("/b/empty"));
+        all().forEach(key -> tester.must(remove(key)));
+        assertThat(tester.names("/b")).containsExactly("empty", "renamed", "used", "written");
+        assertThat(list("", true, "", 10)).isEmpty();
+        assertThat(all()).isEmpty();
+
+        Command removeBucket = new Command.OnObjects(new ObjectChange.DeleteBucket(BUCKET));
+        for (Command entry :
+                List.of(content("/b/used/d/new", ""), directory("/b/used/d/new"), link("/b/used/d/new", "target"))) {
+            tester.must(entry);
+            assertThat(tester.refused(removeBucket).code()).isEqualTo(ErrorCode.ENOTEMPTY);
+            assertThat(tester.refused(put("used", "")).code()).isEqualTo(ErrorCode.EISDIR);
+            tester.must(Tester.delete("/b/used/d/new"));
+            assertThat(list("", true, "", 10)).containsExactly("used/");
+            tester.must(remove("used/d/"));
+        }
+        tester.must(removeBucket);
+    }
+
+    @Test
+    void theAclPrivate_closesAFileOnlyWhereNobodyHasChosenItsReaders() {
+        Map.of(0755, 0600, 02755, 0640, 0750, 0644)
+                .forEach((ofBucket, ofFile) -> assertThat(tester.must(
+                                        chmod("/b", ofBucket),
+                                        by(
+                                                "root",
+                                                new Command.OnObjects(new ObjectChange.Put(
+                                                        ObjectKey.of(BUCKET, "f" + ofBucket),
+                                                        new byte[0],
+                                                        null,
+                                                        List.of(),
+                                                        ObjectInfo.NONE.with(ObjectAcl.PRIVATE.asHeaders()),
+                                                        ObjectMatch.NONE))))
+                                .mode())
+                        .isEqualTo(ofFile));
+    }
+
+    @Test
+    void anOverwrite_givesTheRightsOfTheOldGroupToNoOther() {
+        assertThat(tester.must(chmod("/b", 0777), by("ada", put("f", "")), chmod("/b/f", 0660), by("bob", put("f", "")))
+                        .mode())
+                .isEqualTo(0600);
+    }
+
+    @Test
+    void anExpiry_isRefused_ifTheObjectOrTheRulesHaveChanged() {
+        Command setRules = new Command.OnObjects(
+                new ObjectChange.Configure(BUCKET, ObjectSetting.Kind.LIFECYCLE, ObjectSetting.Value.of(new byte[1])));
+        Command unrelated = put("g", "");
+        for (Command meanwhile : List.of(
+                put("f", "old"),
+                write("/b/f", 0, "o"),
+                rename("/b/g", "/b/f", Command.RenameMode.REPLACE),
+                setRules,
+                unrelated)) {
+            Stat listed = tester.must(unrelated, put("f", "old"));
+            tester.must(setRules);
+            long revision = tester.namespace.revision();
+            tester.must(meanwhile);
+            tester.run(new Command.OnObjects(
+                    new ObjectChange.Expire(ObjectKey.of(BUCKET, "f"), revision, revision, listed.mtimeNanos())));
+            assertThat(all().contains("f")).isEqualTo(!meanwhile.equals(unrelated));
+        }
     }
 
     @Test

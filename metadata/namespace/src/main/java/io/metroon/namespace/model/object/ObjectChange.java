@@ -49,14 +49,25 @@ public sealed interface ObjectChange {
      * The same with the content of another object, whose chunks are shared.
      *
      * @param headers absent for those of the source
+     * @param labels as in {@link Label}. Without tags, the copy has those of the source
      */
     record Copy(
             ObjectKey key,
             ObjectKey source,
             ObjectMatch ofSource,
             @Nullable Map<String, String> headers,
-            ObjectMatch match)
+            ObjectMatch match,
+            Map<String, String> labels)
             implements OfKey {
+        public Copy(
+                ObjectKey key,
+                ObjectKey source,
+                ObjectMatch ofSource,
+                @Nullable Map<String, String> headers,
+                ObjectMatch match) {
+            this(key, source, ofSource, headers, match, Map.of());
+        }
+
         @Override
         public boolean removes() {
             return false;
@@ -91,8 +102,39 @@ public sealed interface ObjectChange {
         }
     }
 
-    /** Removes a bucket that has nothing but uploads. */
+    /** Removes a bucket that has nothing but uploads and deleted directories. */
     record DeleteBucket(FilePath path) implements ObjectChange {
+        @Override
+        public boolean removes() {
+            return true;
+        }
+    }
+
+    /** Changes the tags or the ACL of an object: the headers {@link ObjectInfo#TAGS} and {@link ObjectAcl#HEADER}. */
+    record Label(ObjectKey key, Map<String, String> labels) implements OfKey {
+        @Override
+        public boolean removes() {
+            return false;
+        }
+    }
+
+    /** Sets or removes a setting of a bucket, as its owner. Removing the ACL closes the bucket. */
+    record Configure(FilePath path, ObjectSetting.Kind kind, ObjectSetting.@Nullable Value value)
+            implements ObjectChange {
+        @Override
+        public boolean removes() {
+            return value == null;
+        }
+    }
+
+    /**
+     * Deletes an object for a lifecycle rule. ECONDITION if it is open, or if it or the rules have changed.
+     *
+     * @param rules the revision of the bucket's rules
+     * @param seen the revision at which the object was listed
+     * @param mtimeNanos its time in that listing
+     */
+    record Expire(ObjectKey key, long rules, long seen, long mtimeNanos) implements OfKey {
         @Override
         public boolean removes() {
             return true;

@@ -10,7 +10,8 @@ import java.util.TreeMap;
 
 /**
  * What S3 stores with an object, in a hidden extended attribute. The attribute names the content version that it describes. So a write
- * through any other protocol makes all but the headers void, without knowing about them.
+ * through any other protocol makes all but the headers void, without knowing about them. So does a restore, whose headers are still right:
+ * those that describe the content are therefore removed by the write itself.
  *
  * @param etag without quotes; empty if it is not known
  * @param checksum as {@code ALGORITHM:VALUE}; empty for none
@@ -21,6 +22,12 @@ import java.util.TreeMap;
 public record ObjectInfo(String etag, String checksum, String upload, long partBytes, Map<String, String> headers) {
     public static final String XATTR = "metroon.s3.object";
     public static final ObjectInfo NONE = new ObjectInfo("", "", "", 0, Map.of());
+
+    /** The header that holds the tags, as a URL's query. */
+    public static final String TAGS = "x-amz-tagging";
+
+    /** The prefix of user metadata. */
+    public static final String METADATA = "x-amz-meta-";
 
     private static final String MD5_OF_NOTHING = "d41d8cd98f00b204e9800998ecf8427e";
 
@@ -44,6 +51,20 @@ public record ObjectInfo(String etag, String checksum, String upload, long partB
 
     public ObjectInfo with(Map<String, String> otherHeaders) {
         return new ObjectInfo(etag, checksum, upload, partBytes, otherHeaders);
+    }
+
+    /** With these headers changed. An empty value removes one. */
+    public ObjectInfo amended(Map<String, String> changes) {
+        Map<String, String> all = new HashMap<>(headers);
+        changes.forEach((name, value) -> all.compute(name, (same, old) -> value.isEmpty() ? null : value));
+        return with(all);
+    }
+
+    /** What holds for other content. Sync tools keep the MD5 and the time of a file in its metadata, and trust them. */
+    public ObjectInfo afterWrite() {
+        Map<String, String> lasting = new HashMap<>(headers);
+        lasting.keySet().removeIf(name -> name.startsWith(METADATA) || name.equals("content-encoding"));
+        return NONE.with(lasting);
     }
 
     public byte[] encode(long contentVersion) {

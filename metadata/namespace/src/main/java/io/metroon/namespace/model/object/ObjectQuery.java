@@ -8,8 +8,12 @@ public sealed interface ObjectQuery {
     /** The entry that is read, or the directory that is listed. */
     FilePath path();
 
-    /** An object that the caller may read: its attributes, or with {@code content} the reply to a read of a file. */
-    record Get(ObjectKey key, boolean content) implements ObjectQuery {
+    /** An object that the caller may read: its attributes, or with {@code content} the reply to a read of a file. With {@code onlyPublic}, EACCES unless anybody may. */
+    record Get(ObjectKey key, boolean content, boolean onlyPublic) implements ObjectQuery {
+        public Get(ObjectKey key, boolean content) {
+            this(key, content, false);
+        }
+
         @Override
         public FilePath path() {
             return key.path();
@@ -30,7 +34,12 @@ public sealed interface ObjectQuery {
      * @param delimited whether the keys below a subdirectory are one common prefix
      * @param after empty for the first page
      */
-    record Keys(FilePath bucket, String prefix, boolean delimited, String after, int limit) implements ObjectQuery {
+    record Keys(FilePath bucket, String prefix, boolean delimited, String after, int limit, Selection selection)
+            implements ObjectQuery {
+        public Keys(FilePath bucket, String prefix, boolean delimited, String after, int limit) {
+            this(bucket, prefix, delimited, after, limit, Selection.OBJECTS);
+        }
+
         @Override
         public FilePath path() {
             return directoryOf(bucket, prefix);
@@ -46,6 +55,45 @@ public sealed interface ObjectQuery {
         @Override
         public FilePath path() {
             return directoryOf(bucket, prefix);
+        }
+    }
+
+    /** Which keys a listing has. For the last three, its bucket is the directory of the buckets. */
+    enum Selection {
+        OBJECTS,
+        /** What anybody may list; EACCES if that is nothing. */
+        PUBLIC,
+        /** For expiry: leaves out open files and those in directories that the caller can't list or write, and waits for no delegation. */
+        DELETABLE,
+        /** A token for a part of a bucket sees that bucket. */
+        BUCKETS,
+        /** Waits for no delegation either. */
+        BUCKETS_WITH_LIFECYCLE,
+        /** The buckets with a policy or a public ACL, and the objects with a public ACL. */
+        PUBLISHED
+    }
+
+    /** The attributes of a bucket. */
+    record Bucket(FilePath path, Use use) implements ObjectQuery {
+        /** The right that the caller needs. A token for a part of the bucket passes for all but {@link #READ}, and gets no extended attributes. */
+        public enum Use {
+            FIND,
+            READ,
+            WRITE
+        }
+    }
+
+    /**
+     * Who has allowed anybody to do something in a bucket, as the owner of the only entry of a page; EACCES if nobody has. For superusers. It waits for
+     * no delegation, so strangers can't recall one.
+     *
+     * @param key or the prefix of a listing
+     */
+    record Publisher(FilePath path, Action action, String key) implements ObjectQuery {
+        public enum Action {
+            READ,
+            LIST,
+            LOCATE
         }
     }
 

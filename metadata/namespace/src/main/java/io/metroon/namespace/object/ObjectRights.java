@@ -1,0 +1,129 @@
+package io.metroon.namespace.object;
+
+import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.object.ObjectAcl;
+import io.metroon.namespace.model.object.ObjectSetting;
+import io.metroon.namespace.tree.Acl;
+import io.metroon.namespace.tree.Checks;
+import io.metroon.namespace.tree.Inode;
+import io.metroon.namespace.tree.LookupResult;
+import io.metroon.namespace.tree.Permissions;
+import io.metroon.namespace.tree.Tree;
+import io.metroon.namespace.tree.TreeView;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Narrows the rights of a file that S3 has written, and applies its ACL.
+ *
+ * <p>Some tools send {@code private} with every object, while others read these files in a mount. So that ACL changes a mode only where all users
+ * could reach the file and nobody has chosen that: not below a closed directory, not with a default ACL, and not in a cluster without users. The
+ * group keeps its rights in a directory that is shared with it. Apply thread only.
+ */
+record ObjectRights(Tree tree) {
+    /** Marks a file that nothing but the ACL {@code private} has closed. */
+    static final String PRIVATE = "metroon.s3.private";
+
+    /** Set-group-id, or writable for the group. */
+    private static final int SHARED = 02020;
+
+    /** The rights of a file that a new one replaces or copies. */
+    record Model(Inode file, @Nullable Acl acl, int ofEverybody, boolean onlyPrivate) {
+        static Model of(TreeView tree, Inode file) {
+            return new Model(
+                    file,
+                    Permissions.effectiveAcl(tree, file),
+                    ObjectRights.ofEverybody(tree, file),
+                    tree.xattrs(file).containsKey(PRIVATE));
+        }
+
+        boolean isClosed() {
+            return !Permissions.has(ofEverybody, Permissions.READ);
+        }
+    }
+
+    /** The rights that all users but the owner have. */
+    static int ofEverybody(TreeView tree, Inode entry) {
+        Acl acl = Permissions.effectiveAcl(tree, entry);
+        return acl == null ? entry.mode() >> 3 & entry.mode() & 7 : acl.leastRights();
+    }
+
+    /** Gives nobody more rights to a file than each of the models does. */
+    Inode apply(LookupResult place, Inode file, List<Model> models, ObjectAcl wanted) {
+        if (models.isEmpty() && wanted == ObjectAcl.DEFAULT) {
+            return file;
+        }
+        Acl before = Permissions.effectiveAcl(tree, file);
+        Acl acl = before;
+        int mode = wanted == ObjectAcl.OWNER_ONLY ? file.mode() & ~0077 : file.mode();
+        for (Model model : models) {
+            boolean sameGroup = model.file().group().equals(file.group());
+            if (!Objects.equals(model.acl(), before) || (!sameGroup && acl == null)) {
+                mode &= ~0077 | model.ofEverybody() << 3 | model.ofEverybody();
+            } else if (!sameGroup && acl != null) {
+                acl = acl.forOtherGroup();
+                mode &= acl.mode(mode);
+            } else {
+                mode &= ~0077 | model.file().mode();
+            }
+        }
+        int last = wanted == ObjectAcl.PRIVATE ? mode & ~closedByPrivate(place) : mode;
+        SortedMap<String, byte[]> xattrs = tree.xattrs(file);
+        List<Model> closed = models.stream().filter(Model::isClosed).toList();
+        boolean onlyPrivate = wanted != ObjectAcl.OWNER_ONLY
+                && (closed.isEmpty() ? last != mode : closed.stream().allMatch(Model::onlyPrivate));
+        boolean wasPublic = xattrs.remove(ObjectSetting.Kind.ACL.xattr()) != null;
+        if (last == file.mode()
+                && Objects.equals(acl, before)
+                && !onlyPrivate
+                && !wasPublic
+                && wanted != ObjectAcl.PUBLIC_READ) {
+            return file;
+        }
+        if (onlyPrivate) {
+            xattrs.put(PRIVATE, new byte[0]);
+        }
+        if (acl != null) {
+            xattrs.put(Acl.ACCESS, acl.after(last).text());
+        }
+        if (wanted == ObjectAcl.PUBLIC_READ) {
+            xattrs.put(
+                    ObjectSetting.Kind.ACL.xattr(), setting(place.path(), last, ObjectSetting.Value.of(new byte[0])));
+        }
+        Checks.requireXattrsFit(place.path(), xattrs, tree.limits());
+        return tree.update(place, file, draft -> {
+            draft.mode = last;
+            draft.setXattrs(xattrs);
+        });
+    }
+
+    private int closedByPrivate(LookupResult place) {
+        Inode directory = tree.directory(place.directory());
+        if (tree.permissions().caller() == null || tree.xattrs(directory).containsKey(Acl.DEFAULT)) {
+            return 0;
+        }
+        for (LookupResult at = place; at != null; at = at.above()) {
+            if (!Permissions.has(tree.directory(at.directory()).mode(), Permissions.SEARCH)) {
+                return 0;
+            }
+        }
+        return (directory.mode() & SHARED) == 0 ? 0077 : 0007;
+    }
+
+    /** The attribute for a setting of the caller. It would outlast the right of a proxy, and give that the privileges of a superuser. */
+    byte[] setting(FilePath path, int mode, ObjectSetting.Value value) {
+        Permissions caller = tree.permissions();
+        caller.require(path, !caller.isProxied());
+        return new ObjectSetting(
+                        caller.user().isEmpty() ? Caller.ROOT : caller.user(),
+                        mode,
+                        tree.rows().revision(),
+                        TimeUnit.NANOSECONDS.toMillis(tree.nowNanos()) - tree.clockMillis(),
+                        value)
+                .encode(path);
+    }
+}

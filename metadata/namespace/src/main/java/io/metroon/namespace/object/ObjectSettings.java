@@ -1,0 +1,69 @@
+package io.metroon.namespace.object;
+
+import io.metroon.namespace.Command;
+import io.metroon.namespace.Condition;
+import io.metroon.namespace.Reply;
+import io.metroon.namespace.lock.LockRules;
+import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.object.ObjectAcl;
+import io.metroon.namespace.model.object.ObjectChange;
+import io.metroon.namespace.model.object.ObjectInfo;
+import io.metroon.namespace.model.object.ObjectKey;
+import io.metroon.namespace.model.object.ObjectSetting;
+import io.metroon.namespace.operation.SetAttributesHandler;
+import io.metroon.namespace.tree.Checks;
+import io.metroon.namespace.tree.Inode;
+import io.metroon.namespace.tree.LookupResult;
+import io.metroon.namespace.tree.Tree;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Changes the settings of buckets, and the tags and ACLs of objects. Apply thread only. */
+record ObjectSettings(Tree tree, LockRules locks) {
+    void handle(ObjectChange.Configure change) {
+        LookupResult place = tree.openLiteral(change.path());
+        Inode bucket = tree.inode(Checks.requireDirectory(place));
+        tree.permissions().requireOwner(change.path(), bucket);
+        byte[] stored = change.value() == null
+                ? null
+                : new ObjectRights(tree).setting(change.path(), bucket.mode(), change.value());
+        boolean closes = stored == null && change.kind() == ObjectSetting.Kind.ACL;
+        set(change.path(), closes ? bucket.mode() & ~0077 : null, change.kind().xattr(), stored);
+    }
+
+    void handle(ObjectChange.Label change) {
+        ObjectKey key = change.key();
+        LookupResult place = tree.openLiteral(key.path());
+        Inode object = tree.inode(Checks.requireDentry(place));
+        if (!ObjectRules.isObject(tree, object, key.directory())) {
+            throw ObjectRules.absent(key);
+        }
+        ObjectAcl acl = ObjectAcl.in(change.labels());
+        if (acl != ObjectAcl.DEFAULT && object.isFile()) {
+            tree.permissions().requireOwner(key.path(), object);
+            locks.requireUnlocked(place);
+            object = new ObjectRights(tree).apply(place, object, List.of(ObjectRights.Model.of(tree, object)), acl);
+        }
+        String tags = change.labels().get(ObjectInfo.TAGS);
+        if (tags != null) {
+            setInfo(
+                    key.path(),
+                    ObjectRules.storedInfo(tree, object)
+                            .amended(Map.of(ObjectInfo.TAGS, tags))
+                            .encode(object.contentVersion()));
+        }
+    }
+
+    Reply setInfo(FilePath path, byte @Nullable [] info) {
+        return set(path, null, ObjectInfo.XATTR, info);
+    }
+
+    private Reply set(FilePath path, @Nullable Integer mode, String xattr, byte @Nullable [] value) {
+        Attributes set =
+                new Attributes(mode, null, null, null, null, null, Map.of(xattr, new Attributes.Setting(value)), null);
+        return new SetAttributesHandler(tree, locks)
+                .handle(new Command.SetAttributes(path, false, false, set, Condition.NONE));
+    }
+}
