@@ -1363,6 +1363,39 @@ paths:
           description: Revoked
         default:
           $ref: "#/components/responses/Problem"
+  /v1/s3/public:
+    get:
+      operationId: listS3Public
+      tags: [operations]
+      summary: The buckets and objects that their owners have made public
+      description: For superusers. The pages walk all buckets, so one may be empty without being the last.
+      parameters:
+        - name: cursor
+          in: query
+          description: That of the page before
+          schema: {type: string}
+      responses:
+        "200":
+          description: A page
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [allowed, entries]
+                properties:
+                  allowed: {type: boolean, description: The setting s3.publicReads of this node}
+                  cursor: {type: string, description: Absent on the last page}
+                  entries:
+                    type: array
+                    items:
+                      type: object
+                      required: [owner]
+                      properties:
+                        key: {type: string, description: "BUCKET/KEY, or BUCKET/ for one with a policy or a public ACL"}
+                        keyBytes: {type: string, description: "Instead of a key that is not UTF-8, percent-encoded"}
+                        owner: {type: string}
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/cluster:
     get:
       operationId: cluster

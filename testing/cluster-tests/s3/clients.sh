@@ -27,6 +27,35 @@ case $client in
         rclone check files "$remote"
         rclone check --download files "$remote"
         ;;
+    s3cmd)
+        host=${AWS_ENDPOINT_URL#http://}
+        printf '[default]\nhost_base = %s\nhost_bucket = %s\nuse_https = False\n' "$host" "$host" >config
+        s3cmd -c config sync files/ "s3://clients/s3cmd/$round/"
+        head -c 11000000 /dev/urandom >edited
+        curl -fsS -T edited "${METROON_ENDPOINTS%%,*}/v1/content/clients/s3cmd/$round/large"
+        s3cmd -c config sync "s3://clients/s3cmd/$round/" files/
+        cmp edited files/large
+        curl -fsS "$(s3cmd -c config signurl "s3://clients/s3cmd/$round/large" +600)" | cmp - edited
+        ;;
+    django)
+        python3 - <<'END'
+import os, urllib.request
+from django.conf import settings
+from django.core.files.base import ContentFile
+from django.core.files.storage import default_storage as media
+
+settings.configure(STORAGES={"default": {"BACKEND": "storages.backends.s3.S3Storage"}},
+                   AWS_STORAGE_BUCKET_NAME="clients", AWS_S3_ENDPOINT_URL=os.environ["AWS_ENDPOINT_URL"])
+content = open("files/large", "rb").read()
+name = media.save("django/a b+ä.png", ContentFile(content))
+assert media.listdir("django") == ([], ["a b+ä.png"]) and media.open(name).read() == content
+saved_as = 'attachment; filename="a&b%2d.png"'
+with urllib.request.urlopen(media.url(name, {"ResponseContentDisposition": saved_as})) as got:
+    assert (got.headers["Content-Type"], got.headers["Content-Disposition"]) == ("image/png", saved_as) and got.read() == content
+media.delete(name)
+assert not media.exists(name)
+END
+        ;;
     restic)
         export RESTIC_PASSWORD=password RESTIC_REPOSITORY="s3:$AWS_ENDPOINT_URL/clients/restic"
         [ "$round" -gt 1 ] || restic init

@@ -1,5 +1,8 @@
 """Changes one tree at random through S3, a mount and REST. After each change, another of them must show what a model does.
 
+The model also has the rules where S3 meets the tree: metadata ends with its content, no change through S3 opens a closed file, only what was
+published is public, and a prefix that S3 has deleted is gone for it, while the mount keeps the directories that it has used.
+
 Arguments: the mounted bucket, its URL for content, the seed, the number of steps, and the command metroon.
 """
 
@@ -9,6 +12,7 @@ import random
 import subprocess
 import sys
 import urllib.error
+import urllib.parse
 import urllib.request
 from pathlib import Path
 
@@ -18,8 +22,11 @@ mounted, rest, seed, steps = Path(sys.argv[1]), sys.argv[2], int(sys.argv[3]), i
 bucket = rest.rsplit("/", 1)[1]
 draw = random.Random(seed)
 s3 = boto3.client("s3")
+s3.meta.events.register("before-sign", lambda request, **_: request.headers.add_header("x-amz-next-year", "1"))
 model = {}
-KEYS = [directory + name for directory in ("", "d/", "d/e/", "d.e/") for name in ("d-f", "g")]
+published = set()
+used = set()
+KEYS = [directory + name for directory in ("", "d/", "d/e/", "d.e/") for name in ("d-f", "g", "g h", "g+h")]
 
 
 def metroon(*words):
@@ -27,6 +34,7 @@ def metroon(*words):
 
 
 def by_rest(method, key, body=None):
+    key = urllib.parse.quote(key)
     url = f"{rest}/{key}" if method != "DELETE" else f"{rest}/{key}".replace("/content/", "/fs/")
     headers = {} if body is None else {"Content-Type": "application/octet-stream"}
     with urllib.request.urlopen(urllib.request.Request(url, body, headers, method=method)) as response:
@@ -55,12 +63,58 @@ def read(key):
         return None
 
 
+def is_closed(key):
+    if key not in model:
+        return False
+    # Without an open, the mount may answer from its cache.
+    with (mounted / key).open("rb") as file:
+        return os.fstat(file.fileno()).st_mode & 0o077 == 0
+
+
+def delete_prefix(prefix):
+    for entry in s3.list_objects_v2(Bucket=bucket, Prefix=prefix).get("Contents", []):
+        s3.delete_object(Bucket=bucket, Key=entry["Key"])
+        model.pop(entry["Key"], None)
+    for asked in ({"Prefix": prefix}, {"Prefix": prefix[:-1], "Delimiter": "/"}):
+        page = s3.list_objects_v2(Bucket=bucket, **asked)
+        left = [entry["Key"] for entry in page.get("Contents", [])] + [entry["Prefix"] for entry in page.get("CommonPrefixes", [])]
+        assert not any(key.startswith(prefix) for key in left), left
+
+
+def require_rules(key):
+    assert all(directory.is_dir() for directory in used), used
+    if key not in model:
+        return
+    md5 = hashlib.md5(model[key]).hexdigest()
+    assert s3.head_object(Bucket=bucket, Key=key)["Metadata"].get("md5", md5) == md5, key
+    top = key.partition("/")[0] + "/"
+    assert "/" not in key or {"Prefix": top} in s3.list_objects_v2(Bucket=bucket, Delimiter="/")["CommonPrefixes"], key
+    assert key in published or not is_public(key), key
+
+
+def is_public(key):
+    try:
+        with urllib.request.urlopen(f"{s3.meta.endpoint_url}/{bucket}/{urllib.parse.quote(key)}"):
+            return True
+    except urllib.error.HTTPError as error:
+        assert error.code == 403
+        return False
+
+
 def change(key, other):
     body = draw.randbytes(draw.choice([0, 10, 5_000, 100_000]))
     kind = draw.randrange(10 if key in model else 4)
     print(kind, key, other, len(body))
+    if key in model and draw.randrange(4) == 0:
+        (mounted / key).chmod(draw.choice([0o600, 0o644]))
+    closed = is_closed(key)
+    if kind in (2, 3) and key not in model:
+        used.add((mounted / key).parent)
     if kind == 0:
-        s3.put_object(Bucket=bucket, Key=key, Body=body)
+        acl = draw.choice(["private", "public-read"])
+        s3.put_object(Bucket=bucket, Key=key, Body=body, ACL=acl, Metadata={"md5": hashlib.md5(body).hexdigest()})
+        assert is_public(key) == (acl == "public-read")
+        published.update([key] if acl == "public-read" else [])
     elif kind == 1:
         in_parts(key, body)
     elif kind == 2:
@@ -75,6 +129,8 @@ def change(key, other):
     elif kind == 5:
         s3.copy_object(Bucket=bucket, Key=other, CopySource=f"{bucket}/{key}")
         body = model[other] = model[key]
+        assert is_closed(other) or not closed
+        assert not is_public(other)
     elif kind == 6:
         os.replace(mounted / key, in_mount(other))
         model[other], body = model[key], None
@@ -84,6 +140,8 @@ def change(key, other):
     model[key] = body
     if body is None:
         del model[key]
+    else:
+        assert is_closed(key) or not closed
 
 
 def require_listing(prefix, expected):
@@ -102,18 +160,23 @@ snapshot = {}
 for step in range(steps):
     changed = draw.sample(KEYS, 2)
     change(*changed)
+    if draw.randrange(15) == 0:
+        delete_prefix(draw.choice(["d/", "d/e/", "d.e/"]))
     if step == steps // 3:
         metroon("snapshot", "create", f"/{bucket}", "then")
         snapshot = dict(model)
     elif step == steps // 2:
         metroon("rm", "-r", f"/{bucket}/{in_mount('d/g').parent.name}")
+        used.clear()
         require_listing("d/", {})
         if any(key.startswith("d/") for key in model):
             metroon("undelete", f"/{bucket}/d")
     elif step == steps * 2 // 3:
         metroon("snapshot", "rollback", f"/{bucket}", "then")
         model = dict(snapshot)
+        used.clear()
     for one in changed:
         assert read(one) == model.get(one), f"{one} in step {step}"
+        require_rules(one)
     require_listing("", model)
 require_listing(".snapshot/then/", snapshot)

@@ -15,6 +15,8 @@ import io.metroon.gateway.facade.NodeInfo;
 import io.metroon.gateway.http.Bounds;
 import io.metroon.gateway.page.PageFacade;
 import io.metroon.gateway.rest.RestFacade;
+import io.metroon.gateway.s3.Lifecycle;
+import io.metroon.gateway.s3.PublicFacade;
 import io.metroon.gateway.s3.RetryingNamespace;
 import io.metroon.gateway.s3.S3Config;
 import io.metroon.gateway.s3.S3Gate;
@@ -38,6 +40,7 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.ServerSSLOptions;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -55,6 +58,7 @@ public final class Gateway {
     private final GatewayConfig config;
 
     private final RestFacade rest;
+    private final @Nullable Lifecycle lifecycle;
     private final List<Supplier<HttpServerVerticle>> ports = new ArrayList<>();
     private final AtomicBoolean draining = new AtomicBoolean();
     private final List<String> deployments = Collections.synchronizedList(new ArrayList<>());
@@ -160,12 +164,15 @@ public final class Gateway {
         PageFacade page = new PageFacade(node);
         List<Facade> facades =
                 new ArrayList<>(List.of(rest, dav, dav.serverRoot(page::index), page, new WebHdfsFacade(node)));
+        facades.add(new PublicFacade(s3));
         facades.addAll(more);
         Dispatcher main = dispatchers.apply(new HttpGate(new BrowserRules(config, node), authenticator), service);
         addPort(config.port(), true, main.router(vertx, facades), main);
+        lifecycle = s3 == null ? null : new Lifecycle(vertx, service, s3.root(), Clock.systemUTC());
         if (s3 != null) {
-            S3Gate gate = new S3Gate(s3, authenticator, service);
-            Dispatcher objects = dispatchers.apply(gate, new RetryingNamespace(service));
+            NamespaceService retrying = new RetryingNamespace(service);
+            S3Gate gate = new S3Gate(s3, authenticator, retrying);
+            Dispatcher objects = dispatchers.apply(gate, retrying);
             // As AWS, without HTTP/2: clients sign headers that it doesn't have.
             addPort(s3.port(), false, objects.all(gate), objects);
         }
@@ -190,6 +197,9 @@ public final class Gateway {
         Future<?> listening = Future.succeededFuture();
         for (Supplier<HttpServerVerticle> port : ports) {
             listening = listening.compose(earlier -> listen(port));
+        }
+        if (lifecycle != null) {
+            listening = listening.onSuccess(all -> lifecycle.start());
         }
         return listening.map(all -> servers.get(0).actualPort());
     }
@@ -240,6 +250,9 @@ public final class Gateway {
     public Future<Void> stop() {
         draining.set(true);
         rest.endStreams();
+        if (lifecycle != null) {
+            lifecycle.stop();
+        }
         List<Future<Void>> stops = new ArrayList<>();
         for (String deployment : List.copyOf(deployments)) {
             deployments.remove(deployment);

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,6 +79,14 @@ public final class Accounts {
      * @param superuser whether permissions don't apply; always in a cluster without users
      */
     public record Caller(Optional<User> user, boolean superuser) {}
+
+    /**
+     * A bucket or an object that its owner has made public.
+     *
+     * @param key {@code BUCKET/KEY}, or {@code BUCKET/} for a bucket with a policy or a public ACL
+     * @param allowed false while the operator forbids public reads
+     */
+    public record S3Public(Octets key, String owner, boolean allowed) {}
 
     /**
      * A new key for S3.
@@ -245,6 +254,17 @@ public final class Accounts {
     public void revokeS3Key(String accessKeyId) {
         JsonNode unused = operations.json(
                 "DELETE", S3_KEYS + '/' + URLEncoder.encode(accessKeyId, StandardCharsets.UTF_8), HttpCall.NO_BODY);
+    }
+
+    /** Passes all that is public through S3 to a consumer. For superusers; it walks all buckets. */
+    public void forEachS3Public(Consumer<S3Public> consumer) {
+        operations
+                .pages("/v1/s3/public")
+                .forEach(page -> page.path("entries")
+                        .forEach(entry -> consumer.accept(new S3Public(
+                                StatJson.bytes(entry, "key"),
+                                entry.path("owner").asText(),
+                                page.path("allowed").asBoolean()))));
     }
 
     private JsonNode create(String target, TokenRequest request, ObjectNode body) {

@@ -119,6 +119,22 @@ public final class Exchange {
         this.settled = settled;
     }
 
+    /** This request with the rights of a user who became known only after its head, in a namespace that has no caller yet. */
+    public Exchange as(Caller user, NamespaceService namespace) {
+        NamespaceService seen = namespace.as(user);
+        return new Exchange(
+                request,
+                sender,
+                permit,
+                context,
+                resource,
+                seen,
+                contents.through(seen),
+                bounds,
+                timeout,
+                Optional.of(user));
+    }
+
     /** The method. */
     public HttpMethod method() {
         return request.method();

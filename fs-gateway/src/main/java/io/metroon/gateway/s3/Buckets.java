@@ -3,12 +3,13 @@ package io.metroon.gateway.s3;
 import io.metroon.gateway.http.Response;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
-import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.Stat;
+import io.metroon.namespace.model.object.ObjectAcl;
 import io.metroon.namespace.model.object.ObjectChange;
 import io.metroon.namespace.model.object.ObjectEntry;
 import io.metroon.namespace.model.object.ObjectQuery;
@@ -35,8 +36,8 @@ final class Buckets {
         long limit = Math.max(1, Math.min(LISTED_MAX, request.number("max-buckets", LISTED_MAX)));
         List<ObjectEntry> found = new ArrayList<>();
         String prefix = request.parameter("prefix");
-        Function<String, ObjectQuery> pages =
-                after -> new ObjectQuery.Keys(request.root(), prefix, true, after, Listing.ENTRIES_MAX);
+        Function<String, ObjectQuery> pages = after -> new ObjectQuery.Keys(
+                request.root(), prefix, true, after, Listing.ENTRIES_MAX, ObjectQuery.Selection.BUCKETS);
         return Listing.walk(call, pages, Listing.position(request.parameter("continuation-token")), entry -> {
                     if (entry.info() == null && !prefix.contains("/")) {
                         call.exchange().keep(entry.heapBytes());
@@ -66,23 +67,18 @@ final class Buckets {
     }
 
     static Future<Response> head(S3Call call) {
-        return call.exchange()
-                .query(new Query.GetStat(call.request().bucketPath(), false, true))
-                .map(answer -> {
-                    call.accepted(answer.reply(), true);
-                    return Response.empty(Response.OK).with("x-amz-bucket-region", "us-east-1");
-                });
+        return call.bucket().map(Response.empty(Response.OK).with("x-amz-bucket-region", "us-east-1"));
     }
 
-    /** As in AWS's first region, the owner may create a bucket again. The location in the body is ignored. */
+    /** As in AWS's first region, the owner may create a bucket again. The body, with its location, is ignored. */
     static Future<Response> create(S3Call call) {
         String name = call.request().bucket();
         if (!NAME.matcher(name).matches()) {
             throw S3Error.INVALID_BUCKET_NAME.because(
                     "a new bucket has a name of 3 to 63 small letters, digits, dots and hyphens, as a host has");
         }
-        boolean closed = call.request().config().privateBuckets()
-                || call.request().header("x-amz-acl").equals("private");
+        ObjectAcl acl = Acls.inHeader(call);
+        boolean closed = acl == ObjectAcl.PRIVATE || call.request().config().privateBuckets();
         Command create = new Command.Create(
                 call.request().bucketPath(),
                 EntryType.DIRECTORY,
@@ -91,18 +87,37 @@ final class Buckets {
                 new Attributes(closed ? 0700 : null, null, null, null, null, null, Map.of(), null),
                 Command.IfExists.KEEP,
                 Condition.NONE);
-        return call.xml("CreateBucketConfiguration", "", 0)
+        return call.document()
                 .compose(body -> call.exchange().execute(create, Buffer.buffer()))
-                .map(answer -> {
-                    boolean taken = answer.reply() instanceof Refusal refusal && refusal.code() == ErrorCode.EEXIST;
-                    if (taken
-                            || !((Reply.Stated) call.accepted(answer.reply(), false))
-                                    .stat()
-                                    .owner()
-                                    .equals(call.user())) {
-                        throw S3Error.BUCKET_EXISTS.because("another user's bucket, or a file, has this name");
+                .compose(answer -> requireOwn(call, answer.reply()))
+                .compose(bucket -> {
+                    // rclone asks this before each upload, so it must not close a bucket that others use.
+                    if (acl == ObjectAcl.PRIVATE && ((bucket.mode() & 0077) != 0 || Acls.isPublic(bucket))) {
+                        throw S3Error.BUCKET_OWNED.because(
+                                "the bucket exists, and is not private: PutBucketAcl closes it");
                     }
-                    return Response.empty(Response.OK).with(HttpHeaders.LOCATION, "/" + name);
+                    return acl == ObjectAcl.PUBLIC_READ ? Acls.setOnBucket(call, acl) : Future.succeededFuture();
+                })
+                .map(Response.empty(Response.OK).with(HttpHeaders.LOCATION, "/" + name));
+    }
+
+    /** Clients create their bucket at each start, and go on after BucketAlreadyOwnedByYou. So all who can use it get that. */
+    private static Future<Stat> requireOwn(S3Call call, Reply created) {
+        if (created instanceof Reply.Stated bucket && bucket.stat().owner().equals(call.user())) {
+            return Future.succeededFuture(bucket.stat());
+        }
+        return call.stat(new ObjectQuery.Bucket(call.request().bucketPath(), ObjectQuery.Bucket.Use.WRITE))
+                .transform(usable -> {
+                    if (usable.succeeded()) {
+                        return usable.result().owner().equals(call.user())
+                                ? Future.succeededFuture(usable.result())
+                                : Future.failedFuture(
+                                        S3Error.BUCKET_OWNED.because("the bucket exists, and you can use it"));
+                    }
+                    if (!(created instanceof Refusal refusal && refusal.code() == ErrorCode.EEXIST)) {
+                        call.accepted(created, false);
+                    }
+                    throw S3Error.BUCKET_EXISTS.because("another user's bucket, or a file, has this name");
                 });
     }
 

@@ -68,17 +68,62 @@ final class Listing {
                 .map(page -> limit == 0 ? new Reply.ObjectPage(List.of(), null) : page);
     }
 
+    /** A prefix with a leading slash gets keys with one, as its program has written them. */
     private Future<Reply.ObjectPage> keys(String after) {
+        String prefix = S3Request.withoutLeadingSlash(request.parameter("prefix"));
+        boolean slashed = !prefix.equals(request.parameter("prefix"));
         return page(
-                call,
-                request.number("max-keys", ENTRIES_MAX),
-                limit -> new ObjectQuery.Keys(
-                        request.bucketPath(), request.parameter("prefix"), delimited, after, limit));
+                        call,
+                        request.number("max-keys", ENTRIES_MAX),
+                        limit -> new ObjectQuery.Keys(
+                                request.bucketPath(),
+                                prefix,
+                                delimited,
+                                slashed ? S3Request.withoutLeadingSlash(after) : after,
+                                limit,
+                                call.onlyPublic() ? ObjectQuery.Selection.PUBLIC : ObjectQuery.Selection.OBJECTS))
+                .map(page -> slashed ? withLeadingSlash(page) : page);
+    }
+
+    private static Reply.ObjectPage withLeadingSlash(Reply.ObjectPage page) {
+        return new Reply.ObjectPage(
+                page.entries().stream()
+                        .map(entry -> new ObjectEntry(
+                                '/' + entry.key(), entry.size(), entry.mtimeNanos(), entry.owner(), entry.info()))
+                        .toList(),
+                page.next() == null ? null : '/' + page.next());
+    }
+
+    /**
+     * A page whose last key a client can send back as the marker. One that is not UTF-8 would come back changed, and the listing would skip or repeat
+     * others. So such keys at the end are left to the next page, and a page of nothing else is passed over.
+     */
+    private Future<Reply.ObjectPage> keysForMarker(String marker) {
+        AtomicReference<Reply.ObjectPage> last = new AtomicReference<>(new Reply.ObjectPage(List.of(), marker));
+        return AsyncLoop.whileTrue(() -> keys(Objects.requireNonNull(Objects.requireNonNull(last.get()).next()))
+                        .map(page -> {
+                            int end = page.entries().size();
+                            while (end > 0
+                                    && !S3Request.isUtf8(
+                                            page.entries().get(end - 1).key())) {
+                                end--;
+                            }
+                            last.set(
+                                    page.next() == null || end == 0
+                                            ? page
+                                            : new Reply.ObjectPage(
+                                                    page.entries().subList(0, end),
+                                                    page.entries().get(end - 1).key()));
+                            return page.next() != null
+                                    && end == 0
+                                    && (page.entries().isEmpty() || !encoded);
+                        }))
+                .map(done -> last.get());
     }
 
     Future<Response> objects() {
         String marker = request.parameter("marker");
-        return keys(marker)
+        return keysForMarker(marker)
                 .map(page -> entries(
                         head("ListBucketResult", page)
                                 .key("Marker", marker, encoded)
@@ -111,7 +156,7 @@ final class Listing {
     /** Each object is its only version, as in a bucket that never had versions. */
     Future<Response> versions() {
         String marker = request.parameter("key-marker");
-        return keys(marker).map(page -> {
+        return keysForMarker(marker).map(page -> {
             Xml xml = head("ListVersionsResult", page)
                     .key("KeyMarker", marker, encoded)
                     .text("VersionIdMarker", request.parameter("version-id-marker"))
@@ -145,7 +190,7 @@ final class Listing {
                 if (element.equals("Version")) {
                     xml.text("VersionId", "null").text("IsLatest", true);
                 }
-                (owners ? xml.user("Owner", entry.owner()) : xml)
+                (owners && !call.onlyPublic() ? xml.user("Owner", entry.owner()) : xml)
                         .text("StorageClass", "STANDARD")
                         .end();
             }

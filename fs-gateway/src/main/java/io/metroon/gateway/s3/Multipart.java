@@ -7,12 +7,15 @@ import io.metroon.gateway.http.Response;
 import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Stat;
+import io.metroon.namespace.model.object.ObjectAcl;
 import io.metroon.namespace.model.object.ObjectChange;
 import io.metroon.namespace.model.object.ObjectEntry;
 import io.metroon.namespace.model.object.ObjectInfo;
 import io.metroon.namespace.model.object.ObjectKey;
 import io.metroon.namespace.model.object.ObjectMatch;
 import io.metroon.namespace.model.object.ObjectQuery;
+import io.metroon.namespace.tree.Acl;
 import io.vertx.core.Future;
 import java.util.HexFormat;
 import java.util.List;
@@ -66,7 +69,7 @@ record Multipart(S3Call call, ObjectKey key, String id, FilePath directory) {
         S3Request request = call.request();
         ObjectKey key = request.newObject();
         Map<String, String> checksum = checksum(request);
-        Map<String, String> headers = ObjectHeaders.of(request);
+        Map<String, String> headers = ObjectHeaders.withLabels(call);
         headers.putAll(checksum);
         // The uploads of one key are listed in the order of their ids, which must be that of their times.
         String drawn = HexFormat.of().toHexDigits(call.exchange().service().revision())
@@ -117,12 +120,21 @@ record Multipart(S3Call call, ObjectKey key, String id, FilePath directory) {
                         throw S3Error.PRECONDITION_FAILED.because(
                                 "the source is not in the state that the request expects");
                     }
-                    return call.join(part, List.of(rangeOf(source)), ObjectInfo.NONE, ObjectMatch.NONE);
+                    ObjectAcl acl =
+                            call.isUpgraded() && !isOpen(source.stat()) ? ObjectAcl.OWNER_ONLY : ObjectAcl.DEFAULT;
+                    return call.join(
+                            part, List.of(rangeOf(source)), ObjectInfo.NONE.with(acl.asHeaders()), ObjectMatch.NONE);
                 })
                 .map(stat -> Xml.of("CopyPartResult")
                         .etag(ObjectInfo.of(stat))
                         .time("LastModified", stat.mtimeNanos())
                         .response());
+    }
+
+    /** Whether all users may read a file. */
+    private static boolean isOpen(Stat file) {
+        byte[] acl = file.xattrs().get(Acl.ACCESS);
+        return (file.mode() & 0044) == 0044 && (acl == null || (Acl.parse(acl).leastRights() & 4) != 0);
     }
 
     private ContentWrite.Part rangeOf(ContentRead source) {

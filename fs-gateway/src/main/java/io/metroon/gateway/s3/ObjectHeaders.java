@@ -11,10 +11,10 @@ import java.util.stream.Stream;
 
 /** The headers that are stored with an object and sent with it. */
 final class ObjectHeaders {
-    private static final List<String> STANDARD = List.of(
+    static final List<String> STANDARD = List.of(
             "cache-control", "content-disposition", "content-encoding", "content-language", "content-type", "expires");
     private static final String OVERRIDE = "response-";
-    private static final String USER = "x-amz-meta-";
+
     private static final int BYTES_MAX = 8 << 10;
 
     /** The parameters that replace them in one response. */
@@ -27,7 +27,7 @@ final class ObjectHeaders {
         int bytes = 0;
         for (String header : request.headers().names()) {
             String name = header.toLowerCase(Locale.ROOT);
-            if (name.startsWith(USER) || STANDARD.contains(name)) {
+            if (name.startsWith(ObjectInfo.METADATA) || STANDARD.contains(name)) {
                 stored.put(name, request.header(name));
                 bytes += name.length() + request.header(name).length();
             }
@@ -47,11 +47,41 @@ final class ObjectHeaders {
         return stored;
     }
 
+    /** The headers of a new object, with its ACL and tags. */
+    static Map<String, String> withLabels(S3Call call) {
+        Map<String, String> all = of(call.request());
+        all.putAll(labels(call, true));
+        all.remove(ObjectInfo.TAGS, "");
+        return all;
+    }
+
+    /** The ACL of a request, and perhaps its tags. */
+    static Map<String, String> labels(S3Call call, boolean withTags) {
+        Map<String, String> labels = new HashMap<>(Acls.inHeader(call).asHeaders());
+        String tags = call.request().header(ObjectInfo.TAGS);
+        if (withTags && !tags.isEmpty()) {
+            call.requireUpgraded("tags");
+        }
+        if (withTags) {
+            labels.put(ObjectInfo.TAGS, tags.isEmpty() ? "" : Tags.ofHeader(tags));
+        }
+        return call.isUpgraded() ? labels : Map.of();
+    }
+
     static Response addTo(Response response, ObjectInfo info, S3Request request) {
         List<Response.Header> all = new ArrayList<>(response.headers());
-        info.headers().forEach((name, value) -> all.add(new Response.Header(name, value)));
+        info.headers()
+                .forEach((name, value) -> all.add(
+                        name.equals(ObjectInfo.TAGS)
+                                ? new Response.Header(
+                                        "x-amz-tagging-count",
+                                        Integer.toString(Tags.decode(value).size()))
+                                : new Response.Header(name, value)));
         request.query().forEach((name, value) -> {
-            if (name.startsWith(OVERRIDE)) {
+            if (name.startsWith(OVERRIDE) && STANDARD.contains(name.substring(OVERRIDE.length()))) {
+                if (!request.isSigned()) {
+                    throw S3Error.INVALID_REQUEST.because("only a signed request can have " + name);
+                }
                 all.add(new Response.Header(name.substring(OVERRIDE.length()), S3Request.requireHeader(name, value)));
             }
         });

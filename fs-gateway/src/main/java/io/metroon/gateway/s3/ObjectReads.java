@@ -11,24 +11,54 @@ import io.metroon.namespace.model.object.ObjectMatch;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.MimeMapping;
+import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** GetObject and HeadObject. */
+/** GetObject, HeadObject and GetObjectAttributes. */
 final class ObjectReads {
     private ObjectReads() {}
 
     static Future<Response> get(S3Call call) {
         S3Request request = call.request();
         return request.method().equals(HttpMethod.HEAD)
-                ? call.stat(request.object())
+                ? call.stat(request.existingObject())
                         .map(stat -> respond(request, stat, range -> out -> Future.succeededFuture()))
-                : call.read(request.object(), call.exchange().readMode())
+                : call.read(request.existingObject(), call.exchange().readMode())
                         .map(content -> respond(
                                         request,
                                         content.stat(),
                                         range -> out -> content.writeTo(out, range.first(), range.length()))
                                 .at(content.revision()));
+    }
+
+    static Future<Response> attributes(S3Call call) {
+        String wanted = call.request().header("x-amz-object-attributes");
+        return call.stat(call.request().existingObject()).map(stat -> {
+            ObjectInfo info = ObjectInfo.of(stat);
+            Xml xml = Xml.of("GetObjectAttributesResponse")
+                    .text("ETag", wanted.contains("ETag") ? info.etag() : null)
+                    .text("StorageClass", wanted.contains("StorageClass") ? "STANDARD" : null)
+                    .text("ObjectSize", wanted.contains("ObjectSize") ? stat.size() : null);
+            ObjectChecksum.of(info)
+                    .filter(sum -> wanted.contains("Checksum"))
+                    .ifPresent(sum -> xml.start("Checksum")
+                            .text(sum.algorithm().element(), sum.value().split("-", 2)[0])
+                            .text("ChecksumType", sum.type())
+                            .end());
+            if (wanted.contains("ObjectParts") && info.partBytes() > 0) {
+                xml.start("ObjectParts").text("PartsCount", (stat.size() - 1) / info.partBytes() + 1);
+            }
+            return xml.response().with("Last-Modified", HttpDate.format(stat.mtimeNanos()));
+        });
+    }
+
+    /** For an object without a stored type. */
+    private static String mediaType(String key) {
+        return Objects.requireNonNullElse(
+                MimeMapping.mimeTypeForFilename(key.toLowerCase(Locale.ROOT)), ContentResponse.MEDIA_TYPE);
     }
 
     private static Response respond(S3Request request, Stat stat, Function<ByteRange, Response.Source> bytes) {
@@ -58,7 +88,7 @@ final class ObjectReads {
         ByteRange range = asked == null ? new ByteRange(0, size - 1) : asked;
         Response response = Response.measured(
                         asked == null ? Response.OK : Response.PARTIAL_CONTENT,
-                        ContentResponse.MEDIA_TYPE,
+                        mediaType(request.key()),
                         range.length(),
                         bytes.apply(range))
                 .with(HttpHeaders.ACCEPT_RANGES, "bytes");

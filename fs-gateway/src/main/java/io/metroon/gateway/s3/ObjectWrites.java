@@ -8,11 +8,9 @@ import io.metroon.namespace.Reply;
 import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.model.object.ObjectChange;
 import io.metroon.namespace.model.object.ObjectInfo;
-import io.metroon.namespace.model.object.ObjectKey;
 import io.metroon.namespace.model.object.ObjectMatch;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +23,7 @@ final class ObjectWrites {
     static Future<Response> put(S3Call call) {
         return call.put(
                 call.request().newObject(),
-                ObjectHeaders.of(call.request()),
+                ObjectHeaders.withLabels(call),
                 call.request().match(""));
     }
 
@@ -43,33 +41,22 @@ final class ObjectWrites {
                 request.source(),
                 request.match("x-amz-copy-source-"),
                 replaces ? ObjectHeaders.of(request) : null,
-                request.match(""));
-        if (!replaces && copy.key().equals(copy.source())) {
+                request.match(""),
+                ObjectHeaders.labels(
+                        call, request.header("x-amz-tagging-directive").equals("REPLACE")));
+        if (!replaces
+                && !copy.labels().containsKey(ObjectInfo.TAGS)
+                && !request.headers().contains("x-amz-storage-class")
+                && copy.key().equals(copy.source())) {
             throw S3Error.INVALID_REQUEST.because("a copy of an object to itself must replace its metadata");
         }
-        return call.exchange()
-                .requireNoBody()
-                .compose(none -> requireChecksum(call, copy.source()))
-                .compose(kept -> call.change(copy))
-                .map(reply -> {
-                    Stat stat = ((Reply.Stated) reply).stat();
-                    ObjectInfo info = ObjectInfo.of(stat);
-                    return ObjectChecksum.addTo(
-                                    Xml.of("CopyObjectResult").etag(info).time("LastModified", stat.mtimeNanos()), info)
-                            .response();
-                });
-    }
-
-    private static Future<Void> requireChecksum(S3Call call, ObjectKey source) {
-        String wanted = call.request().header(Multipart.ALGORITHM_HEADER);
-        return wanted.isEmpty()
-                ? Future.succeededFuture()
-                : call.stat(source)
-                        .map(stat -> ObjectChecksum.of(ObjectInfo.of(stat))
-                                .filter(sum -> sum.algorithm() == Algorithm.named(wanted))
-                                .orElseThrow(() -> S3Error.NOT_IMPLEMENTED.because(
-                                        "a copy reads no bytes, so it can only keep the checksum of its source")))
-                        .mapEmpty();
+        return call.change(copy).map(reply -> {
+            Stat stat = ((Reply.Stated) reply).stat();
+            ObjectInfo info = ObjectInfo.of(stat);
+            return ObjectChecksum.addTo(
+                            Xml.of("CopyObjectResult").etag(info).time("LastModified", stat.mtimeNanos()), info)
+                    .response();
+        });
     }
 
     static Future<Response> delete(S3Call call) {
@@ -115,9 +102,7 @@ final class ObjectWrites {
         }
         S3Request.requireNoVersion(object.get("VersionId"));
         return new ObjectChange.Delete(
-                request.object(
-                        request.bucket(),
-                        ObjectKey.text(object.getOrDefault("Key", "").getBytes(StandardCharsets.UTF_8))),
+                request.object(request.bucket(), S3Request.bytesOf(object.getOrDefault("Key", ""))),
                 new ObjectMatch(S3Request.tags(object.get("ETag")), List.of(), Long.MAX_VALUE, Long.MIN_VALUE));
     }
 

@@ -1,102 +1,112 @@
 package io.metroon.gateway.s3;
 
+import io.metroon.gateway.http.RequestHeaders;
 import io.metroon.gateway.http.Response;
 import io.vertx.core.Future;
+import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * The operations that are offered. Parameters and {@code x-amz-} headers are checked against lists of what is known: a
- * {@code PUT key?tagging} that passed for a plain PUT would overwrite the object.
+ * The operations that are offered. Clients gain headers and parameters every year, so unknown ones are ignored, as AWS does. A request is refused only
+ * if that would do harm: a {@code PUT key?retention} that passed for a plain PUT would overwrite the object, and one with a header for encryption
+ * would store plain text.
  */
 enum Operation {
-    LIST_BUCKETS("GET /", "", "prefix max-buckets continuation-token bucket-region"),
-    GET_LOCATION("GET /bucket", "location", ""),
-    GET_VERSIONING("GET /bucket", "versioning", ""),
-    LIST_UPLOADS("GET /bucket", "uploads", "prefix delimiter encoding-type max-uploads key-marker upload-id-marker"),
-    LIST_VERSIONS("GET /bucket", "versions", "prefix delimiter encoding-type max-keys key-marker version-id-marker"),
-    LIST_OBJECTS_2(
-            "GET /bucket",
-            "list-type",
-            "prefix delimiter encoding-type max-keys continuation-token start-after fetch-owner"),
-    LIST_OBJECTS("GET /bucket", "", "prefix delimiter encoding-type max-keys marker"),
-    HEAD_BUCKET("HEAD /bucket", "", ""),
-    CREATE_BUCKET("PUT /bucket", "", ""),
-    DELETE_BUCKET("DELETE /bucket", "", ""),
-    DELETE_OBJECTS("POST /bucket", "delete", ""),
-    GET_TAGGING("GET /bucket/key", "tagging", "versionId"),
-    LIST_PARTS("GET /bucket/key", "uploadId", "max-parts part-number-marker encoding-type"),
-    GET_OBJECT("GET /bucket/key", "", "versionId partNumber " + ObjectHeaders.OVERRIDES),
-    HEAD_OBJECT("HEAD /bucket/key", "", "versionId partNumber " + ObjectHeaders.OVERRIDES),
-    PUT_PART("PUT /bucket/key", "uploadId", "partNumber"),
-    PUT_OBJECT("PUT /bucket/key", "", ""),
-    BEGIN_UPLOAD("POST /bucket/key", "uploads", ""),
-    COMPLETE_UPLOAD("POST /bucket/key", "uploadId", ""),
-    ABORT_UPLOAD("DELETE /bucket/key", "uploadId", ""),
-    DELETE_OBJECT("DELETE /bucket/key", "", "versionId");
+    LIST_BUCKETS("GET /", ""),
+    GET_LOCATION("GET /bucket", "location"),
+    LIST_UPLOADS("GET /bucket", "uploads"),
+    LIST_VERSIONS("GET /bucket", "versions"),
+    LIST_OBJECTS_2("GET /bucket", "list-type"),
+    LIST_OBJECTS("GET /bucket", ""),
+    HEAD_BUCKET("HEAD /bucket", ""),
+    CREATE_BUCKET("PUT /bucket", ""),
+    DELETE_BUCKET("DELETE /bucket", ""),
+    DELETE_OBJECTS("POST /bucket", "delete"),
+    GET_BUCKET_ACL("GET /bucket", "acl"),
+    PUT_BUCKET_ACL("PUT /bucket", "acl"),
+    GET_POLICY("GET /bucket", "policy"),
+    GET_POLICY_STATUS("GET /bucket", "policyStatus"),
+    PUT_POLICY("PUT /bucket", "policy"),
+    DELETE_POLICY("DELETE /bucket", "policy"),
+    GET_LIFECYCLE("GET /bucket", "lifecycle"),
+    PUT_LIFECYCLE("PUT /bucket", "lifecycle"),
+    DELETE_LIFECYCLE("DELETE /bucket", "lifecycle"),
+    GET_BUCKET_TAGS("GET /bucket", "tagging"),
+    PUT_BUCKET_TAGS("PUT /bucket", "tagging"),
+    DELETE_BUCKET_TAGS("DELETE /bucket", "tagging"),
+    GET_ACL("GET /bucket/key", "acl"),
+    PUT_ACL("PUT /bucket/key", "acl"),
+    GET_TAGS("GET /bucket/key", "tagging"),
+    PUT_TAGS("PUT /bucket/key", "tagging"),
+    DELETE_TAGS("DELETE /bucket/key", "tagging"),
+    GET_ATTRIBUTES("GET /bucket/key", "attributes"),
+    LIST_PARTS("GET /bucket/key", "uploadId"),
+    GET_OBJECT("GET /bucket/key", ""),
+    HEAD_OBJECT("HEAD /bucket/key", ""),
+    PUT_PART("PUT /bucket/key", "uploadId"),
+    PUT_OBJECT("PUT /bucket/key", ""),
+    BEGIN_UPLOAD("POST /bucket/key", "uploads"),
+    COMPLETE_UPLOAD("POST /bucket/key", "uploadId"),
+    ABORT_UPLOAD("DELETE /bucket/key", "uploadId"),
+    DELETE_OBJECT("DELETE /bucket/key", ""),
+    /** Any other: see {@link AbsentFeatures}. */
+    ABSENT("", "");
 
-    /** Without their prefix: the headers that are followed, and those that ask for nothing. */
-    private static final Pattern HEADERS = Pattern.compile("date|content-sha256|meta-.+|decoded-content-length|trailer"
-            + "|algorithm|credential|expires|signedheaders|signature"
-            + "|checksum-(mode|type|algorithm|crc32c?|crc64nvme|md5|sha1|sha256|sha512)|sdk-checksum-algorithm|mp-object-size"
-            + "|copy-source(-range|-if-(none-)?match|-if-(un)?modified-since)?|(metadata|tagging)-directive"
-            + "|user-agent|api-version|te|request-payer|optional-object-attributes|bypass-governance-retention");
+    private static final List<Operation> ALL = List.of(values());
 
-    /** The values that clients send when their user has not asked for a feature. */
-    private static final Set<String> DEFAULTS = Set.of(
-            "acl:private",
-            "acl:bucket-owner-full-control",
-            "storage-class:standard",
-            "bucket-object-lock-enabled:false");
+    /** Headers that ask for a protection, a condition, a check or a place. */
+    private static final Pattern REFUSED = Pattern.compile(
+            "content-range|x-amz-((copy-source-)?server-side-encryption.*|(bucket-)?object-lock-.+|grant-.+"
+                    + "|if-.+|copy-source-if-(?!((none-)?match|(un)?modified-since)$).+|(source-)?expected-bucket-owner"
+                    + "|write-offset-bytes|rename-source.*"
+                    + "|checksum-(?!(mode|type|algorithm|crc32c?|crc64nvme|md5|sha1|sha256|sha512)$).+)");
 
     private final String request;
     private final String subresource;
-    private final String parameters;
 
-    Operation(String request, String subresource, String parameters) {
+    Operation(String request, String subresource) {
         this.request = request;
         this.subresource = subresource;
-        this.parameters = " x-id " + subresource + ' ' + parameters + ' ';
     }
 
     static Operation of(S3Request request) {
+        requireHarmless(request);
         String form = request.method().name()
                 + (!request.key().isEmpty() ? " /bucket/key" : request.bucket().isEmpty() ? " /" : " /bucket");
-        for (Operation operation : values()) {
-            if (operation.request.equals(form)
-                    && (operation.subresource.isEmpty() || request.query().containsKey(operation.subresource))) {
-                operation.requireKnown(request);
+        String subresource = request.subresource();
+        for (Operation operation : ALL) {
+            if (operation.request.equals(form) && operation.subresource.equals(subresource)) {
                 return operation;
             }
         }
-        throw S3Error.NOT_IMPLEMENTED.because("this kind of " + form + " is not supported");
+        return ABSENT;
     }
 
-    private void requireKnown(S3Request sent) {
-        for (String name : sent.query().keySet()) {
-            if (name.contains(" ")
-                    || !(parameters.contains(' ' + name + ' ')
-                            || name.toLowerCase(Locale.ROOT).startsWith(S3Request.AMZ))) {
-                throw S3Error.NOT_IMPLEMENTED.because(request + '?' + name + " is not supported");
-            }
-        }
+    static void requireHarmless(S3Request sent) {
         S3Request.requireNoVersion(sent.query().get("versionId"));
+        if (!RequestHeaders.SAFE_METHODS.contains(sent.method())
+                && sent.subresource().isEmpty()) {
+            sent.query().forEach((name, value) -> {
+                // A parameter without a value is how S3 names a new subresource.
+                boolean bare = value.isEmpty()
+                        && !name.equals("versionId")
+                        && !sent.headers().contains(name);
+                if (bare || name.equals("partNumber")) {
+                    throw S3Error.NOT_IMPLEMENTED.because(sent.method() + " with ?" + name + " is not supported");
+                }
+            });
+        }
         sent.headers().forEach((header, value) -> {
             String name = header.toLowerCase(Locale.ROOT);
-            if (name.startsWith(S3Request.AMZ)
-                    ? !isKnown(name.substring(S3Request.AMZ.length()), value)
-                    : name.equals("content-range")) {
+            if (REFUSED.matcher(name).matches()
+                    && !value.isEmpty()
+                    && !value.equalsIgnoreCase("false")
+                    && !value.equals("OFF")) {
                 throw S3Error.NOT_IMPLEMENTED.because(
                         "the header " + name + " asks for a feature that is not supported");
             }
         });
-    }
-
-    private static boolean isKnown(String header, String value) {
-        return HEADERS.matcher(header).matches()
-                || value.isEmpty()
-                || DEFAULTS.contains(header + ':' + value.toLowerCase(Locale.ROOT));
     }
 
     Future<Response> answer(S3Call call) {
@@ -104,10 +114,7 @@ enum Operation {
         return switch (this) {
             case LIST_BUCKETS -> Buckets.list(call);
             case GET_LOCATION ->
-                Buckets.head(call).map(found -> Xml.of("LocationConstraint").response());
-            case GET_VERSIONING ->
-                Buckets.head(call)
-                        .map(found -> Xml.of("VersioningConfiguration").response());
+                call.bucket().map(found -> Xml.of("LocationConstraint").response());
             case HEAD_BUCKET -> Buckets.head(call);
             case CREATE_BUCKET -> Buckets.create(call);
             case DELETE_BUCKET -> Buckets.delete(call);
@@ -115,9 +122,24 @@ enum Operation {
             case LIST_VERSIONS -> new Listing(call).versions();
             case LIST_OBJECTS_2 -> new Listing(call).objects2();
             case LIST_OBJECTS -> new Listing(call).objects();
-            case GET_TAGGING ->
-                call.stat(call.request().object())
-                        .map(found -> Xml.of("Tagging").start("TagSet").response());
+            case GET_BUCKET_ACL -> call.readableBucket().map(Acls::response);
+            case PUT_BUCKET_ACL -> Acls.putOnBucket(call);
+            case GET_POLICY -> BucketSetting.POLICY.get(call);
+            case GET_POLICY_STATUS -> Acls.status(call);
+            case PUT_POLICY -> BucketSetting.POLICY.put(call);
+            case DELETE_POLICY -> BucketSetting.POLICY.delete(call);
+            case GET_LIFECYCLE -> BucketSetting.LIFECYCLE.get(call);
+            case PUT_LIFECYCLE -> BucketSetting.LIFECYCLE.put(call);
+            case DELETE_LIFECYCLE -> BucketSetting.LIFECYCLE.delete(call);
+            case GET_BUCKET_TAGS -> BucketSetting.TAGS.get(call);
+            case PUT_BUCKET_TAGS -> BucketSetting.TAGS.put(call);
+            case DELETE_BUCKET_TAGS -> BucketSetting.TAGS.delete(call);
+            case GET_ACL -> call.stat(call.request().existingObject()).map(Acls::response);
+            case PUT_ACL -> Acls.putOnObject(call);
+            case GET_TAGS -> Tags.get(call);
+            case PUT_TAGS -> Tags.put(call);
+            case DELETE_TAGS -> Tags.delete(call);
+            case GET_ATTRIBUTES -> ObjectReads.attributes(call);
             case GET_OBJECT, HEAD_OBJECT -> ObjectReads.get(call);
             case PUT_OBJECT -> copies ? ObjectWrites.copy(call) : ObjectWrites.put(call);
             case DELETE_OBJECT -> ObjectWrites.delete(call);
@@ -128,6 +150,7 @@ enum Operation {
             case LIST_PARTS -> Multipart.of(call).listParts();
             case COMPLETE_UPLOAD -> new Completion(Multipart.of(call)).run();
             case ABORT_UPLOAD -> Multipart.of(call).abort();
+            case ABSENT -> AbsentFeatures.answer(call);
         };
     }
 }

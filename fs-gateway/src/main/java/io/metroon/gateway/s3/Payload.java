@@ -27,10 +27,11 @@ final class Payload {
     private @Nullable ObjectInfo info;
 
     /** {@code hasChecksum} is false if the checksum in the headers is not that of the body. */
-    Payload(S3Request request, Signature signature, boolean hasChecksum) {
+    Payload(S3Request request, @Nullable Signature signature, boolean hasChecksum) {
         this.request = request;
-        sha256 = SHA256.matcher(signature.payloadHash()).matches() ? signature.payloadHash() : null;
-        chunks = sha256 == null ? chunks(signature) : null;
+        sha256 =
+                signature != null && SHA256.matcher(signature.payloadHash()).matches() ? signature.payloadHash() : null;
+        chunks = signature != null && sha256 == null ? chunks(signature) : null;
         if (chunks == null
                 && request.headers().contains(DECODED_LENGTH)
                 && request.header("content-encoding").contains("aws-chunked")) {

@@ -7,6 +7,7 @@ import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.Response;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.Refusal;
@@ -23,15 +24,62 @@ import io.metroon.namespace.model.object.ObjectQuery;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.streams.ReadStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** An authenticated request, and the namespace in S3's terms: refusals are thrown as its errors. */
-record S3Call(S3Request request, Signature signature, Exchange exchange) {
+/**
+ * A request with the rights of a user, and the namespace in S3's terms: refusals are thrown as its errors.
+ *
+ * @param signature absent unless one may cover the body
+ * @param onlyPublic whether the user is not the sender, but has published what the request reads
+ */
+record S3Call(S3Request request, @Nullable Signature signature, Exchange exchange, boolean onlyPublic) {
+    /** AWS's limit for a policy. */
+    private static final int DOCUMENT_BYTES_MAX = 20 << 10;
+
     String user() {
         return exchange.user().isEmpty() ? Caller.ROOT : exchange.user();
+    }
+
+    boolean isUpgraded() {
+        return exchange.has(Feature.SHARED_OBJECTS);
+    }
+
+    void requireUpgraded(String what) {
+        if (!isUpgraded()) {
+            throw S3Error.NOT_IMPLEMENTED.because(what + " need feature level " + Feature.SHARED_OBJECTS.level()
+                    + ": finish the upgrade of all nodes");
+        }
+    }
+
+    void requirePublicReads() {
+        if (!request.config().publicReads()) {
+            throw S3Error.ACCESS_DENIED.because("the operator has forbidden public reads, with s3.publicReads");
+        }
+        requireUpgraded("public reads");
+    }
+
+    /** The body of a request that changes a setting. Call it before the action returns. */
+    Future<byte[]> document() {
+        Payload payload = new Payload(request, signature, true);
+        return exchange.body(DOCUMENT_BYTES_MAX, ErrorCode.E2BIG).map(body -> {
+            byte[] content = payload.decode(body).getBytes();
+            payload.finish();
+            return content;
+        });
+    }
+
+    Future<Stat> bucket() {
+        return stat(new ObjectQuery.Bucket(request.bucketPath(), ObjectQuery.Bucket.Use.FIND));
+    }
+
+    /** The bucket with its settings. */
+    Future<Stat> readableBucket() {
+        return stat(new ObjectQuery.Bucket(request.bucketPath(), ObjectQuery.Bucket.Use.READ));
     }
 
     /** The body as a document. Call it before the action returns. */
@@ -45,7 +93,7 @@ record S3Call(S3Request request, Signature signature, Exchange exchange) {
                     XmlItems read = content.length() == 0
                             ? new XmlItems(Map.of(), List.of())
                             : XmlItems.parse(content, root, item, itemsMax);
-                    if (itemsMax > 0 && read.items().isEmpty()) {
+                    if (read.items().isEmpty()) {
                         throw S3Error.MALFORMED_XML.because(root + " needs at least one " + item);
                     }
                     return read;
@@ -68,12 +116,16 @@ record S3Call(S3Request request, Signature signature, Exchange exchange) {
     }
 
     Future<Stat> stat(ObjectKey key) {
-        return exchange.query(new Query.OnObjects(new ObjectQuery.Get(key, false)))
+        return stat(new ObjectQuery.Get(key, false, onlyPublic));
+    }
+
+    Future<Stat> stat(ObjectQuery query) {
+        return exchange.query(new Query.OnObjects(query))
                 .map(answer -> ((Reply.Stated) accepted(answer.reply(), true)).stat());
     }
 
     Future<ContentRead> read(ObjectKey key, ReadMode mode) {
-        return exchange.query(new Query.OnObjects(new ObjectQuery.Get(key, true)), mode, exchange.timeout())
+        return exchange.query(new Query.OnObjects(new ObjectQuery.Get(key, true, onlyPublic)), mode, exchange.timeout())
                 .map(answer -> exchange.contentOf(accepted(answer.reply(), true), answer.revision()));
     }
 
@@ -83,21 +135,22 @@ record S3Call(S3Request request, Signature signature, Exchange exchange) {
                 && !request.headers().contains(HttpHeaders.TRANSFER_ENCODING)) {
             throw S3Error.MISSING_LENGTH.because("content needs a Content-Length or chunked transfer coding");
         }
-        Payload payload = new Payload(request, signature, true);
+        return put(key, headers, match, new Payload(request, signature, true), exchange.bytes());
+    }
+
+    Future<Response> put(
+            ObjectKey key, Map<String, String> headers, ObjectMatch match, Payload payload, ReadStream<Buffer> body) {
         long length = Math.max(0, payload.announced());
         ContentWrite write =
                 write(key, () -> payload.info().with(headers), match).from(exchange.client(), length);
-        return exchange.write(write, new PayloadStream(exchange.bytes(), payload))
-                .map(answer -> {
-                    accepted(answer.reply(), false);
-                    return ObjectChecksum.addTo(
-                                    Response.empty(Response.OK)
-                                            .with(
-                                                    HttpHeaders.ETAG,
-                                                    '"' + payload.info().etag() + '"'),
-                                    payload.info())
-                            .at(answer);
-                });
+        return exchange.write(write, new PayloadStream(body, payload)).map(answer -> {
+            accepted(answer.reply(), false);
+            return ObjectChecksum.addTo(
+                            Response.empty(Response.OK)
+                                    .with(HttpHeaders.ETAG, '"' + payload.info().etag() + '"'),
+                            payload.info())
+                    .at(answer);
+        });
     }
 
     /** Stores parts of other objects as one, after the body was read. Whole chunks are shared. */

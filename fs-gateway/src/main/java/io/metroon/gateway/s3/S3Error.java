@@ -14,6 +14,7 @@ enum S3Error {
     AUTHORIZATION_MALFORMED("AuthorizationHeaderMalformed"),
     BAD_DIGEST("BadDigest"),
     BUCKET_EXISTS("BucketAlreadyExists", HttpResponseStatus.CONFLICT),
+    BUCKET_OWNED("BucketAlreadyOwnedByYou", HttpResponseStatus.CONFLICT),
     BUCKET_NOT_EMPTY("BucketNotEmpty", HttpResponseStatus.CONFLICT),
     ENTITY_TOO_LARGE("EntityTooLarge"),
     ENTITY_TOO_SMALL("EntityTooSmall"),
@@ -28,12 +29,27 @@ enum S3Error {
     INVALID_PART("InvalidPart"),
     INVALID_PART_NUMBER("InvalidPartNumber", HttpResponseStatus.REQUESTED_RANGE_NOT_SATISFIABLE),
     INVALID_PART_ORDER("InvalidPartOrder"),
+    INVALID_POLICY_DOCUMENT("InvalidPolicyDocument"),
     INVALID_RANGE("InvalidRange", HttpResponseStatus.REQUESTED_RANGE_NOT_SATISFIABLE),
     INVALID_REQUEST("InvalidRequest"),
+    INVALID_TAG("InvalidTag"),
     KEY_TOO_LONG("KeyTooLongError"),
+    MALFORMED_FORM("MalformedPOSTRequest"),
+    MALFORMED_POLICY("MalformedPolicy"),
     MALFORMED_XML("MalformedXML"),
     METADATA_TOO_LARGE("MetadataTooLarge"),
     MISSING_LENGTH("MissingContentLength", HttpResponseStatus.LENGTH_REQUIRED),
+    NO_CONFIGURATION("NoSuchConfiguration", HttpResponseStatus.NOT_FOUND),
+    NO_CORS("NoSuchCORSConfiguration", HttpResponseStatus.NOT_FOUND),
+    NO_ENCRYPTION("ServerSideEncryptionConfigurationNotFoundError", HttpResponseStatus.NOT_FOUND),
+    NO_LIFECYCLE("NoSuchLifecycleConfiguration", HttpResponseStatus.NOT_FOUND),
+    NO_OBJECT_LOCK("ObjectLockConfigurationNotFoundError", HttpResponseStatus.NOT_FOUND),
+    NO_OWNERSHIP_CONTROLS("OwnershipControlsNotFoundError", HttpResponseStatus.NOT_FOUND),
+    NO_POLICY("NoSuchBucketPolicy", HttpResponseStatus.NOT_FOUND),
+    NO_PUBLIC_ACCESS_BLOCK("NoSuchPublicAccessBlockConfiguration", HttpResponseStatus.NOT_FOUND),
+    NO_REPLICATION("ReplicationConfigurationNotFoundError", HttpResponseStatus.NOT_FOUND),
+    NO_TAGS("NoSuchTagSet", HttpResponseStatus.NOT_FOUND),
+    NO_WEBSITE("NoSuchWebsiteConfiguration", HttpResponseStatus.NOT_FOUND),
     NO_SUCH_BUCKET("NoSuchBucket", HttpResponseStatus.NOT_FOUND),
     NO_SUCH_KEY("NoSuchKey", HttpResponseStatus.NOT_FOUND),
     NO_SUCH_UPLOAD("NoSuchUpload", HttpResponseStatus.NOT_FOUND),
@@ -69,16 +85,18 @@ enum S3Error {
     }
 
     boolean isCauseOf(Throwable failure) {
-        return failure instanceof ProblemException refused
-                && refused.problem().code().equals(code);
+        return failure instanceof ProblemException refused && of(refused.problem()) == this;
     }
 
     static Response response(Problem problem) {
         S3Error error = of(problem);
-        Response response = Xml.error()
+        String id = RequestId.draw();
+        Response response = Xml.plain("Error")
                 .text("Code", error.code)
                 .text("Message", problem.detail())
-                .response(error.status);
+                .text("RequestId", id)
+                .response(error.status)
+                .with(RequestId.HEADER, id);
         for (Response.Header header : problem.headers()) {
             // A challenge would make a browser ask for a password.
             response = error == INVALID_ACCESS_KEY ? response : response.with(header.name(), header.value());

@@ -3,6 +3,7 @@ package io.metroon.gateway.s3;
 import io.metroon.gateway.auth.Access;
 import io.metroon.gateway.auth.AccessKeys;
 import io.metroon.gateway.auth.Authenticator;
+import io.metroon.gateway.facade.Exchange;
 import io.metroon.gateway.facade.Facade;
 import io.metroon.gateway.facade.Gate;
 import io.metroon.gateway.facade.Resource;
@@ -27,7 +28,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Lets signed requests in. No browser signs by itself, so pages of any origin may send requests and read the responses. Stored pages are
+ * Lets signed requests, signed forms and public reads in. No browser signs by itself, so pages of any origin may send requests and read the responses. Stored pages are
  * sandboxed.
  */
 public final class S3Gate implements Gate, Facade {
@@ -39,6 +40,7 @@ public final class S3Gate implements Gate, Facade {
     private final S3Config config;
     private final Authenticator authenticator;
     private final NamespaceService service;
+    private final S3cmdSums sums = new S3cmdSums();
     private final Resource resource = Resource.under(Access.USERS, "s3")
             .answeredByGate(Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.PUT, HttpMethod.POST, HttpMethod.DELETE))
             .refusing((request, problem) -> Optional.of(S3Error.response(problem)));
@@ -66,11 +68,49 @@ public final class S3Gate implements Gate, Facade {
                     new Admitted(Optional.empty(), call -> Future.succeededFuture(preflight(http))));
         }
         S3Request request = S3Request.of(http, config);
-        Signature signature = Signature.of(request, http.headers().names(), Instant.now());
+        boolean isForm = FormUpload.isOne(request);
+        Proof proof = isForm || !request.isSigned()
+                ? null
+                : request.query().containsKey(SignatureV2.KEY_ID)
+                        ? SignatureV2.inUrl(request, Instant.now())
+                        : Signature.of(request, http.headers().names(), Instant.now());
         translateHeaders(request, http.headers());
-        return identify(signature, sender.client())
+        if (proof == null) {
+            return Future.succeededFuture(new Admitted(
+                    Optional.empty(), exchange -> isForm ? form(request, exchange) : unsigned(request, exchange)));
+        }
+        return identify(proof, sender.client())
                 .map(caller -> new Admitted(
-                        caller, exchange -> Operation.of(request).answer(new S3Call(request, signature, exchange))));
+                        caller,
+                        exchange -> signed(new S3Call(
+                                request, proof instanceof Signature ofBody ? ofBody : null, exchange, false))));
+    }
+
+    /** What anybody may read, a user may read too. */
+    private Future<Response> signed(S3Call call) {
+        Operation operation = Operation.of(call.request());
+        Future<Response> answer = operation.answer(call);
+        return (operation == Operation.HEAD_OBJECT ? answer.compose(head -> sums.addTo(head, call)) : answer)
+                .recover(failure -> S3Error.ACCESS_DENIED.isCauseOf(failure)
+                        ? new PublicReads(service).answer(operation, call.request(), call.exchange(), failure)
+                        : Future.failedFuture(failure));
+    }
+
+    private Future<Response> unsigned(S3Request request, Exchange exchange) {
+        return new PublicReads(service)
+                .answer(
+                        Operation.of(request),
+                        request,
+                        exchange,
+                        S3Error.ACCESS_DENIED.because(
+                                "this is not public, so the request must be signed: \"metroon s3 key create\" makes a key"));
+    }
+
+    private Future<Response> form(S3Request request, Exchange exchange) {
+        return new FormUpload(request, exchange)
+                .answer(proof -> identify(proof, exchange.client())
+                        .map(caller ->
+                                caller.map(user -> exchange.as(user, service)).orElse(exchange)));
     }
 
     /** Leaves the exchange only the headers that mean the same to it. */
@@ -90,7 +130,7 @@ public final class S3Gate implements Gate, Facade {
         }
     }
 
-    private Future<Optional<Caller>> identify(Signature signature, String client) {
+    private Future<Optional<Caller>> identify(Proof signature, String client) {
         String id = signature.keyId();
         if (AccessKeys.isWithoutUsers(id)) {
             if (service.hasUsers()) {
@@ -110,11 +150,11 @@ public final class S3Gate implements Gate, Facade {
         });
     }
 
-    private void require(Signature signature, byte[] hash, String user, String client) {
+    private void require(Proof signature, byte[] hash, String user, String client) {
         if (!signature.isBy(config.keys().secret(signature.keyId(), hash))) {
             authenticator.refused(user, client);
             throw S3Error.SIGNATURE_MISMATCH.because(
-                    "the secret is wrong, the key is from before a restore without s3.keyFile and must be created again, "
+                    "the secret is wrong, the key is from before a restore without --secret, "
                             + "a proxy has changed the request or its Host, or the request has a body and no "
                             + Signature.HASH_HEADER);
         }
@@ -131,6 +171,9 @@ public final class S3Gate implements Gate, Facade {
 
     @Override
     public void addHeaders(HttpServerRequest request, Resource only, MultiMap response) {
+        if (!response.contains(RequestId.HEADER)) {
+            response.set(RequestId.HEADER, RequestId.draw());
+        }
         response.set(HttpHeaders.ACCESS_CONTROL_ALLOW_ORIGIN, "*")
                 .set(HttpHeaders.ACCESS_CONTROL_EXPOSE_HEADERS, "*")
                 .set(HeaderNames.CONTENT_SECURITY_POLICY, "sandbox")

@@ -14,7 +14,6 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -44,6 +43,15 @@ record S3Request(
 
     private static final int KEY_BYTES_MAX = 1024;
     private static final Pattern HEADER_NAME = Pattern.compile("[\\w.-]+");
+    private static final Set<String> SUBRESOURCES = Set.of(
+            ("abac accelerate acl analytics annotation attributes cors delete encryption intelligent-tiering inventory "
+                            + "legal-hold lifecycle list-type location logging metadataAnnotationTable metadataConfiguration "
+                            + "metadataInventoryTable metadataJournalTable metadataTable metrics notification object-lock "
+                            + "ownershipControls policy policyStatus publicAccessBlock renameObject replication requestPayment "
+                            + "restore retention select session tagging torrent uploadId uploads versioning versions website "
+                            // Those of MinIO and Ceph.
+                            + "append events")
+                    .split(" "));
     private static final Pattern PORT = Pattern.compile(":\\d*$");
 
     static S3Request of(HttpServerRequest request, S3Config config) {
@@ -56,6 +64,14 @@ record S3Request(
         Map<String, String> query = query(request.query());
         MultiMap headers = HttpHeaders.headers().addAll(request.headers());
         query.forEach((name, value) -> hoist(name, value, headers));
+        if (query.containsKey(SignatureV2.KEY_ID)) {
+            // boto3 repeats these signed headers in the link.
+            for (String name : List.of("content-type", "content-md5")) {
+                if (query.containsKey(name) && !headers.contains(name)) {
+                    headers.set(name, requireHeader(name, query.get(name)));
+                }
+            }
+        }
         String inHost = bucketIn(
                 PORT.matcher(request.getHeader(HttpHeaders.HOST))
                         .replaceFirst("")
@@ -123,14 +139,55 @@ record S3Request(
         return encode(bytes).replace("%2F", "/");
     }
 
+    /** A text in UTF-8, with one character for each byte. */
+    static String bytesOf(String text) {
+        return ObjectKey.text(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    static boolean isUtf8(String key) {
+        return bytesOf(new String(ObjectKey.bytes(key), StandardCharsets.UTF_8)).equals(key);
+    }
+
     /** The text of a key. */
     static String requireUtf8(String key, String advice) {
-        byte[] bytes = ObjectKey.bytes(key);
-        String text = new String(bytes, StandardCharsets.UTF_8);
-        if (!text.equals(key) && !Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes)) {
+        if (!isUtf8(key)) {
             throw S3Error.INVALID_ARGUMENT.because("the key " + encodePath(key) + " is not UTF-8: " + advice);
         }
-        return text;
+        return new String(ObjectKey.bytes(key), StandardCharsets.UTF_8);
+    }
+
+    /** The parameter that says what the request is about; empty for the bucket or object itself. */
+    String subresource() {
+        String found = "";
+        for (String name : query.keySet()) {
+            if (SUBRESOURCES.contains(name)) {
+                if (!found.isEmpty()) {
+                    throw S3Error.INVALID_ARGUMENT.because("a request can't have both ?" + found + " and ?" + name);
+                }
+                found = name;
+            }
+        }
+        return found;
+    }
+
+    boolean isSigned() {
+        return headers.contains(HttpHeaders.AUTHORIZATION)
+                || Stream.of("X-Amz-Algorithm", "X-Amz-Signature", SignatureV2.KEY_ID)
+                        .anyMatch(query::containsKey);
+    }
+
+    /** Programs join an empty prefix and a name to {@code /name}. As in MinIO, that is the key {@code name}. */
+    static String withoutLeadingSlash(String key) {
+        return key.length() > 1 && key.charAt(0) == '/' ? key.substring(1) : key;
+    }
+
+    /** The object that the request reads. A key that a tree can't hold is absent. */
+    ObjectKey existingObject() {
+        try {
+            return ObjectKey.of(bucketPath(), withoutLeadingSlash(key));
+        } catch (RefusedException impossible) {
+            throw S3Error.NO_SUCH_KEY.because("no file can have this key: " + impossible.detail());
+        }
     }
 
     FilePath root() {
@@ -155,7 +212,7 @@ record S3Request(
 
     ObjectKey object(String inBucket, String withKey) {
         try {
-            return ObjectKey.of(bucketPath(inBucket), withKey);
+            return ObjectKey.of(bucketPath(inBucket), withoutLeadingSlash(withKey));
         } catch (RefusedException impossible) {
             throw S3Error.of(HttpErrors.of(impossible))
                     .because("the parts of a key between slashes are names of files, and " + impossible.detail());

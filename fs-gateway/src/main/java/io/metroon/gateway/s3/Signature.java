@@ -3,7 +3,6 @@ package io.metroon.gateway.s3;
 import io.metroon.gateway.http.HttpDate;
 import io.metroon.gateway.http.RequestHeaders;
 import io.metroon.namespace.model.object.ObjectKey;
-import io.vertx.core.http.HttpMethod;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.time.DateTimeException;
@@ -26,15 +25,15 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /** AWS's Signature Version 4 of one request, in its header or its URL, and the chain of its chunks' signatures. Any region is accepted. */
-final class Signature {
+final class Signature implements Proof {
     static final String UNSIGNED = "UNSIGNED-PAYLOAD";
     static final String HASH_HEADER = "x-amz-content-sha256";
 
-    private static final String ALGORITHM = "AWS4-HMAC-SHA256";
+    static final String ALGORITHM = "AWS4-HMAC-SHA256";
     private static final String HASH_OF_NOTHING = sha256("");
     private static final Pattern HEADER =
             Pattern.compile(ALGORITHM + " ++Credential=([^, ]++)[, ]++SignedHeaders=([^, ]++)[, ]++Signature=(\\w++)");
-    private static final Pattern CREDENTIAL = Pattern.compile("([^/]++)/(\\d{8}/[^/]*+/s3/aws4_request)");
+    static final Pattern CREDENTIAL = Pattern.compile("([^/]++)/(\\d{8}/[^/]*+/s3/aws4_request)");
     private static final Pattern SECONDS = Pattern.compile("\\d{1,6}");
     private static final Pattern SPACES = Pattern.compile("[ \t]++");
     private static final DateTimeFormatter TIME =
@@ -80,9 +79,9 @@ final class Signature {
     /** Reads the signature of a request, and checks all that needs no secret. {@code sent} are the names of its own headers. */
     static Signature of(S3Request request, Set<String> sent, Instant now) {
         String field = request.header("authorization");
-        if (field.startsWith("AWS ") || request.query().containsKey("AWSAccessKeyId")) {
+        if (field.startsWith("AWS ")) {
             throw S3Error.INVALID_REQUEST.because(
-                    "Signature Version 2 is not supported. Please use AWS4-HMAC-SHA256: in boto3, signature_version=\"s3v4\"");
+                    "Signature Version 2 works only in links and forms. Please use AWS4-HMAC-SHA256: in boto3, signature_version=\"s3v4\"");
         }
         Signature signature = field.isEmpty() ? inUrl(request, now) : inHeader(request, field, now);
         Set<String> signed = new HashSet<>(signature.signedHeaders);
@@ -118,12 +117,9 @@ final class Signature {
     }
 
     private static Signature inUrl(S3Request request, Instant now) {
-        if (request.method().equals(HttpMethod.POST) && request.query().isEmpty()) {
-            throw S3Error.NOT_IMPLEMENTED.because("uploads by forms are not supported: presign a PUT");
-        }
+
         if (!request.parameter("X-Amz-Algorithm").equals(ALGORITHM)) {
-            throw S3Error.ACCESS_DENIED.because(
-                    "every request must be signed with " + ALGORITHM + ": \"metroon s3 key create\" makes a key");
+            throw S3Error.ACCESS_DENIED.because("X-Amz-Algorithm must be " + ALGORITHM);
         }
         String time = request.parameter("X-Amz-Date");
         String life = request.parameter("X-Amz-Expires");
@@ -152,7 +148,8 @@ final class Signature {
         }
     }
 
-    String keyId() {
+    @Override
+    public String keyId() {
         return keyId;
     }
 
@@ -162,7 +159,8 @@ final class Signature {
     }
 
     /** Whether the head was signed with this secret. Some clients sign the path as they send it, and others as AWS would encode it. */
-    boolean isBy(String secret) {
+    @Override
+    public boolean isBy(String secret) {
         useKey(ObjectKey.bytes("AWS4" + secret));
         for (String part : scope.split("/", -1)) {
             useKey(mac.doFinal(ObjectKey.bytes(part)));

@@ -33,13 +33,23 @@ final class Xml {
         return xml;
     }
 
-    /** Errors have no namespace. */
-    static Xml error() {
-        return new Xml().start("Error");
+    /** Errors and the answers to forms have no namespace. */
+    static Xml plain(String root) {
+        return new Xml().start(root);
     }
 
     Xml start(String name) {
         out.append('<').append(name).append('>');
+        open.push(name);
+        return this;
+    }
+
+    Xml typed(String name, String type) {
+        out.append('<')
+                .append(name)
+                .append(" xmlns:xsi=\"http://www.w3.org/2001/XMLSchema-instance\" xsi:type=\"")
+                .append(type)
+                .append("\">");
         open.push(name);
         return this;
     }
@@ -59,14 +69,14 @@ final class Xml {
         return text(name, new String(ObjectKey.bytes(key), StandardCharsets.UTF_8));
     }
 
-    /** A key that must not be changed. As in AWS, control characters become references, on which clients ask again with an encoding. */
+    /** A key. Without an encoding, bytes that are not UTF-8 become U+FFFD. As in AWS, control characters become references, on which clients ask again with an encoding. */
     Xml key(String name, @Nullable String key, boolean urlEncoded) {
         if (key == null) {
             return this;
         }
         return element(
                 name,
-                urlEncoded ? S3Request.encodePath(key) : S3Request.requireUtf8(key, "list it with encoding-type=url"),
+                urlEncoded ? S3Request.encodePath(key) : new String(ObjectKey.bytes(key), StandardCharsets.UTF_8),
                 true);
     }
 

@@ -3,6 +3,7 @@ import { failOver, get, home, isSignedIn, signIn, signOut } from "./api.js";
 import { Cluster } from "./cluster.js";
 import { Consistency } from "./consistency.js";
 import { Files } from "./files.js";
+import { Keys } from "./keys.js";
 import { livePath } from "./paths.js";
 import { Quotas } from "./quotas.js";
 import { Search } from "./search.js";
@@ -21,6 +22,7 @@ const TABS = {
   snapshots: { title: "Snapshots", page: Snapshots, at: livePath },
   quotas: { title: "Quotas", page: Quotas },
   trash: { title: "Trash", page: Trash },
+  keys: { title: "S3 keys", page: Keys },
   consistency: { title: "Consistency", page: Consistency },
 };
 const REFRESH_MILLIS = 1000;

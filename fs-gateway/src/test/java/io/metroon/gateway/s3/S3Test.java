@@ -214,6 +214,13 @@ class S3Test {
         assertThat(ada.ask("GET /bucket?uploads&prefix=ada/").all("UploadId")).containsExactly(upload);
         assertThat(ada.ask("GET /bucket?prefix=ada/").all("Key")).containsExactly("ada/f");
 
+        ada.ask("HEAD /bucket").ok();
+        ada.ask("PUT /bucket").ok();
+        assertThat(ada.ask("GET /").all("Name")).containsExactly("bucket");
+        assertThat(Stream.of("GET /other?location", "PUT /other", "GET /bucket?policy", "DELETE /bucket?lifecycle"))
+                .map(request -> ada.ask(request).outcome())
+                .containsOnly("403 AccessDenied");
+
         gateway.send("DELETE", "/v1/s3/keys/" + ada.id(), ROOT);
         assertThat(ada.ask("GET /bucket/ada/f").outcome()).isEqualTo("403 InvalidAccessKeyId");
     }
@@ -238,7 +245,7 @@ class S3Test {
                         "KeyTooLongError",
                         ".snapshot/s",
                         "AccessDenied",
-                        "d/f?tagging",
+                        "d/f?retention",
                         "NotImplemented",
                         "d/f?partNumber=1",
                         "NotImplemented")
@@ -251,7 +258,8 @@ class S3Test {
                 "object-lock-mode",
                 "write-offset-bytes",
                 "acl",
-                "tagging",
+                "grant-read",
+                "if-match-size",
                 "checksum-xxhash3")) {
             assertThat(s3.send("PUT /bucket/d/f", "other", "x-amz-" + header, "4")
                             .outcome())
@@ -271,6 +279,76 @@ class S3Test {
             assertThat(s3.send("POST /bucket?delete", xml).outcome()).isEqualTo("400 MalformedXML");
         }
         assertThat(s3.ask("GET /bucket").all("ETag")).containsExactly("\"1cb251ec0d568de6a929b520c4aed8d1\"");
+    }
+
+    @Test
+    void whatIsUnknown_isIgnored_unlessItMayBeASubresource() {
+        s3.send(
+                        "PUT /bucket/a%20b.CSS?hint=1",
+                        "text", "x-amz-new-hint", "1", "x-amz-storage-class", "REDUCED_REDUNDANCY")
+                .ok();
+        s3.ask(
+                        "PUT /bucket//d/copy",
+                        "x-amz-copy-source",
+                        "bucket/a+b.CSS",
+                        "x-amz-object-annotation-directive",
+                        "EXCLUDE")
+                .ok();
+        Map.of(
+                        "PUT /bucket/d/copy?novelty",
+                        "501 NotImplemented",
+                        "DELETE /bucket?metrics&id=1",
+                        "501 NotImplemented",
+                        "DELETE /bucket?cors",
+                        "204",
+                        "GET /bucket?cors",
+                        "404 NoSuchCORSConfiguration",
+                        "GET /absent?cors",
+                        "404 NoSuchBucket",
+                        "GET /bucket?notification",
+                        "200",
+                        "GET /bucket/d//copy",
+                        "404 NoSuchKey",
+                        "DELETE /bucket//",
+                        "400 InvalidArgument")
+                .forEach((request, outcome) ->
+                        assertThat(s3.ask(request).outcome()).as(request).isEqualTo(outcome));
+        assertThat(s3.ask("GET /bucket/d/copy").body()).isEqualTo("text");
+        assertThat(s3.ask("GET /bucket?prefix=/d/").all("Key")).containsExactly("/d/copy");
+        assertThat(s3.ask("GET /bucket/a%20b.CSS?response-set-cookie=a").headers())
+                .containsEntry("content-type", "text/css")
+                .containsKey("x-amz-request-id")
+                .doesNotContainKey("set-cookie");
+    }
+
+    @Test
+    void aNameThatIsNotUtf8_costsOnlyItself() {
+        List.of("a", "b%E9", "b%EA%B0%80", "c").forEach(name -> gateway.send("PUT", "/v1/fs/bucket/" + name));
+        assertThat(s3.ask("GET /bucket?list-type=2").ok().all("Key")).hasSize(4);
+        assertThat(s3.ask("GET /bucket?max-keys=2").all("NextMarker")).containsExactly("a");
+        assertThat(s3.ask("GET /bucket?max-keys=1&marker=a").all("Key"))
+                .containsExactly(S3Request.decode("b%EA%B0%80"));
+    }
+
+    @Test
+    void tags_goWithACopy_andLeaveTheETag() {
+        String etag = s3.send("PUT /bucket/f", "text", "x-amz-tagging", "b=2+3&a")
+                .ok()
+                .header("etag");
+        s3.ask("PUT /bucket/kept", "x-amz-copy-source", "bucket/f", "x-amz-metadata-directive", "REPLACE")
+                .ok();
+        s3.ask("PUT /bucket/none", "x-amz-copy-source", "bucket/f", "x-amz-tagging-directive", "REPLACE")
+                .ok();
+        s3.send("PUT /bucket/f?tagging", "<Tagging><TagSet><Tag><Key>c</Key><Value>4</Value></Tag></TagSet></Tagging>")
+                .ok();
+        assertThat(s3.ask("GET /bucket/kept?tagging").all("Value")).containsExactly("", "2 3");
+        assertThat(s3.ask("GET /bucket/none?tagging").ok().all("Key")).isEmpty();
+        assertThat(s3.ask("HEAD /bucket/f").headers())
+                .containsEntry("etag", etag)
+                .containsEntry("x-amz-tagging-count", "1")
+                .doesNotContainKey("x-amz-tagging");
+        assertThat(s3.ask("PUT /bucket/f", "x-amz-tagging", "a=1&a=2").outcome())
+                .isEqualTo("400 InvalidTag");
     }
 
     @Test
@@ -355,6 +433,10 @@ class S3Test {
         assertThat(s3.ask("HEAD /bucket/copy", "x-amz-checksum-mode", "ENABLED").headers())
                 .containsEntry("x-amz-checksum-crc32", crc)
                 .containsEntry("x-amz-meta-a", "b");
+        assertThat(s3.ask("HEAD /bucket/copy").header("x-amz-meta-s3cmd-attrs"))
+                .isEqualTo("md5:" + HexFormat.of().formatHex(sum(Algorithm.MD5, String.join("", parts))));
+        assertThat(s3.ask("HEAD /bucket/copy", "User-Agent", "other").headers())
+                .doesNotContainKey("x-amz-meta-s3cmd-attrs");
         assertThat(s3.ask("GET /bucket/copy", "Range", "bytes=5242879-5242881").body())
                 .isEqualTo("x01");
         assertThat(s3.ask("GET /bucket/d/f?partNumber=2").body().equals(LARGE)).isTrue();

@@ -212,6 +212,7 @@ class LargestRequestsTest {
                         400),
                 new Form("GET", "/v1/me"),
                 new Form("GET", "/v1/tokens"),
+                new Form("GET", "/v1/s3/public", "", "", 400),
                 new Form("POST", "/v1/s3/keys", "application/json", "{}", 400),
                 new Form("DELETE", "/v1/s3/keys/" + "9".repeat(18), "", "", 404),
                 padded("POST", "/v1/tokens", TOKEN, 0),

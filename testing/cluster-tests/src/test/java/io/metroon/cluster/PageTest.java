@@ -1,5 +1,6 @@
 package io.metroon.cluster;
 
+import io.metroon.testing.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,13 +33,15 @@ class PageTest {
         cluster = TestCluster.in(TestCluster.temporaryDirectory(), 3);
         Program.require("npm", "node", "chromium");
         browser.run(5, "sh", "-c", "cp \"$0\"/* . && npm ci --silent --no-audit --no-fund", Program.script("page"));
+        String s3Port = "" + Ports.freeBlock(3);
         if (Boolean.getBoolean("page.clone")) {
             browser.run(1, "git", "clone", "-q", DocumentsTest.CHECKOUT.toString(), "clone");
-            String up = "METROON_BUILD_DIR=$PWD/build clone/deploy/metroon up --data \"$0\" --http-port $1";
+            String up = "METROON_BUILD_DIR=$PWD/build clone/deploy/metroon up --data \"$0\" --http-port $1 --s3-port "
+                    + s3Port;
             Report.line(
                     "%s", browser.run(20, "sh", "-c", up, cluster.directory().toString(), "" + cluster.port()));
         } else {
-            cluster.up();
+            cluster.up("--s3-port", s3Port);
         }
     }
 
@@ -86,5 +89,12 @@ class PageTest {
     @Order(4)
     void anAdministrator_findsTheSpace_setsQuotas_searches_andRestores() throws Exception {
         run("space.mjs", 1, ROOT_PASSWORD);
+    }
+
+    @Test
+    @Order(5)
+    void aKeyFromThePage_signsAFormForAPublicImage_untilItIsRevoked() throws Exception {
+        Program.require("aws");
+        run("s3.mjs", 1, ROOT_PASSWORD);
     }
 }

@@ -1,7 +1,5 @@
 package io.metroon.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.metroon.testing.Effort;
 import io.metroon.testing.Ports;
 import io.metroon.testing.Seeds;
@@ -9,9 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -35,39 +31,14 @@ class S3ClientsTest {
     @AutoClose
     private final RoundRobin balancer = new RoundRobin(List.of(port, port + 1, port + 2));
 
-    private final Map<String, String> environment = new HashMap<>();
+    private S3Key key;
 
     @BeforeAll
     void start() throws IOException {
         Program.require("aws", "tofu", "rclone", "restic");
         cluster.up("--s3-port", "" + port);
         cluster.run("mkdir", "/clients", "/doors");
-        JsonNode key = new JsonMapper()
-                .readTree(cluster.run("s3", "key", "create", "--json").out());
-        environment.putAll(Map.of(
-                "AWS_ENDPOINT_URL",
-                "http://127.0.0.1:" + balancer.port(),
-                "AWS_ACCESS_KEY_ID",
-                key.path("accessKeyId").asText(),
-                "AWS_SECRET_ACCESS_KEY",
-                key.path("secretAccessKey").asText(),
-                "AWS_DEFAULT_REGION",
-                "us-east-1",
-                "AWS_EC2_METADATA_DISABLED",
-                "true",
-                "METROON_ENDPOINTS",
-                String.join(",", cluster.urls()),
-                "LC_ALL",
-                "C.UTF-8"));
-    }
-
-    /** Without the variables of this machine, which may name other credentials or a proxy. */
-    private Program.Started run(Program user, String... command) throws IOException {
-        List<String> words =
-                new ArrayList<>(List.of("env", "-i", "HOME=" + user.work(), "PATH=" + System.getenv("PATH")));
-        environment.forEach((name, value) -> words.add(name + '=' + value));
-        words.addAll(List.of(command));
-        return user.start(Map.of(), words.toArray(String[]::new));
+        key = S3Key.create(cluster, balancer.port());
     }
 
     private void killLeader() {
@@ -82,7 +53,7 @@ class S3ClientsTest {
         try (Program user = new Program("s3")) {
             List<Program.Started> clients = new ArrayList<>();
             for (String client : List.of("aws", "rclone", "restic", "pyarrow", "tofu")) {
-                clients.add(run(
+                clients.add(key.start(
                         user,
                         "sh",
                         "-ec",
@@ -118,7 +89,7 @@ class S3ClientsTest {
     @Test
     void eachRaceOfSixteenWriters_hasOneWinner_whileLeadersAreKilled() throws Exception {
         try (Program user = new Program("s3")) {
-            Program.Started race = run(
+            Program.Started race = key.start(
                     user, "python3", Program.script("s3/race.py"), user.work().toString());
             for (int kills = Effort.of(2, 10); kills > 0; kills--) {
                 Awaitility.await()
@@ -138,7 +109,7 @@ class S3ClientsTest {
         Program.requireMounts();
         try (Mounts mounts = new Mounts(cluster)) {
             mounts.user.ended(
-                    run(
+                    key.start(
                             mounts.user,
                             "python3",
                             Program.script("s3/doors.py"),

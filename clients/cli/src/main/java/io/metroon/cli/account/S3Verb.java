@@ -10,7 +10,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code s3}. */
-@Command(name = "s3", description = "Manage the access by S3's clients.", subcommands = S3Verb.Key.class)
+@Command(
+        name = "s3",
+        description = "Manage the access by S3's clients.",
+        subcommands = {S3Verb.Key.class, S3Verb.Public.class})
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class S3Verb {
     /** {@code s3 key}. */
@@ -52,7 +55,7 @@ public final class S3Verb {
                 print.line("aws_access_key_id = " + key.accessKeyId());
                 print.line("aws_secret_access_key = " + key.secretAccessKey());
                 print.line("endpoint_url = " + key.endpoint());
-                // For the oldest regions, boto3 presigns with Signature Version 2.
+                // For the oldest regions, boto3 presigns with the weaker Signature Version 2.
                 print.line("region = metroon");
             }
         }
@@ -77,6 +80,33 @@ public final class S3Verb {
             }
             print.json(json -> json.put("accessKeyId", key));
             print.line("Revoked key " + key);
+        }
+    }
+
+    /** {@code s3 public}. */
+    @Command(name = "public", description = "List the buckets and objects that their owners have made public.")
+    static final class Public implements Runnable {
+        @Mixin
+        private ClusterOptions cluster;
+
+        @Mixin
+        private Output print;
+
+        @Override
+        public void run() {
+            try (MetroonClient client = cluster.connect()) {
+                client.blocking().accounts().forEachS3Public(this::show);
+            }
+        }
+
+        private void show(Accounts.S3Public entry) {
+            print.json(json -> json.put("key", entry.key().toString())
+                    .put("owner", entry.owner())
+                    .put("allowed", entry.allowed()));
+            print.line(
+                    "s3://",
+                    entry.key(),
+                    "  " + entry.owner() + (entry.allowed() ? "" : "  (forbidden by s3.publicReads)"));
         }
     }
 }

@@ -349,6 +349,7 @@ final class AccessMatrixTest {
         matrix.put("POST /v1/tokens", new Ask(Row.OWN_TOKEN, "/v1/tokens", "{}"));
         matrix.put("DELETE /v1/tokens/{path}", new Ask(Row.REVOKE, "/v1/tokens/999999", ""));
         // This gateway serves no S3, and says so to every user.
+        matrix.put("GET /v1/s3/public", new Ask(Row.READ, "/v1/s3/public", ""));
         matrix.put("POST /v1/s3/keys", new Ask(Row.ANY_USER, "/v1/s3/keys", "{}"));
         matrix.put("DELETE /v1/s3/keys/{path}", new Ask(Row.REVOKE, "/v1/s3/keys/999999", ""));
         matrix.put("GET /v1/cluster", new Ask(Row.ANY_USER, "/v1/cluster", ""));

@@ -14,6 +14,7 @@ import io.metroon.gateway.facade.Facade;
 import io.metroon.gateway.facade.Resource;
 import io.metroon.gateway.http.Bounds;
 import io.metroon.gateway.rest.RestFacade;
+import io.metroon.gateway.s3.PublicFacade;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.vertx.core.Vertx;
@@ -87,6 +88,7 @@ final class OpenApiTest {
                 .resources());
         resources.addAll(administration().resources());
         resources.addAll(audit().resources());
+        resources.addAll(new PublicFacade(null).resources());
         resources.addAll(FixedSpace.facade().resources());
         Set<String> routes = new TreeSet<>();
         for (Resource resource : resources) {

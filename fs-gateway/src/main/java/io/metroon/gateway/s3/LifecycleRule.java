@@ -1,0 +1,147 @@
+package io.metroon.gateway.s3;
+
+import io.metroon.namespace.model.object.ObjectEntry;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One action of an enabled lifecycle rule.
+ *
+ * @param ofUploads whether it aborts unfinished uploads instead of deleting objects
+ * @param from when it begins to apply
+ * @param age since the last modification, from which an entry is due; absent for any
+ * @param above the size that an object must exceed, as it must stay under the next
+ */
+record LifecycleRule(
+        boolean ofUploads,
+        String prefix,
+        Instant from,
+        @Nullable Duration age,
+        long above,
+        long below) {
+    private static final int RULES_MAX = 100;
+    private static final int ID_CHARS_MAX = 255;
+    private static final String GREATER = "ObjectSizeGreaterThan";
+    private static final String LESS = "ObjectSizeLessThan";
+    private static final String ABORT = "AbortIncompleteMultipartUpload";
+
+    /** Accepted, and has nothing to do, as in a bucket of AWS without versions. */
+    private static final String OF_VERSIONS = "NoncurrentVersionExpiration";
+
+    boolean isDue(ObjectEntry entry, Instant now) {
+        return !now.isBefore(from)
+                && (age == null
+                        || !Instant.EPOCH
+                                .plusNanos(entry.mtimeNanos())
+                                .plus(age)
+                                .isAfter(now))
+                && entry.size() > above
+                && entry.size() < below;
+    }
+
+    /** Refuses the whole document if it has anything that would not be followed. */
+    static List<LifecycleRule> parse(byte[] document) {
+        List<XmlTree> rules =
+                XmlTree.parse(document, "LifecycleConfiguration").only("Rule").children();
+        if (rules.isEmpty() || rules.size() > RULES_MAX) {
+            throw S3Error.MALFORMED_XML.because("a bucket has 1 to " + RULES_MAX + " rules");
+        }
+        Set<String> ids = new HashSet<>();
+        List<LifecycleRule> enabled = new ArrayList<>();
+        for (XmlTree rule : rules) {
+            String id = rule.text("ID").orElse("");
+            if (id.length() > ID_CHARS_MAX || (!id.isEmpty() && !ids.add(id))) {
+                throw S3Error.INVALID_ARGUMENT.because(
+                        "each rule has another ID, of at most " + ID_CHARS_MAX + " characters");
+            }
+            String status = rule.required("Status").text();
+            if (!status.equals("Enabled") && !status.equals("Disabled")) {
+                throw S3Error.MALFORMED_XML.because("the Status of a rule is Enabled or Disabled");
+            }
+            List<LifecycleRule> actions =
+                    actions(rule.only("ID", "Status", "Prefix", "Filter", "Expiration", ABORT, OF_VERSIONS));
+            enabled.addAll(status.equals("Enabled") ? actions : List.of());
+        }
+        return enabled;
+    }
+
+    private static List<LifecycleRule> actions(XmlTree rule) {
+        if (Stream.of("Expiration", ABORT, OF_VERSIONS)
+                .allMatch(name -> rule.child(name).isEmpty())) {
+            throw S3Error.INVALID_REQUEST.because("a rule needs an action, such as Expiration");
+        }
+        XmlTree filter = filter(rule);
+        String prefix = S3Request.withoutLeadingSlash(
+                S3Request.bytesOf(filter.text("Prefix").orElse("")));
+        long above = filter.text(GREATER)
+                .map(text -> S3Request.number(GREATER, text))
+                .orElse(-1L);
+        long below = filter.text(LESS).map(text -> S3Request.number(LESS, text)).orElse(Long.MAX_VALUE);
+        List<LifecycleRule> actions = new ArrayList<>();
+        rule.child("Expiration").ifPresent(when -> {
+            when.only("Days", "Date", "ExpiredObjectDeleteMarker");
+            when.text("Days")
+                    .ifPresent(days ->
+                            actions.add(new LifecycleRule(false, prefix, Instant.MIN, days(days), above, below)));
+            when.text("Date")
+                    .ifPresent(date -> actions.add(new LifecycleRule(false, prefix, date(date), null, above, below)));
+            if (actions.size() > 1 || when.children().isEmpty()) {
+                throw S3Error.MALFORMED_XML.because("an Expiration has either Days or a Date");
+            }
+        });
+        rule.child(ABORT).ifPresent(when -> {
+            if (above >= 0 || below < Long.MAX_VALUE) {
+                throw S3Error.INVALID_REQUEST.because("unfinished uploads can't be chosen by size");
+            }
+            actions.add(new LifecycleRule(
+                    true,
+                    prefix,
+                    Instant.MIN,
+                    days(when.required("DaysAfterInitiation").text()),
+                    above,
+                    below));
+        });
+        return actions;
+    }
+
+    /** The element that has the prefix and the sizes. */
+    private static XmlTree filter(XmlTree rule) {
+        XmlTree filter = rule.child("Filter").orElse(null);
+        if (filter == null) {
+            return rule;
+        }
+        if (!rule.text("Prefix").orElse("").isEmpty()) {
+            throw S3Error.MALFORMED_XML.because("a rule has either a Prefix or a Filter");
+        }
+        return (filter.child("And").isPresent() ? filter.only("And").required("And") : filter)
+                .only("Prefix", GREATER, LESS);
+    }
+
+    private static Duration days(String text) {
+        long days = S3Request.number("the number of days", text.strip());
+        if (days < 1 || days > Integer.MAX_VALUE) {
+            throw S3Error.INVALID_ARGUMENT.because("the number of days is 1 to " + Integer.MAX_VALUE);
+        }
+        return Duration.ofDays(days);
+    }
+
+    private static Instant date(String text) {
+        try {
+            Instant date = Instant.parse(text.strip());
+            if (!date.truncatedTo(ChronoUnit.DAYS).equals(date)) {
+                throw new DateTimeException(text);
+            }
+            return date;
+        } catch (DateTimeException e) {
+            throw S3Error.INVALID_ARGUMENT.because("a Date is a midnight in UTC, such as 2030-01-02T00:00:00Z");
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package io.metroon.gateway.s3;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.xml.parsers.DocumentBuilder;
+import javax.xml.parsers.DocumentBuilderFactory;
+import javax.xml.parsers.ParserConfigurationException;
+import org.w3c.dom.Element;
+import org.w3c.dom.Node;
+import org.xml.sax.SAXException;
+import org.xml.sax.helpers.DefaultHandler;
+
+/** An element of a small, nested document: an ACL, tags or lifecycle rules. */
+record XmlTree(Element element) {
+    static XmlTree parse(byte[] document, String root) {
+        try {
+            DocumentBuilderFactory factory = DocumentBuilderFactory.newDefaultNSInstance();
+            factory.setFeature("http://apache.org/xml/features/disallow-doctype-decl", true);
+            factory.setAttribute("jdk.xml.maxElementDepth", "8");
+            DocumentBuilder parser = factory.newDocumentBuilder();
+            parser.setErrorHandler(new DefaultHandler());
+            XmlTree tree =
+                    new XmlTree(parser.parse(new ByteArrayInputStream(document)).getDocumentElement());
+            if (!tree.name().equals(root)) {
+                throw new SAXException("its root is " + tree.name());
+            }
+            return tree;
+        } catch (SAXException | IOException e) {
+            throw S3Error.MALFORMED_XML.because("the body is no " + root + ": " + e.getMessage());
+        } catch (ParserConfigurationException e) {
+            throw new IllegalStateException("the JDK's parser has these features", e);
+        }
+    }
+
+    String name() {
+        return element.getLocalName();
+    }
+
+    List<XmlTree> children() {
+        return Stream.iterate(element.getFirstChild(), Objects::nonNull, Node::getNextSibling)
+                .filter(Element.class::isInstance)
+                .map(node -> new XmlTree((Element) node))
+                .toList();
+    }
+
+    /** Refuses children with other names: ignoring one would apply half of the document. */
+    XmlTree only(String... names) {
+        for (XmlTree child : children()) {
+            if (!List.of(names).contains(child.name())) {
+                throw S3Error.NOT_IMPLEMENTED.because(child.name() + " in " + name() + " is not supported");
+            }
+        }
+        return this;
+    }
+
+    Optional<XmlTree> child(String name) {
+        return children().stream().filter(child -> child.name().equals(name)).reduce((first, second) -> {
+            throw S3Error.MALFORMED_XML.because(name + " is repeated in " + name());
+        });
+    }
+
+    XmlTree required(String name) {
+        return child(name).orElseThrow(() -> S3Error.MALFORMED_XML.because(name() + " needs " + name));
+    }
+
+    String text() {
+        return only().element.getTextContent();
+    }
+
+    Optional<String> text(String name) {
+        return child(name).map(XmlTree::text);
+    }
+}
