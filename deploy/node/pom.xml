@@ -124,7 +124,6 @@
     <dependency>
       <groupId>io.metroon</groupId>
       <artifactId>metroon-certificates</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.metroon</groupId>

@@ -44,6 +44,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
@@ -59,10 +60,13 @@ public final class Gateway {
 
     private final RestFacade rest;
     private final @Nullable Lifecycle lifecycle;
+    private final Authenticator authenticator;
     private final List<Supplier<HttpServerVerticle>> ports = new ArrayList<>();
     private final AtomicBoolean draining = new AtomicBoolean();
     private final List<String> deployments = Collections.synchronizedList(new ArrayList<>());
     private final List<HttpServerVerticle> servers = Collections.synchronizedList(new ArrayList<>());
+
+    private volatile Supplier<Optional<String>> hold = Optional::empty;
 
     /**
      * A gateway that stores only small content, in the namespace. {@link #start} makes it listen.
@@ -135,7 +139,7 @@ public final class Gateway {
         FairQueue queue = new FairQueue(bounds.shares().servedMax());
         HttpMetrics metrics = new HttpMetrics(registry, admission, queue);
         Passwords passwords = new Passwords();
-        Authenticator authenticator = new Authenticator(
+        authenticator = new Authenticator(
                 service,
                 passwords,
                 config.access().provider(),
@@ -156,7 +160,7 @@ public final class Gateway {
                 node,
                 registry,
                 passwords,
-                draining::get,
+                () -> draining.get() ? Optional.of("the node is shutting down") : hold.get(),
                 bounds,
                 s3 == null ? null : s3.keys(),
                 this::s3Port);
@@ -176,6 +180,16 @@ public final class Gateway {
             // As AWS, without HTTP/2: clients sign headers that it doesn't have.
             addPort(s3.port(), false, objects.all(gate), objects);
         }
+    }
+
+    /** Lets {@code /health/ready} fail while there is a reason. Other requests are served. */
+    public void holdReadiness(Supplier<Optional<String>> reason) {
+        hold = reason;
+    }
+
+    /** Serves nobody until there are users, not even this machine. */
+    public void requireUsers() {
+        authenticator.requireUsers();
     }
 
     private void addPort(int port, boolean http2, Handler<HttpServerRequest> handler, Dispatcher dispatcher) {

@@ -16,9 +16,9 @@ import io.metroon.node.config.NodeConfigFile;
 import io.metroon.node.config.NodeDirectory;
 import io.metroon.node.config.PrivateFiles;
 import io.metroon.node.config.TlsFiles;
+import io.metroon.node.tls.NodeCertificates;
 import io.metroon.replica.transport.CertifiedNode;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -37,19 +37,17 @@ import java.util.stream.IntStream;
 public record ClusterPlan(Path directory) {
     private static final Path DATA = Path.of("/var/lib/metroon");
 
-    /** By which a node can be reached on its own machine. */
-    private static final List<String> LOCAL_NAMES = List.of("localhost", "127.0.0.1", "::1");
-
     /**
      * Makes the files of a new cluster.
      *
      * @param hosts name or address of each machine, for clients and other nodes
      * @param httpPort for clients; the port for nodes is 100 higher
      * @param urls of the whole cluster, such as that of a load balancer
+     * @param secret that the nodes share
      * @return when the last node must have been formatted
      * @throws LocalClusterException if the directory exists
      */
-    public Instant create(List<String> hosts, int httpPort, EpochConfig.Engine engine, List<String> urls)
+    public Instant create(List<String> hosts, int httpPort, EpochConfig.Engine engine, List<String> urls, String secret)
             throws IOException, LocalClusterException {
         if (Files.exists(directory)) {
             throw LocalClusterException.refused("EEXIST", directory + " exists already, and nothing was changed");
@@ -59,7 +57,7 @@ public record ClusterPlan(Path directory) {
                 .toList();
         HttpSettings http = urls.isEmpty() ? HttpSettings.DEFAULT : HttpSettings.of(urls);
         Founding founding = new Founding(
-                new ClusterBootstrap(members, engine),
+                new ClusterBootstrap(members, engine).withSecret(secret),
                 Instant.now().truncatedTo(ChronoUnit.SECONDS).plus(Founding.INIT_WITHIN));
         Files.createDirectories(
                 Objects.requireNonNull(directory.toAbsolutePath().getParent()));
@@ -121,17 +119,10 @@ public record ClusterPlan(Path directory) {
         authority()
                 .issue(
                         home.getFileName() + "/node",
-                        Subject.server("Metroon node " + node, uri, names(config)),
+                        Subject.server("Metroon node " + node, uri, NodeCertificates.namesFor(config)),
                         Life.OF_CERTIFICATE);
         NodeConfigFile.write(home.resolve("node.yaml"), config);
         founding.write(home.resolve(Founding.NAME));
         PrivateFiles.tighten(directory, 1);
-    }
-
-    private static List<String> names(NodeConfig config) {
-        List<String> names = new ArrayList<>(List.of(config.own().http().host()));
-        config.http().origins().publicUrls().stream().map(URI::getHost).forEach(names::add);
-        names.addAll(LOCAL_NAMES);
-        return names.stream().distinct().toList();
     }
 }

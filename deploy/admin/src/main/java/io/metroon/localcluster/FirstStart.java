@@ -1,6 +1,5 @@
 package io.metroon.localcluster;
 
-import io.metroon.cli.console.LocalTrees;
 import io.metroon.client.Cluster;
 import io.metroon.client.ClusterChange;
 import io.metroon.client.MetroonClient;
@@ -8,8 +7,12 @@ import io.metroon.client.MetroonException;
 import io.metroon.client.OutcomeUnknownException;
 import io.metroon.consensus.epoch.StoreId;
 import io.metroon.content.ContentStoreProvider;
+import io.metroon.node.bootstrap.ClusterSecrets;
+import io.metroon.node.config.ClusterBootstrap;
 import io.metroon.node.config.ConfigException;
 import io.metroon.node.config.ContentSettings;
+import io.metroon.node.config.DirectoryLock;
+import io.metroon.node.config.EmptyDirectory;
 import io.metroon.node.config.Founding;
 import io.metroon.node.config.NodeConfig;
 import io.metroon.node.config.NodeDirectory;
@@ -21,8 +24,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,16 +31,12 @@ import org.jspecify.annotations.Nullable;
  * data of a node.
  */
 public final class FirstStart {
-    /** In the root of a file system of its own. */
-    private static final String LOST_AND_FOUND = "lost+found";
-
-    /** What a start leaves in a directory that it refuses, if it is embedded or of an earlier release. */
-    private static final Set<String> OF_A_REFUSED_START = Set.of("lock", "place");
-
     private final NodeConfig config;
     private final Path foundingFile;
     private final Founding founding;
     private final NodeStore store;
+    private final EmptyDirectory empty;
+    private final boolean selfConfigured;
 
     /**
      * The first start of the node with these settings. Their file has {@code cluster.yaml} next to it.
@@ -49,6 +46,17 @@ public final class FirstStart {
     public FirstStart(NodeSettings settings) throws IOException, LocalClusterException {
         config = settings.config();
         foundingFile = settings.file().resolveSibling(Founding.NAME);
+        store = new NodeStore(new NodeDirectory(config.data()));
+        empty = new EmptyDirectory(store.directory());
+        selfConfigured = settings.isSelfConfigured();
+        if (selfConfigured) {
+            // Its peers join it when they start.
+            founding = new Founding(
+                    new ClusterBootstrap(List.of(config.own()))
+                            .withSecret(ClusterSecrets.of(settings).secret()),
+                    Instant.MAX);
+            return;
+        }
         if (!Files.exists(foundingFile)) {
             throw LocalClusterException.refused(
                     "ENOENT",
@@ -59,23 +67,41 @@ public final class FirstStart {
         } catch (ConfigException e) {
             throw LocalClusterException.refused("EINVAL", String.valueOf(e.getMessage()));
         }
-        store = new NodeStore(new NodeDirectory(config.data()));
     }
 
-    /** Whether the directory is formatted for this node already. */
+    /** Whether the directory is formatted for this node already, or will be at its start. */
     public boolean isDone() throws IOException {
-        return identity().filter(this::isOurs).isPresent();
+        return selfConfigured
+                || empty.isPermitted()
+                || identity().filter(this::isOurs).isPresent();
     }
 
     /**
-     * Formats the directory of a founding member.
+     * Prepares the directory of a founding member. Unless it is the only one, the node formats it when its peers say that they are empty
+     * too.
      *
      * @return what was done, a sentence
      */
     public String init() throws IOException, LocalClusterException {
+        requireFiles();
+        if (empty.isPermitted()) {
+            // The others may have founded the cluster with the identity that it has told them.
+            throw LocalClusterException.refused(
+                    "EEXIST", config.data() + " is prepared already: start the node. Nothing was changed");
+        }
         requireFounder();
+        if (founding.cluster().epoch().members().size() > 1) {
+            empty.permit(foundingFile);
+            return formatted() + ". The cluster begins when all of its first members run";
+        }
         founding.cluster().format(config.node(), config.data());
         return formatted();
+    }
+
+    private void requireFiles() throws LocalClusterException {
+        if (selfConfigured) {
+            throw LocalClusterException.usage("this node founds or joins its cluster by itself: just start it");
+        }
     }
 
     /**
@@ -98,7 +124,7 @@ public final class FirstStart {
         try {
             return backup.into(bucket).format(founding.cluster(), config.node(), store.directory());
         } catch (IOException | LocalClusterException | RuntimeException e) {
-            clear();
+            empty.clear();
             throw e;
         }
     }
@@ -147,6 +173,7 @@ public final class FirstStart {
      */
     public List<String> join(MetroonClient client, @Nullable Integer replaced, boolean giveUpContent)
             throws IOException, LocalClusterException {
+        requireFiles();
         requireEmpty();
         requireAdmissible(client.blocking().cluster(), replaced);
         StoreId identity = founding.cluster().formatNewcomer(config.node(), config.data());
@@ -166,7 +193,7 @@ public final class FirstStart {
             return List.of(done.detail(), formatted());
         } catch (MetroonException e) {
             if (!(e instanceof OutcomeUnknownException)) {
-                clear();
+                empty.clear();
             }
             throw e;
         }
@@ -208,28 +235,14 @@ public final class FirstStart {
                     .orElse("of a node, but it can't be read");
             throw LocalClusterException.refused("EEXIST", data + " has the data " + whose + ". Nothing was changed");
         }
-        if (!entries().stream().allMatch(entry -> OF_A_REFUSED_START.contains(String.valueOf(entry.getFileName())))) {
-            throw LocalClusterException.refused(
-                    "ENOTEMPTY",
-                    data + " is not empty, but says nowhere whose data it has. Nothing was changed. Empty it if no node"
-                            + " ever ran there");
+        Optional<String> refusal = empty.againstFormatting();
+        if (refusal.isPresent()) {
+            throw LocalClusterException.refused("ENOTEMPTY", refusal.get());
         }
         store.requireOwner();
-        clear();
-    }
-
-    private void clear() throws IOException {
-        for (Path entry : entries()) {
-            LocalTrees.delete(entry);
+        if (Files.exists(store.directory().lock())) {
+            DirectoryLock.take(store.directory().lock()).close();
         }
-    }
-
-    private List<Path> entries() throws IOException {
-        if (!Files.exists(config.data())) {
-            return List.of();
-        }
-        try (Stream<Path> entries = Files.list(config.data())) {
-            return entries.filter(entry -> !entry.endsWith(LOST_AND_FOUND)).toList();
-        }
+        empty.clear();
     }
 }

@@ -87,6 +87,6 @@ public final class HostQuorumRecovery implements QuorumRecovery {
 
     @Override
     public String next() {
-        return "Start it. Then empty the directories of the other nodes, and run \"metroon node join\" on their machines";
+        return "Start it. Then empty the directories of the other nodes, and run \"metroon node join\" on their machines. Containers join by themselves";
     }
 }

@@ -11,6 +11,7 @@ import io.metroon.node.config.NodeConfig;
 import io.metroon.node.config.NodeConfigFile;
 import io.metroon.node.config.NodeDirectory;
 import io.metroon.node.config.NodeSettings;
+import io.metroon.node.config.SecretFile;
 import io.metroon.node.config.TlsFiles;
 import io.metroon.replica.log.Meta;
 import java.io.IOException;
@@ -31,7 +32,12 @@ class FirstStartTest {
 
     @BeforeAll
     static void make() throws Exception {
-        plan().create(List.of("files-1.example", "192.0.2.2"), 8420, EpochConfig.Engine.RAFT, List.of());
+        plan().create(
+                        List.of("files-1.example", "192.0.2.2"),
+                        8420,
+                        EpochConfig.Engine.RAFT,
+                        List.of(),
+                        SecretFile.draw());
         assertThat(plan().add("files-3.example")).isEqualTo(3);
     }
 
@@ -54,6 +60,12 @@ class FirstStartTest {
 
     private Path data(int node) {
         return machine.resolve("data-" + node);
+    }
+
+    private void format(int node) throws Exception {
+        Founding.read(machine.resolve("etc-" + node).resolve(Founding.NAME))
+                .cluster()
+                .format(node, data(node));
     }
 
     private Meta meta(int node) throws IOException {
@@ -82,16 +94,6 @@ class FirstStartTest {
     }
 
     @Test
-    void init_onEachMachine_formatsMembersOfOneCluster() throws Exception {
-        copied(1).init();
-        copied(2).init();
-        assertThat(meta(1).current()).isEqualTo(meta(2).current());
-        assertThat(meta(1).current().engine()).isEqualTo(EpochConfig.Engine.RAFT);
-        assertThat(meta(2).current().lists(2, meta(2).identity().store())).isTrue();
-        assertThat(data(1).resolve("secret")).hasSameTextualContentAs(data(2).resolve("secret"));
-    }
-
-    @Test
     void init_afterARefusedStartOnTheEmptyDisk_formatsIt() throws Exception {
         FirstStart start = copied(1);
         Files.createDirectories(data(1).resolve("lost+found"));
@@ -111,6 +113,8 @@ class FirstStartTest {
         FirstStart start = copied(1);
         assertThat(start.isDone()).isFalse();
         start.init();
+        refuses(start, "is prepared already");
+        format(1);
         Meta before = meta(1);
         refuses(start, "has the data of node 1 of cluster");
         assertThat(start.isDone()).isTrue();
@@ -120,7 +124,7 @@ class FirstStartTest {
     @Test
     void init_inADirectoryThatLostItsIdentity_isRefused() throws Exception {
         FirstStart start = copied(1);
-        start.init();
+        format(1);
         Files.delete(data(1).resolve("meta.a"));
         Files.delete(data(1).resolve("meta.b"));
         refuses(start, "is not empty");
@@ -147,7 +151,8 @@ class FirstStartTest {
     @Test
     void create_overAnExistingPlan_isRefused() {
         assertThatExceptionOfType(LocalClusterException.class)
-                .isThrownBy(() -> plan().create(List.of("a"), 8420, EpochConfig.Engine.PAXOS, List.of()))
+                .isThrownBy(
+                        () -> plan().create(List.of("a"), 8420, EpochConfig.Engine.PAXOS, List.of(), SecretFile.draw()))
                 .withMessageContaining("exists already");
     }
 }

@@ -9,6 +9,7 @@ import io.metroon.node.config.Founding;
 import io.metroon.node.config.NodeConfig;
 import io.metroon.node.config.NodeConfigFile;
 import io.metroon.node.config.NodeSettings;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -83,11 +84,12 @@ final class Machines implements AutoCloseable {
         return members.get(node - 1).peer();
     }
 
-    void start(int node) throws Exception {
-        running.put(
-                node,
-                vertx.deployVerticle(new MetroonNode(NodeConfigFile.read(config(node))))
-                        .await());
+    void start(int... nodes) throws Exception {
+        Map<Integer, Future<String>> starting = new HashMap<>();
+        for (int node : nodes) {
+            starting.put(node, vertx.deployVerticle(new MetroonNode(NodeConfigFile.read(config(node)))));
+        }
+        starting.forEach((node, deployment) -> running.put(node, deployment.await()));
     }
 
     void stop(int node) {

@@ -11,6 +11,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.SecureRandom;
+import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -118,6 +119,35 @@ public record Authority(Path directory) {
     public Issued issue(String name, Subject subject, Life life) throws IOException {
         requireFree(name);
         return sign(name, subject, life);
+    }
+
+    /**
+     * Makes sure that the files {@code NAME.crt} and {@code NAME.key}, which may be in another directory, are signed by this authority, are
+     * for these names, and have more than half of their life left.
+     */
+    public void keepCurrent(Path name, Subject subject, Life life) throws IOException {
+        if (!isCurrent(name, subject, life)) {
+            Issued unused = sign(name.toAbsolutePath().toString(), subject, life);
+        }
+    }
+
+    private boolean isCurrent(Path name, Subject subject, Life life) throws IOException {
+        X509Certificate own = Pem.certificate(certificate());
+        try {
+            X509Certificate found = Pem.certificate(Path.of(name + ".crt"));
+            found.verify(own.getPublicKey());
+            found.checkValidity();
+            // A crash may have come between the two files.
+            Signature signature = Signature.getInstance("SHA256withECDSA");
+            signature.initSign(Pem.key(Path.of(name + ".key"), found));
+            byte[] signed = signature.sign();
+            signature.initVerify(found.getPublicKey());
+            return signature.verify(signed)
+                    && Subject.of(found).equals(subject)
+                    && until(found).isAfter(LocalDate.now(ZoneOffset.UTC).plusDays(life.days() / 2));
+        } catch (IOException | GeneralSecurityException unusable) {
+            return false;
+        }
     }
 
     /** Replaces a certificate and its key by new ones for the same names. */

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -57,7 +58,8 @@ final class Pem {
                     .generatePrivate(
                             new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(base64)));
         } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new IOException(file + " is not the key of the certificate, in PEM format and without password", e);
+            throw new IOException(
+                    file + " is not the key of the certificate, in PEM format (PKCS #8) and without password", e);
         }
     }
 
@@ -80,7 +82,9 @@ final class Pem {
         Files.writeString(
                 unfinished,
                 "-----BEGIN " + type + "-----\n" + base64 + "\n-----END " + type + "-----\n",
-                StandardCharsets.US_ASCII);
+                StandardCharsets.US_ASCII,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.SYNC);
         Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 }

@@ -1,5 +1,7 @@
 package io.metroon.certificates;
 
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -48,8 +50,19 @@ public record Subject(String name, List<String> alternatives) {
      */
     public static Subject server(String name, String uri, List<String> hosts) {
         List<String> all = new ArrayList<>(List.of("uri:" + uri));
-        hosts.forEach(host -> all.add((ADDRESS.matcher(host).matches() ? "ip:" : "dns:") + host));
+        hosts.forEach(host -> all.add(ADDRESS.matcher(host).matches() ? "ip:" + canonical(host) : "dns:" + host));
         return new Subject(name, all);
+    }
+
+    /** An IPv6 address as Java reads it from a certificate. In brackets it is never looked up as a name. */
+    private static String canonical(String address) {
+        try {
+            return address.contains(":")
+                    ? InetAddress.getByName('[' + address + ']').getHostAddress()
+                    : address;
+        } catch (UnknownHostException e) {
+            throw new IllegalArgumentException("\"" + address + "\" is no name or address of a host", e);
+        }
     }
 
     /** A client, known by its common name. */

@@ -83,4 +83,26 @@ class AuthorityTest {
                 .isThrownBy(() -> Subject.server("node", "metroon:a/1", List.of(host)))
                 .withMessageContaining("is no name or address of a host");
     }
+
+    @Test
+    void keepCurrent_signsOnlyForOtherNames_anOldCertificate_orAWrongKey(@TempDir Path root) throws Exception {
+        Authority own = new Authority(root.resolve("authority"));
+        own.create(Authority.Life.OF_AUTHORITY);
+        Path name = root.resolve("node");
+        Subject first = Subject.server("node", "metroon:1", List.of("Files-1", "::1"));
+        Subject second = Subject.server("node", "metroon:2", List.of("Files-1", "::1"));
+        own.keepCurrent(name, first, new Authority.Life(365, 200));
+
+        assertThat(isSignedAnew(own, name, first)).isTrue();
+        assertThat(isSignedAnew(own, name, first)).isFalse();
+        assertThat(isSignedAnew(own, name, second)).isTrue();
+        Files.writeString(root.resolve("node.key"), Files.readString(root.resolve("authority/ca.key")));
+        assertThat(isSignedAnew(own, name, second)).isTrue();
+    }
+
+    private static boolean isSignedAnew(Authority own, Path name, Subject subject) throws IOException {
+        String before = Files.readString(Path.of(name + ".crt"));
+        own.keepCurrent(name, subject, Authority.Life.OF_CERTIFICATE);
+        return !before.equals(Files.readString(Path.of(name + ".crt")));
+    }
 }

@@ -1,5 +1,6 @@
 package io.metroon.node;
 
+import io.metroon.node.bootstrap.Startup;
 import io.metroon.node.config.Address;
 import io.metroon.node.config.ClusterBootstrap;
 import io.metroon.node.config.ConfigException;
@@ -74,7 +75,7 @@ public final class CdsTrainingRun {
 
     private static Vertx start(NodeConfig config) throws TimeoutException {
         NodeLog.audit(config.data());
-        NodeVerticle node = new NodeVerticle(config, (reason, cause) -> {});
+        NodeVerticle node = new NodeVerticle(config, new Startup(config), (reason, cause) -> {});
         Vertx vertx = ConnectionLimit.vertx(config);
         await(vertx.deployVerticle(node).compose(deployed -> node.serving()));
         return vertx;

@@ -1,11 +1,15 @@
 package io.metroon.node;
 
+import io.metroon.node.bootstrap.Startup;
+import io.metroon.node.config.ConfigException;
 import io.metroon.node.config.NodeConfig;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MetroonNode extends VerticleBase {
     private final NodeConfig config;
+    private final Startup startup;
     private final NodeVerticle node;
     private final Promise<Void> serving = Promise.promise();
     private volatile @Nullable Vertx own;
@@ -35,20 +40,30 @@ public final class MetroonNode extends VerticleBase {
      */
     public MetroonNode(NodeConfig config, NodeFailure onFailure) {
         this.config = config;
-        this.node = new NodeVerticle(config, onFailure);
+        this.startup = new Startup(config);
+        this.node = new NodeVerticle(config, startup, onFailure);
     }
 
     @Override
     public Future<?> start() {
         node.serving().onComplete(result -> context.runOnContext(here -> serving.handle(result)));
-        // Making a Vert.x blocks, so it is not done on this event loop.
-        CompletableFuture<String> deployed = CompletableFuture.supplyAsync(() -> ConnectionLimit.vertx(config))
-                .thenCompose(made -> {
-                    own = made;
-                    return made.deployVerticle(node).toCompletionStage();
-                });
+        // Making a Vert.x and waiting for the peers block, so they are not done on this event loop.
+        CompletableFuture<String> deployed = CompletableFuture.supplyAsync(
+                        this::prepare, task -> new Thread(task, "metroon-start").start())
+                .thenCompose(made -> made.deployVerticle(node).toCompletionStage());
         return Future.fromCompletionStage(deployed, context)
                 .recover(failure -> stop().transform(stopped -> Future.failedFuture(failure)));
+    }
+
+    private Vertx prepare() {
+        Vertx made = ConnectionLimit.vertx(config);
+        own = made;
+        try {
+            startup.prepare(made);
+            return made;
+        } catch (ConfigException | IOException | InterruptedException e) {
+            throw new CompletionException(e);
+        }
     }
 
     /** Completes when the node has read its snapshot and log and takes part in its cluster. */

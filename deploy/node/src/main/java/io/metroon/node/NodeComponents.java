@@ -19,12 +19,15 @@ import io.metroon.node.admin.AuditFacade;
 import io.metroon.node.admin.ClusterAdmin;
 import io.metroon.node.admin.LiveClusterView;
 import io.metroon.node.admin.NamespaceBackups;
+import io.metroon.node.admin.PeerMembersFacade;
 import io.metroon.node.admin.PeerStatusFacade;
 import io.metroon.node.admin.SpaceFacade;
 import io.metroon.node.archive.Archiver;
+import io.metroon.node.bootstrap.Startup;
 import io.metroon.node.config.Address;
 import io.metroon.node.config.DirectoryLock;
 import io.metroon.node.config.DirectoryMark;
+import io.metroon.node.config.EmptyDirectory;
 import io.metroon.node.config.IdentitySettings;
 import io.metroon.node.config.NodeConfig;
 import io.metroon.node.config.NodeDirectory;
@@ -113,6 +116,7 @@ final class NodeComponents {
     private final NodeContent content;
     private final ContentRedundancy redundancy;
     private final @Nullable Archiver archiver;
+    private final @Nullable S3Config s3;
     private final Gateway gateway;
     private final AtomicBoolean failed = new AtomicBoolean();
     private volatile @Nullable Replica<RevisionedReply> replica;
@@ -121,7 +125,7 @@ final class NodeComponents {
     private long renewal = -1;
     private String earlyDamage = "";
 
-    private NodeComponents(Vertx vertx, NodeConfig config, NodeFailure onFailure, DirectoryLock lock)
+    private NodeComponents(Vertx vertx, NodeConfig config, Startup startup, NodeFailure onFailure, DirectoryLock lock)
             throws IOException {
         this.vertx = vertx;
         this.config = config;
@@ -130,11 +134,13 @@ final class NodeComponents {
         disk = new RealDisk(directory.root());
         Meta meta = MetaFile.load(disk).meta();
         requireOwn(meta);
+        new EmptyDirectory(directory).markUsed();
         EpochConfig started = readdressed(meta.current());
         certificates = config.isHttps() ? NodeCertificates.of(vertx, config) : null;
         PeerKeys keys =
                 new PeerKeys(config.node(), meta.identity().cluster().toString(), secret(directory), certificates);
-        S3Config s3 = NodeS3.of(config, keys.secret(), certificates == null ? Set.of() : certificates.hosts());
+        s3 = NodeS3.of(
+                config, keys.secret(), startup.rootKey(), certificates == null ? Set.of() : certificates.hosts());
         PeerGuard guard = new PeerGuard(keys, System::nanoTime);
         network = new TcpPeerNetwork(
                 vertx,
@@ -187,6 +193,7 @@ final class NodeComponents {
         facades.add(new AdminFacade(view, admin, backups));
         facades.add(new SpaceFacade(content.admin(), content.checks()));
         facades.add(new PeerStatusFacade(view, guard));
+        facades.add(new PeerMembersFacade(keys.cluster(), view, admin, guard, startup));
         facades.add(guard);
         facades.add(new AuditFacade(directory.auditLog()));
         gateway = new Gateway(
@@ -212,6 +219,14 @@ final class NodeComponents {
                 registry,
                 facades,
                 s3);
+        gateway.holdReadiness(startup.hold()::reason);
+        if (startup.createsRoot()) {
+            gateway.requireUsers();
+        }
+    }
+
+    void follow(Startup startup) throws InterruptedException {
+        startup.follow(service, view, certificates, s3 == null ? null : s3.keys());
     }
 
     private static @Nullable IdentityProvider identityProvider(Vertx vertx, NodeConfig config) {
@@ -224,12 +239,13 @@ final class NodeComponents {
      *
      * @throws IOException when its directory is in use, not formatted, or belongs to another node
      */
-    static NodeComponents open(Vertx vertx, NodeConfig config, NodeFailure onFailure) throws IOException {
+    static NodeComponents open(Vertx vertx, NodeConfig config, Startup startup, NodeFailure onFailure)
+            throws IOException {
         DirectoryLock lock = DirectoryLock.take(new NodeDirectory(config.data()).lock());
         try {
             PrivateFiles.tighten(config.data(), 0);
             requireNoCopy(new NodeDirectory(config.data()));
-            return new NodeComponents(vertx, config, onFailure, lock);
+            return new NodeComponents(vertx, config, startup, onFailure, lock);
         } catch (IOException | RuntimeException e) {
             lock.close();
             throw e;

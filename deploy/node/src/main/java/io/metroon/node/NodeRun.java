@@ -1,16 +1,16 @@
 package io.metroon.node;
 
 import io.metroon.gateway.server.GatewayConfig;
+import io.metroon.node.bootstrap.Startup;
 import io.metroon.node.config.ConfigException;
 import io.metroon.node.config.DirectoryMark;
+import io.metroon.node.config.EmptyDirectory;
 import io.metroon.node.config.NodeConfig;
 import io.metroon.node.config.NodeDirectory;
 import io.metroon.node.config.NodeSettings;
-import io.metroon.replica.disk.RealDisk;
-import io.metroon.replica.log.MetaFile;
 import io.vertx.core.Vertx;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.file.AccessDeniedException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
@@ -52,6 +52,11 @@ public final class NodeRun {
         System.setProperty("vertx.logger-delegate-factory-class-name", "io.vertx.core.logging.SLF4JLogDelegateFactory");
     }
 
+    /** A Vert.x that resolves the names of members as a node does. */
+    public static Vertx vertx(NodeConfig config) {
+        return ConnectionLimit.vertx(config);
+    }
+
     /** Runs the node until SIGTERM ends the process; returns a code of {@link NodeExit} if it can't start. */
     public int untilStopped() {
         try {
@@ -62,22 +67,27 @@ public final class NodeRun {
             hosts = Stream.of(config.own().http(), config.own().peer())
                     .map(own -> GatewayConfig.listening(own.host()))
                     .toList();
-            // Before anything is written: the directory may be a new disk, or the place where the disk is not mounted
-            // yet.
-            if (!Files.isDirectory(config.data()) || !MetaFile.isFormatted(new RealDisk(config.data()))) {
+            // Before anything is written: the directory may be the place where the disk is not mounted yet.
+            EmptyDirectory directory = new EmptyDirectory(new NodeDirectory(config.data()));
+            if (!directory.isFormatted() && !directory.isPermitted() && settings.container() == null) {
                 throw new IOException("the node can't start: this data directory is not formatted: " + config.data()
                         + " has neither meta.a nor meta.b. Mount its disk, or see \"metroon node --help\"");
             }
+            Startup startup = new Startup(settings);
+            Vertx vertx = ConnectionLimit.vertx(config);
+            startup.prepare(vertx);
             NodeLog.audit(config.data());
             if (moved) {
                 new DirectoryMark(new NodeDirectory(config.data())).write();
             }
-            Vertx vertx = ConnectionLimit.vertx(config);
-            NodeVerticle node = new NodeVerticle(config, this::fail);
+            NodeVerticle node = new NodeVerticle(config, startup, this::fail);
             vertx.deployVerticle(node).toCompletionStage().toCompletableFuture().join();
             Runtime.getRuntime().addShutdownHook(new Thread(() -> close(vertx, node), "metroon-shutdown"));
+            node.followStart();
             new CountDownLatch(1).await();
-        } catch (ConfigException | IOException e) {
+        } catch (AccessDeniedException e) {
+            log.error("the node's user has no access to {}", e.getFile());
+        } catch (ConfigException | IOException | IllegalArgumentException e) {
             log.error("{}", e.getMessage());
         } catch (CompletionException e) {
             log.error(

@@ -25,7 +25,9 @@ final class NodeS3 {
     private NodeS3() {}
 
     /** Null if the node serves no S3. */
-    static @Nullable S3Config of(NodeConfig config, PeerSecret shared, Set<String> certifiedHosts) throws IOException {
+    static @Nullable S3Config of(
+            NodeConfig config, PeerSecret shared, AccessKeys.@Nullable RootKey root, Set<String> certifiedHosts)
+            throws IOException {
         S3ServerSettings s3 = config.s3();
         if (s3 == null) {
             return null;
@@ -44,7 +46,7 @@ final class NodeS3 {
                 FilePath.parse(s3.rootPath()),
                 domains,
                 hosts,
-                new AccessKeys(secret::sign),
+                new AccessKeys(secret::sign, root),
                 Objects.requireNonNullElse(s3.privateBuckets(), false),
                 Objects.requireNonNullElse(s3.publicReads(), true));
     }

@@ -1,6 +1,7 @@
 package io.metroon.node;
 
 import io.metroon.namespace.store.DamagedStoreException;
+import io.metroon.node.bootstrap.Startup;
 import io.metroon.node.config.Address;
 import io.metroon.node.config.NodeConfig;
 import io.vertx.core.Future;
@@ -22,6 +23,7 @@ final class NodeVerticle extends VerticleBase {
     private static final int STARTS_MAX = 32;
 
     private final NodeConfig config;
+    private final Startup startup;
     private final NodeFailure onFailure;
     private final Promise<Void> serving = Promise.promise();
     private volatile @Nullable NodeComponents components;
@@ -29,7 +31,8 @@ final class NodeVerticle extends VerticleBase {
     private int starts;
     private boolean stopping;
 
-    NodeVerticle(NodeConfig config, NodeFailure onFailure) {
+    NodeVerticle(NodeConfig config, Startup startup, NodeFailure onFailure) {
+        this.startup = startup;
         this.config = config;
         this.onFailure = onFailure;
     }
@@ -37,7 +40,7 @@ final class NodeVerticle extends VerticleBase {
     @Override
     public Future<?> start() {
         starts++;
-        return vertx.executeBlocking(() -> NodeComponents.open(vertx, config, this::failed))
+        return vertx.executeBlocking(() -> NodeComponents.open(vertx, config, startup, this::failed))
                 .compose(opened -> {
                     components = opened;
                     return opened.gateway().start();
@@ -87,6 +90,20 @@ final class NodeVerticle extends VerticleBase {
     /** Completes when the node has read its snapshot and log and takes part in its cluster. */
     Future<Void> serving() {
         return serving.future();
+    }
+
+    /** Runs {@link Startup#follow} once the node serves. Blocks. */
+    void followStart() throws InterruptedException {
+        boolean serves = serving()
+                .map(true)
+                .otherwise(false)
+                .toCompletionStage()
+                .toCompletableFuture()
+                .join();
+        NodeComponents opened = components;
+        if (serves && opened != null) {
+            opened.follow(startup);
+        }
     }
 
     /** The port for HTTP; 0 before the node is deployed. */

@@ -5,6 +5,7 @@ import java.util.HexFormat;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * S3's keys. A signature can be checked only with the secret itself, so that is derived from the token's stored hash under a key of the
@@ -12,11 +13,36 @@ import java.util.regex.Pattern;
  * with the first user.
  *
  * @param hmac of a text under the key that all nodes have, in hexadecimal
+ * @param root a key that the node was given; absent for none
  */
-public record AccessKeys(UnaryOperator<String> hmac) {
+public record AccessKeys(
+        UnaryOperator<String> hmac, @Nullable RootKey root) {
     private static final Pattern OF_TOKEN = Pattern.compile("MT\\d{18}");
     private static final String WITHOUT_USERS = "MO";
     private static final int SECRET_CHARS = 40;
+
+    /** A key of root that is no token. It counts for as long as the nodes are given it. */
+    public record RootKey(String id, String secret) {
+        public RootKey {
+            if (!id.matches("[\\w.@-]{3,128}") || token(id) != 0 || secret.length() < 8) {
+                throw new IllegalArgumentException(
+                        "an id has 3 to 128 letters, digits and . _ @ -, and is not that of a token. A secret has 8 characters or more");
+            }
+        }
+
+        @Override
+        public String toString() {
+            return "key " + id;
+        }
+    }
+
+    public AccessKeys(UnaryOperator<String> hmac) {
+        this(hmac, null);
+    }
+
+    public boolean isOfRoot(String id) {
+        return root != null && root.id().equals(id);
+    }
 
     public static String id(long token) {
         return String.format(Locale.ROOT, "MT%018d", token);
@@ -39,6 +65,9 @@ public record AccessKeys(UnaryOperator<String> hmac) {
 
     /** {@code hash} is that of the token, and empty without users. */
     public String secret(String id, byte[] hash) {
+        if (root != null && isOfRoot(id)) {
+            return root.secret();
+        }
         return hmac.apply("s3 " + HexFormat.of().formatHex(hash) + ' ' + id).substring(0, SECRET_CHARS);
     }
 }

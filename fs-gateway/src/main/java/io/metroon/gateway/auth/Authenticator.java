@@ -62,6 +62,8 @@ public final class Authenticator {
     /** By a hash of the name. They save a request the way to a query thread and back, until the next log entry. */
     private final AtomicReferenceArray<@Nullable Lookup> lookups = new AtomicReferenceArray<>(LOOKUPS);
 
+    private volatile boolean closedToAll;
+
     private record Lookup(AccountQuery about, long revision, long nanos, Stored found) {}
 
     /** The user and the token that a login names, as stored. */
@@ -98,6 +100,11 @@ public final class Authenticator {
         this.certifiedUser = certifiedUser;
         this.closedToOthers = closedToOthers;
         this.timeout = timeout;
+    }
+
+    /** Lets nobody in while there are no users. A forwarded port makes strangers look like this machine. */
+    public void requireUsers() {
+        closedToAll = true;
     }
 
     /**
@@ -183,6 +190,9 @@ public final class Authenticator {
         if (service.hasUsers()) {
             throw HttpErrors.unidentified(
                     "this cluster has users: send a user and password, a token, or the certificate of a user");
+        }
+        if (closedToAll) {
+            throw HttpErrors.notReady("the cluster is about to create its first user");
         }
         if (closedToOthers && !isLocal(sender.client(), request)) {
             throw HttpErrors.unidentified(

@@ -38,6 +38,8 @@ public final class Passwords {
     private static final int WAITING_MAX = 64;
     private static final int REMEMBERED_MAX = 10_000;
     private static final long REMEMBERED_NANOS = TimeUnit.MINUTES.toNanos(1);
+    public static final String RULE = "a password has " + BYTES_MIN + " to " + BYTES_MAX + " bytes, and is no token";
+
     /** Stands for the hash of users who don't exist or have no password, so that the time of a refusal doesn't tell. No password has it. */
     private static final byte[] NOBODY =
             ("$pbkdf2$it=" + ITERATIONS + "$AAAAAAAAAAAAAAAAAAAAAA$none").getBytes(StandardCharsets.US_ASCII);
@@ -90,14 +92,19 @@ public final class Passwords {
      * @throws ProblemException if the password is too short, too long, or looks like a token
      */
     public CompletableFuture<byte[]> hash(String password) {
-        int bytes = password.getBytes(StandardCharsets.UTF_8).length;
-        if (bytes < BYTES_MIN || bytes > BYTES_MAX || BearerToken.parse(password) != null) {
-            throw HttpErrors.invalid("a password has " + BYTES_MIN + " to " + BYTES_MAX + " bytes, and is no token");
+        if (!isLegal(password)) {
+            throw HttpErrors.invalid(RULE);
         }
         String own = Base64.getEncoder().withoutPadding().encodeToString(random());
         return submit(() -> hashing()
                 .hash("pbkdf2", Map.of("it", Integer.toString(ITERATIONS)), own, password)
                 .getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** Whether a new password follows {@link #RULE}. */
+    public static boolean isLegal(String password) {
+        int bytes = password.getBytes(StandardCharsets.UTF_8).length;
+        return bytes >= BYTES_MIN && bytes <= BYTES_MAX && BearerToken.parse(password) == null;
     }
 
     private <T> CompletableFuture<T> submit(Supplier<T> task) {

@@ -19,8 +19,9 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** Health checks, metrics and the descriptions of the API. */
 final class HealthRoutes {
@@ -32,18 +33,18 @@ final class HealthRoutes {
     private static final Query ROOT = new Query.GetStat(FilePath.ROOT, true, true);
 
     private final PrometheusMeterRegistry registry;
-    private final BooleanSupplier draining;
+    private final Supplier<Optional<String>> unready;
     private final Buffer description;
     private final Buffer messages;
 
     /**
      * Health as reported by these.
      *
-     * @param draining whether the gateway is shutting down
+     * @param unready why the node is not ready, even with a quorum
      */
-    HealthRoutes(PrometheusMeterRegistry registry, BooleanSupplier draining) {
+    HealthRoutes(PrometheusMeterRegistry registry, Supplier<Optional<String>> unready) {
         this.registry = registry;
-        this.draining = draining;
+        this.unready = unready;
         this.description = resource("/io/metroon/gateway/openapi.yaml");
         this.messages = resource("/io/metroon/gateway/metroon.proto");
     }
@@ -73,9 +74,9 @@ final class HealthRoutes {
     /** The node is ready if a linearizable read succeeds. */
     private Future<Response> ready(Exchange call) {
         call.parameters().only(Set.of());
-        if (draining.getAsBoolean()) {
-            throw HttpErrors.notReady("the node is shutting down");
-        }
+        unready.get().ifPresent(reason -> {
+            throw HttpErrors.notReady(reason);
+        });
         return call.query(ROOT, new ReadMode.Linearizable(), READY_WITHIN).map(answer -> {
             if (call.service().awaitsFeatureLevel()) {
                 throw HttpErrors.notReady("the new cluster has not raised its feature level yet");

@@ -9,8 +9,9 @@ import io.metroon.gateway.http.Bounds;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.Optional;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The REST façade, described in {@code docs/openapi.yaml}. Thread-safe. */
@@ -24,7 +25,7 @@ public final class RestFacade implements Facade {
      * @param version of the product
      * @param registry metrics for {@code /metrics}
      * @param passwords hashes those of users
-     * @param draining whether the gateway is shutting down, and so not ready
+     * @param unready why the node is not ready, even with a quorum
      * @param bounds limits for those who watch paths
      * @param s3Keys absent if this node serves no S3
      */
@@ -33,7 +34,7 @@ public final class RestFacade implements Facade {
             NodeInfo node,
             PrometheusMeterRegistry registry,
             Passwords passwords,
-            BooleanSupplier draining,
+            Supplier<Optional<String>> unready,
             Bounds bounds,
             @Nullable AccessKeys s3Keys,
             IntSupplier s3Port) {
@@ -51,7 +52,7 @@ public final class RestFacade implements Facade {
         resources.addAll(new TrashRoutes().resources());
         resources.addAll(new AccountRoutes(passwords, s3Keys, s3Port).resources());
         resources.add(new VersionRoute(version).resource());
-        resources.addAll(new HealthRoutes(registry, draining).resources());
+        resources.addAll(new HealthRoutes(registry, unready).resources());
     }
 
     /** Ends the streams of changes, which would never end by themselves, and lets their clients go to another node. */

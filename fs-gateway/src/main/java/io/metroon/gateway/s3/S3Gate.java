@@ -132,6 +132,10 @@ public final class S3Gate implements Gate, Facade {
 
     private Future<Optional<Caller>> identify(Proof signature, String client) {
         String id = signature.keyId();
+        if (config.keys().isOfRoot(id)) {
+            require(signature, new byte[0], Caller.ROOT, client);
+            return Future.succeededFuture(Optional.of(new Caller(Caller.ROOT, List.of(), 0, 0)));
+        }
         if (AccessKeys.isWithoutUsers(id)) {
             if (service.hasUsers()) {
                 throw S3Error.INVALID_ACCESS_KEY.because(

@@ -14,4 +14,10 @@ public record ClusterId(long high, long low) {
     public String toString() {
         return String.format(Locale.ROOT, "%016x%016x", high, low);
     }
+
+    /** As {@link StoreId#parse}. */
+    public static ClusterId parse(String text) {
+        StoreId bits = StoreId.parse(text);
+        return new ClusterId(bits.high(), bits.low());
+    }
 }

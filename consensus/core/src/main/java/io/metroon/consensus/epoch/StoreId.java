@@ -14,4 +14,16 @@ public record StoreId(long high, long low) {
     public String toString() {
         return String.format(Locale.ROOT, "%016x%016x", high, low);
     }
+
+    /**
+     * Reads what {@link #toString} writes.
+     *
+     * @throws IllegalArgumentException naming any other text
+     */
+    public static StoreId parse(String text) {
+        if (!text.matches("[0-9a-f]{32}")) {
+            throw new IllegalArgumentException("\"" + text + "\" is not an identity of 32 hexadecimal digits");
+        }
+        return new StoreId(Long.parseUnsignedLong(text, 0, 16, 16), Long.parseUnsignedLong(text, 16, 32, 16));
+    }
 }

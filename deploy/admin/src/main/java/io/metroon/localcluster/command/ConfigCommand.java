@@ -3,18 +3,25 @@ package io.metroon.localcluster.command;
 import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.localcluster.ClusterPlan;
 import io.metroon.localcluster.LocalClusterException;
+import io.metroon.node.bootstrap.ClusterSecrets;
 import io.metroon.node.config.ConfigException;
+import io.metroon.node.config.Founding;
 import io.metroon.node.config.IdentitySettings;
 import io.metroon.node.config.NodeConfig;
 import io.metroon.node.config.NodeSettings;
+import io.metroon.node.config.SecretFile;
 import io.metroon.node.identity.OpenIdProvider;
 import io.metroon.node.tls.NodeCertificates;
+import io.metroon.replica.transport.PeerSecret;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -27,13 +34,14 @@ import picocli.CommandLine.Parameters;
         subcommands = {
             ConfigCommand.New.class,
             ConfigCommand.Add.class,
+            ConfigCommand.Secrets.class,
             ConfigCommand.Check.class,
             ConfigCommand.Show.class
         })
 public final class ConfigCommand extends LocalCommand {
     @Override
     void run(Output out) throws LocalClusterException {
-        throw LocalClusterException.usage("a subcommand is needed: metroon config new|add|check|show");
+        throw LocalClusterException.usage("a subcommand is needed: metroon config new|add|secrets|check|show");
     }
 
     /** {@code metroon config new}. */
@@ -74,10 +82,13 @@ public final class ConfigCommand extends LocalCommand {
                 description = "paxos or raft (default: paxos).")
         private EpochConfig.Engine engine = EpochConfig.Engine.PAXOS;
 
+        @Mixin
+        private SecretOption secret = new SecretOption();
+
         @Override
         void run(Output out) throws IOException, LocalClusterException {
             try {
-                Instant until = new ClusterPlan(directory).create(hosts, httpPort, engine, urls);
+                Instant until = new ClusterPlan(directory).create(hosts, httpPort, engine, urls, secret.text());
                 out.result(new Report.Lines(
                         "done",
                         List.of(
@@ -113,6 +124,53 @@ public final class ConfigCommand extends LocalCommand {
             } catch (IllegalArgumentException e) {
                 throw LocalClusterException.usage(String.valueOf(e.getMessage()));
             }
+        }
+    }
+
+    /** The secret of a new cluster. */
+    static final class SecretOption {
+        @Option(
+                names = "--secret",
+                paramLabel = "FILE",
+                description =
+                        "Keep the keys for S3 of an earlier cluster: the file \"secret\" or cluster.yaml of one of its nodes.")
+        private @Nullable Path file;
+
+        String text() throws IOException, LocalClusterException {
+            if (file == null) {
+                return SecretFile.draw();
+            }
+            try {
+                String text = Files.readString(file).stripTrailing();
+                PeerSecret unused = PeerSecret.of(text.getBytes(StandardCharsets.UTF_8));
+                return file.toString().endsWith(".yaml") ? Founding.read(file).secret() : text;
+            } catch (ConfigException | IllegalArgumentException e) {
+                throw LocalClusterException.usage("--secret: " + e.getMessage());
+            }
+        }
+    }
+
+    /** {@code metroon config secrets}. */
+    @Command(
+            name = "secrets",
+            description = "Make the three files that containers on several machines share: ca.crt, ca.key and secret.")
+    static final class Secrets extends LocalCommand {
+        @Parameters(paramLabel = "DIR", description = "Directory for the files. An authority in it is kept.")
+        private Path directory = Path.of("metroon");
+
+        @Mixin
+        private SecretOption secret = new SecretOption();
+
+        @Override
+        void run(Output out) throws IOException, LocalClusterException {
+            ClusterSecrets secrets = new ClusterSecrets(directory);
+            if (secrets.exist()) {
+                throw LocalClusterException.refused(
+                        "EEXIST", directory + " has a secret already, and nothing was changed");
+            }
+            secrets.create(secret.text());
+            out.result(new Report.Lines(
+                    "done", List.of("Made " + directory + ". Whoever has its files can pose as any node and user")));
         }
     }
 

@@ -7,8 +7,13 @@ import io.metroon.localcluster.FirstStart;
 import io.metroon.localcluster.LocalClusterException;
 import io.metroon.node.NodeExit;
 import io.metroon.node.NodeRun;
+import io.metroon.node.bootstrap.Shrink;
+import io.metroon.node.config.ConfigException;
+import io.metroon.node.config.NodeSettings;
+import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +30,7 @@ import picocli.CommandLine.ScopeType;
         footer = {
             "",
             "SIGTERM lets another node lead, finishes the requests in flight and closes the node.",
-            "The first start needs \"metroon node init\", \"metroon node join\" or \"metroon restore\" before it."
+            "Except in a container, the first start needs \"metroon node init\", \"metroon node join\" or \"metroon restore\" before it."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
@@ -36,7 +41,7 @@ import picocli.CommandLine.ScopeType;
             NodeExit.FAILED + ":had to stop: a disk failed, or an invariant was violated",
             NodeExit.NOT_YET + ":this machine doesn't have the node's address, perhaps not yet"
         },
-        subcommands = {NodeCommand.Init.class, NodeCommand.Join.class})
+        subcommands = {NodeCommand.Init.class, NodeCommand.Join.class, NodeCommand.ShrinkVerb.class})
 public final class NodeCommand implements Callable<Integer>, MetroonCommand {
     @Option(
             names = "--config",
@@ -85,7 +90,8 @@ public final class NodeCommand implements Callable<Integer>, MetroonCommand {
             name = "init",
             description = {
                 "Format the data directory of a member of a new cluster.",
-                "Reads node.yaml, and cluster.yaml next to it, which \"metroon config new\" made."
+                "Reads node.yaml, and cluster.yaml next to it, which \"metroon config new\" made.",
+                "The cluster begins when all of its first members run, and each is empty."
             })
     static final class Init extends Format {
         @Override
@@ -121,6 +127,42 @@ public final class NodeCommand implements Callable<Integer>, MetroonCommand {
         List<String> format(FirstStart start) throws IOException, LocalClusterException {
             try (MetroonClient client = cluster.connect()) {
                 return start.join(client, replaced, giveUpContent);
+            }
+        }
+    }
+
+    /** {@code metroon node shrink}. */
+    @Command(
+            name = "shrink",
+            description = {
+                "Remove the members that METROON_HOSTS no longer lists, as the Helm chart does.",
+                "Runs in a container with the secrets of the nodes and without data. Prints the members that are left."
+            })
+    @SuppressWarnings("NullAway.Init") // picocli sets the field
+    static final class ShrinkVerb extends LocalCommand {
+        @ParentCommand
+        private NodeCommand node;
+
+        @Option(
+                names = "--drain",
+                paramLabel = "SECONDS",
+                defaultValue = "15",
+                description =
+                        "How long they report that they are not ready before they leave (default: ${DEFAULT-VALUE}).")
+        private int drainSeconds;
+
+        @Override
+        void run(Output out) throws IOException, LocalClusterException {
+            NodeSettings settings = node.settings.read(node.config);
+            Vertx vertx = NodeRun.vertx(settings.config());
+            try {
+                List<Integer> members = Shrink.run(vertx, settings, Duration.ofSeconds(drainSeconds), out::progress);
+                out.result(new Report.Lines(
+                        "members", members.stream().map(String::valueOf).toList()));
+            } catch (ConfigException | InterruptedException e) {
+                throw LocalClusterException.refused("EINVAL", String.valueOf(e.getMessage()));
+            } finally {
+                vertx.close();
             }
         }
     }

@@ -14,6 +14,7 @@ import io.metroon.localcluster.LocalClusterException;
 import io.metroon.localcluster.Restore;
 import io.metroon.node.archive.Archive;
 import io.metroon.node.archive.History;
+import io.metroon.node.config.NodeSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -184,10 +185,13 @@ public final class RestoreCommand extends LocalCommand {
                     + (nodes == 1 ? "1 node" : nodes + " nodes") + "; start it with metroon up --data "
                     + directory.display());
         } else {
-            FirstStart node = new FirstStart(settings.read(config));
+            NodeSettings given = settings.read(config);
+            FirstStart node = new FirstStart(given);
             restored = node.restore(restore.into(bucket));
-            lines.add("Restored revision " + restored.revision()
-                    + " for this node. Restore the same on the machines of the others, and start the nodes");
+            lines.add("Restored revision " + restored.revision() + " for this node. "
+                    + (given.isSelfConfigured()
+                            ? "Start it, and the others with empty volumes"
+                            : "Restore the same on the machines of the others, and start the nodes"));
         }
         if (restored.kept().chunks() > 0) {
             lines.add("Content: " + restored.kept().chunks() + " chunks, "

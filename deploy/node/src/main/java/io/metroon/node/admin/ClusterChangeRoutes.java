@@ -158,7 +158,7 @@ final class ClusterChangeRoutes {
         return onlyIn(call.parameters().only(Set.of(EPOCH)));
     }
 
-    private static OptionalLong onlyIn(QueryParameters parameters) {
+    static OptionalLong onlyIn(QueryParameters parameters) {
         int epoch = parameters.integer(EPOCH, 1, EPOCH_MAX, 0);
         return epoch == 0 ? OptionalLong.empty() : OptionalLong.of(epoch);
     }
@@ -168,7 +168,7 @@ final class ClusterChangeRoutes {
         return change(call, change, ClusterAdmin.Check.NONE, onlyIn(call), ifInvalid);
     }
 
-    private Future<Response> change(
+    Future<Response> change(
             Exchange call,
             MembershipChange change,
             ClusterAdmin.Check check,
@@ -219,14 +219,14 @@ final class ClusterChangeRoutes {
         String store = matching(body, "store", STORE, "32 hexadecimal digits");
         return new Member(
                 node,
-                new StoreId(Long.parseUnsignedLong(store, 0, 16, 16), Long.parseUnsignedLong(store, 16, 32, 16)),
+                StoreId.parse(store),
                 body.has("role") ? word(body, "role", Member.Role.class) : Member.Role.JOINING,
                 body.has("priority") ? priority(body) : 0,
                 matching(body, "peer", HOST_PORT, "host:port"),
                 matching(body, "http", HOST_PORT, "host:port"));
     }
 
-    private static int node(Exchange call) {
+    static int node(Exchange call) {
         String tail = call.tail();
         if (!tail.matches("/[1-9]\\d{0,8}")) {
             throw HttpErrors.invalid("\"" + tail + "\" is not a node: use " + MEMBERS + "/ and its number");

@@ -58,7 +58,7 @@ public final class ClusterBootstrap {
         this.epoch = epoch;
     }
 
-    private static StoreId drawStore() {
+    static StoreId drawStore() {
         return new StoreId(RANDOM.nextLong(), RANDOM.nextLong());
     }
 
@@ -156,7 +156,7 @@ public final class ClusterBootstrap {
         return store;
     }
 
-    private void format(NodeIdentity identity, Path directory, long snapshotSlot) throws IOException {
+    void format(NodeIdentity identity, Path directory, long snapshotSlot) throws IOException {
         Disk disk = new RealDisk(directory);
         new SecretFile(new NodeDirectory(directory)).write(secret);
         Meta meta = Meta.fresh(identity, epoch);

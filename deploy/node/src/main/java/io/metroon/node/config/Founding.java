@@ -11,14 +11,14 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /**
  * The file {@code cluster.yaml}, from which machines that don't talk to each other yet format the nodes of one cluster. It has the
  * cluster's identity and secret, and the identities of its first members, which were drawn once for all.
  *
  * @param cluster with its first members
- * @param initUntil when the first members must be formatted. Later, an empty directory more likely lost its data, and with it votes
+ * @param initUntil when the first members must be formatted. Later, a second cluster of this identity could delete the
+ *     chunks that the first one has in a bucket
  */
 public record Founding(ClusterBootstrap cluster, Instant initUntil) {
     /** Its name, next to {@code node.yaml}. */
@@ -26,8 +26,6 @@ public record Founding(ClusterBootstrap cluster, Instant initUntil) {
 
     /** The time from the founding to {@link #initUntil}. */
     public static final Duration INIT_WITHIN = Duration.ofDays(1);
-
-    private static final Pattern IDENTITY = Pattern.compile("[0-9a-f]{32}");
 
     private record Content(
             @JsonProperty(required = true) String cluster,
@@ -62,7 +60,7 @@ public record Founding(ClusterBootstrap cluster, Instant initUntil) {
         }
 
         Member member() {
-            StoreId identity = new StoreId(half(store, 0), half(store, 1));
+            StoreId identity = StoreId.parse(store);
             return ClusterBootstrap.founder(new NodeConfig.Addresses(node, http, peer), identity);
         }
     }
@@ -75,7 +73,7 @@ public record Founding(ClusterBootstrap cluster, Instant initUntil) {
     public static Founding read(Path file) throws ConfigException, IOException {
         Content content = NodeConfigFile.read(file, Content.class);
         try {
-            ClusterId cluster = new ClusterId(half(content.cluster(), 0), half(content.cluster(), 1));
+            ClusterId cluster = ClusterId.parse(content.cluster());
             List<Member> members =
                     content.members().stream().map(Founder::member).toList();
             EpochConfig epoch = EpochConfig.ofMajorities(1, content.engine(), members);
@@ -87,11 +85,9 @@ public record Founding(ClusterBootstrap cluster, Instant initUntil) {
         }
     }
 
-    private static long half(String identity, int which) {
-        if (!IDENTITY.matcher(identity).matches()) {
-            throw new IllegalArgumentException("\"" + identity + "\" is not an identity of 32 hexadecimal digits");
-        }
-        return Long.parseUnsignedLong(identity, 16 * which, 16 * which + 16, 16);
+    /** The secret that the nodes share. */
+    public String secret() {
+        return cluster.secret();
     }
 
     /** Writes the file. */

@@ -72,6 +72,16 @@ public record NodeDirectory(Path root) {
         return root.resolve("node.log");
     }
 
+    /** The authority and the secret of a single node in a container. */
+    public Path secrets() {
+        return root.resolve("secrets");
+    }
+
+    /** The certificates that a node in a container has made for itself. */
+    public Path certificates() {
+        return root.resolve("certificates");
+    }
+
     /** Held by the process that runs the node. */
     public Path lock() {
         return root.resolve("lock");

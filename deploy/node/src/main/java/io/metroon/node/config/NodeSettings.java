@@ -12,6 +12,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The configuration of a node, and where each setting comes from: options of the command line take precedence over environment
@@ -29,8 +31,11 @@ public final class NodeSettings {
             "METROON_JAVA_OPTS",
             "METROON_KEY",
             "METROON_LAUNCHER",
+            "METROON_RUN_DIR",
             "METROON_TOKEN",
             "METROON_USER");
+
+    private static final String OF_CONTAINER = "the image";
 
     private static final Pattern SECRET = Pattern.compile("(?i).*(secret|password|token|key)");
 
@@ -38,8 +43,18 @@ public final class NodeSettings {
     private final NodeConfig config;
     private final Map<String, Given> given;
     private final Set<String> ignored;
+    private final Map<String, String> environment;
+    private final @Nullable ContainerSettings container;
 
-    private NodeSettings(Path file, NodeConfig config, Map<String, Given> given, Set<String> ignored) {
+    private NodeSettings(
+            Path file,
+            NodeConfig config,
+            Map<String, Given> given,
+            Set<String> ignored,
+            Map<String, String> environment)
+            throws ConfigException {
+        this.environment = environment;
+        container = ContainerSettings.of(environment);
         this.file = file;
         this.config = config;
         this.given = given;
@@ -70,7 +85,7 @@ public final class NodeSettings {
      * @throws ConfigException as for {@link NodeConfigFile#read}
      */
     public static NodeSettings read(Path file) throws ConfigException, IOException {
-        return new NodeSettings(file, NodeConfigFile.read(file), Map.of(), Set.of());
+        return new NodeSettings(file, NodeConfigFile.read(file), Map.of(), Set.of(), Map.of());
     }
 
     /**
@@ -93,7 +108,40 @@ public final class NodeSettings {
             given.put(option.getKey(), new Given(setting(option.getKey()), option.getValue(), "--set"));
         }
         Set<String> ignored = unknown(environment.keySet());
-        return new NodeSettings(file, NodeConfigFile.read(file, given.values()), given, ignored);
+        ContainerSettings container = ContainerSettings.of(environment);
+        if (container != null) {
+            addDefaults(container, NodeConfigFile.tree(file, given.values()), given);
+        }
+        return new NodeSettings(file, NodeConfigFile.read(file, given.values()), given, ignored, environment);
+    }
+
+    private static void addDefaults(ContainerSettings container, JsonNode made, Map<String, Given> given)
+            throws ConfigException, IOException {
+        if (made.has("members")) {
+            return;
+        }
+        for (Map.Entry<String, String> value : container.defaults(made).entrySet()) {
+            Setting setting = setting(value.getKey());
+            if (setting.in(made).isMissingNode()) {
+                given.put(setting.name(), new Given(setting, value.getValue(), OF_CONTAINER));
+            }
+        }
+    }
+
+    /** The variables that were read; none if only the file counts. */
+    public Map<String, String> environment() {
+        return environment;
+    }
+
+    /** Null unless the node sets itself up. */
+    public @Nullable ContainerSettings container() {
+        return container;
+    }
+
+    /** Whether the node has no files of {@code metroon config new}, and so makes its own certificates. */
+    public boolean isSelfConfigured() {
+        Given members = given.get("members");
+        return members != null && members.source().equals(OF_CONTAINER);
     }
 
     private static Setting setting(String name) throws ConfigException {
@@ -111,8 +159,9 @@ public final class NodeSettings {
     }
 
     private static Set<String> unknown(Set<String> variables) throws ConfigException {
-        List<String> known = Setting.ALL.stream()
-                .map(setting -> setting.variable().substring(Setting.PREFIX.length()))
+        List<String> known = Stream.concat(
+                        Setting.ALL.stream().map(Setting::variable), ContainerSettings.VARIABLES.stream())
+                .map(variable -> variable.substring(Setting.PREFIX.length()))
                 .toList();
         Set<String> unknown = new TreeSet<>();
         for (String variable : variables) {

@@ -12,6 +12,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLSession;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerGuard implements Facade {
     /** Where a node tells its nonce to those who send theirs. */
-    static final String NONCES = "/peer/v1/nonces";
+    public static final String NONCES = "/peer/v1/nonces";
     /** The header with the identity of the cluster. */
     static final String CLUSTER = "metroon-cluster";
     /** The header with the proof. */
@@ -50,15 +51,18 @@ public final class PeerGuard implements Facade {
         return List.of(Resource.under(Access.PEER, NONCES).reads(HttpMethod.GET, "text/plain", this::greet));
     }
 
-    /** Tells the nonce, with a proof that this is the node that the caller expects. */
     private Future<Response> greet(Exchange call) {
-        String theirs = call.tail();
+        return Future.succeededFuture(Response.whole(Response.OK, "text/plain", Buffer.buffer(greeting(call.tail()))));
+    }
+
+    /** The nonce, with a proof that this is the node that the caller expects. {@code theirs} is the path after {@link #NONCES}. */
+    public String greeting(String theirs) {
         if (!NONCE.matcher(theirs).matches()) {
             throw HttpErrors.invalid("a nonce has 64 hexadecimal digits");
         }
         String own = nonce(0);
         String proof = keys.ofNode(keys.node(), theirs.substring(1), own);
-        return Future.succeededFuture(Response.whole(Response.OK, "text/plain", Buffer.buffer(own + ' ' + proof)));
+        return own + ' ' + proof;
     }
 
     /** A new one begins every five minutes; {@code before} counts back. */
@@ -68,9 +72,21 @@ public final class PeerGuard implements Facade {
 
     /** Refuses a request that comes from no node of the cluster. */
     public void require(Exchange call) {
-        boolean certified =
-                keys.certificates() == null || !keys.certificates().certifyNodes() || isCertified(call.tls());
-        if (!certified || !keys.cluster().equals(call.headers().get(CLUSTER)) || !isProven(call)) {
+        require(call, keys.cluster(), node -> true);
+    }
+
+    /** The same, but the sender may have no cluster yet. With TLS, {@code sender} must accept the number in its certificate. */
+    public void requireSecret(Exchange call, IntPredicate sender) {
+        boolean isNew = !keys.secret().isNone()
+                && PeerKeys.NO_CLUSTER.equals(call.headers().get(CLUSTER));
+        require(call, isNew ? PeerKeys.NO_CLUSTER : keys.cluster(), sender);
+    }
+
+    private void require(Exchange call, String cluster, IntPredicate sender) {
+        boolean certified = keys.certificates() == null
+                || !keys.certificates().certifyNodes()
+                || isCertified(call.tls(), cluster, sender);
+        if (!certified || !cluster.equals(call.headers().get(CLUSTER)) || !isProven(call)) {
             throw HttpErrors.refusedAs(HttpErrors.Status.FORBIDDEN, "only nodes of this cluster may access this");
         }
     }
@@ -82,10 +98,10 @@ public final class PeerGuard implements Facade {
                 || PeerKeys.isEqual(proof, keys.ofRequest(nonce(1), call.method(), call.target()));
     }
 
-    private boolean isCertified(@Nullable SSLSession tls) {
+    private static boolean isCertified(@Nullable SSLSession tls, String cluster, IntPredicate sender) {
         return tls != null
                 && CertifiedNode.atOtherEnd(tls)
-                        .filter(node -> node.cluster().toString().equals(keys.cluster()))
+                        .filter(node -> node.cluster().toString().equals(cluster) && sender.test(node.node()))
                         .isPresent();
     }
 }

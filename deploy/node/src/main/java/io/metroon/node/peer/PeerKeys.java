@@ -23,6 +23,9 @@ public record PeerKeys(
         String cluster,
         PeerSecret secret,
         @Nullable NodeCertificates certificates) {
+    /** Stands for the cluster of a node that has none yet. */
+    public static final String NO_CLUSTER = "0".repeat(32);
+
     private static final int NONCE_BYTES = 32;
 
     /** A new random text of 64 hexadecimal digits. */

@@ -94,11 +94,11 @@ public record ClusterStatus(
             ContentProgress content,
             @Nullable ArchiveStatus archive,
             @Nullable Release release) {
-        boolean votes() {
+        public boolean votes() {
             return membership.role.equals("voter") || membership.role.equals("witness");
         }
 
-        boolean answers() {
+        public boolean answers() {
             return !role.equals("unreachable");
         }
     }

@@ -11,6 +11,7 @@ import io.vertx.core.net.SSLOptions;
 import io.vertx.core.net.ServerSSLOptions;
 import io.vertx.core.net.TrustOptions;
 import java.io.IOException;
+import java.net.URI;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
@@ -24,6 +25,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
@@ -39,6 +42,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeCertificates implements PeerTls {
     private static final Logger LOG = LoggerFactory.getLogger(NodeCertificates.class);
+
+    private static final Pattern KUBERNETES_SERVICE = Pattern.compile("(([^.]+)\\.[^.]+)\\.svc(\\.cluster\\.local)?");
 
     private final Vertx vertx;
     private final NodeConfig config;
@@ -95,6 +100,24 @@ public final class NodeCertificates implements PeerTls {
                 vertx.close();
             }
         }
+    }
+
+    /** The names that the certificate of a node needs. */
+    public static List<String> namesFor(NodeConfig config) {
+        List<String> names = new ArrayList<>(List.of(config.own().http().host()));
+        for (URI url : config.http().origins().publicUrls()) {
+            names.add(url.getHost());
+            Matcher service = KUBERNETES_SERVICE.matcher(url.getHost());
+            if (service.matches()) {
+                names.addAll(List.of(
+                        service.group(2),
+                        service.group(1),
+                        service.group(1) + ".svc",
+                        service.group(1) + ".svc.cluster.local"));
+            }
+        }
+        names.addAll(List.of("localhost", "127.0.0.1", "::1"));
+        return names.stream().distinct().toList();
     }
 
     private Loaded read() throws IOException {
@@ -193,6 +216,13 @@ public final class NodeCertificates implements PeerTls {
     /** The host names for which the certificate for clients is valid, in lower case. The set follows renewals. */
     public Set<String> hosts() {
         return Collections.unmodifiableSet(hosts);
+    }
+
+    /** What a client must trust to reach this node, in PEM format. Public. */
+    public String trustedByClients() {
+        Loaded now = loaded;
+        return (now.nodes == null ? "" : now.nodes.authority().toString())
+                + (config.http().tls() == null ? "" : now.clients.certificate());
     }
 
     private boolean requiresCertificate() {

@@ -23,6 +23,7 @@ import io.vertx.junit5.VertxExtension;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -60,7 +61,7 @@ final class ForeignPageTest {
         resources = new ArrayList<>();
         for (Facade facade : List.of(
                 new RestFacade(
-                        "0.1.0-test", node, registry, new Passwords(), () -> false, Bounds.DEFAULT, null, () -> 0),
+                        "0.1.0-test", node, registry, new Passwords(), Optional::empty, Bounds.DEFAULT, null, () -> 0),
                 ADMIN,
                 new DavFacade(node),
                 new WebHdfsFacade(node))) {

@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterAll;
@@ -84,7 +85,7 @@ final class OpenApiTest {
     private static Set<String> routesServed() {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         List<Resource> resources = new ArrayList<>(new RestFacade(
-                        "x", new OneNode(), registry, new Passwords(), () -> false, Bounds.DEFAULT, null, () -> 0)
+                        "x", new OneNode(), registry, new Passwords(), Optional::empty, Bounds.DEFAULT, null, () -> 0)
                 .resources());
         resources.addAll(administration().resources());
         resources.addAll(audit().resources());

@@ -1,0 +1,163 @@
+package io.metroon.node.bootstrap;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.metroon.consensus.epoch.Member;
+import io.metroon.node.bootstrap.MembersClient.Answer;
+import io.metroon.node.bootstrap.MembersClient.Running;
+import io.metroon.node.config.Address;
+import io.metroon.node.config.ConfigException;
+import io.metroon.node.config.ContainerSettings;
+import io.metroon.node.config.EmptyDirectory;
+import io.metroon.node.config.NodeConfig;
+import io.metroon.node.config.NodeDirectory;
+import io.metroon.node.config.NodeSettings;
+import io.metroon.node.peer.Peer;
+import io.metroon.node.status.ClusterStatus;
+import io.metroon.node.status.PeerStatusClient;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpMethod;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Removes the members above a number, before an orchestrator ends their containers. It runs with the settings and keys of a node, but
+ * without its data. Each node that leaves first reports that it is not ready, so that its clients move to the others. It may be repeated.
+ */
+public final class Shrink {
+    private static final Duration STEP_WITHIN = Duration.ofSeconds(40);
+
+    private final MembersClient client;
+    private final List<NodeConfig.Addresses> staying;
+    private final Consumer<String> progress;
+
+    private Shrink(MembersClient client, List<NodeConfig.Addresses> staying, Consumer<String> progress) {
+        this.client = client;
+        this.staying = staying;
+        this.progress = progress;
+    }
+
+    /**
+     * Leaves only the nodes that the settings list.
+     *
+     * @param drain how long load balancers need to notice a node that is not ready
+     * @return the members afterwards
+     * @throws IOException with the reason why it is not safe
+     */
+    public static List<Integer> run(Vertx vertx, NodeSettings settings, Duration drain, Consumer<String> progress)
+            throws ConfigException, IOException, InterruptedException {
+        ContainerSettings variables = settings.container();
+        if (variables == null
+                || variables.hosts().isEmpty()
+                || new EmptyDirectory(new NodeDirectory(settings.config().data())).isFormatted()) {
+            throw new IOException(
+                    "this needs a container without a node's data, and METROON_HOSTS with the nodes that stay. Otherwise use \"metroon members remove\"");
+        }
+        Container container = new Container(settings, variables);
+        return new Shrink(
+                        new MembersClient(vertx, container.plan().keys(vertx, settings.config())),
+                        container.nodes(),
+                        progress)
+                .run(drain);
+    }
+
+    private List<Integer> run(Duration drain) throws IOException, InterruptedException {
+        retry(this::current);
+        List<Peer> leaving = current().epoch().members().stream()
+                .filter(member -> member.node() > staying.size())
+                .map(member -> new Peer(member.node(), Address.parse(member.httpAddress())))
+                .toList();
+        if (!leaving.isEmpty()) {
+            for (NodeConfig.Addresses node : staying) {
+                retry(() -> requireVoter(new Peer(node.node(), node.http())));
+            }
+            List<Peer> running = leaving.stream().filter(this::drains).toList();
+            TimeUnit.MILLISECONDS.sleep(drain.toMillis());
+            // Those that are down first: the quorum may need the others until then.
+            for (Peer peer : leaving.stream()
+                    .sorted(Comparator.comparing(running::contains))
+                    .toList()) {
+                retry(() -> remove(peer));
+                if (running.contains(peer)) {
+                    retry(() -> requireReleased(peer));
+                }
+                progress.accept("Removed node " + peer.node());
+            }
+        }
+        return current().epoch().members().stream().map(Member::node).toList();
+    }
+
+    /** A node whose epoch is in force, since it has just made a linearizable read. */
+    private Running current() throws IOException {
+        List<Answer> answers = client.ask(staying);
+        for (Running node : MembersClient.running(answers)) {
+            JsonNode status = client.send(node.peer(), HttpMethod.GET, PeerStatusClient.PATH);
+            if (status.at("/nodes/0/ready").asBoolean()
+                    && status.path("epoch").asLong() == node.epoch().epoch()) {
+                return node;
+            }
+        }
+        throw new IOException("no node that stays has a quorum: " + MembersClient.describe(answers));
+    }
+
+    private ClusterStatus.Node status(Peer peer) throws IOException {
+        return PeerStatusClient.node(
+                client.send(peer, HttpMethod.GET, PeerStatusClient.PATH).at("/nodes/0"));
+    }
+
+    private void requireVoter(Peer peer) throws IOException {
+        ClusterStatus.Node node = status(peer);
+        if (!node.ready() || !node.votes()) {
+            throw new IOException("node " + peer.node() + " is to stay, but is no ready voter");
+        }
+    }
+
+    private boolean drains(Peer peer) {
+        try {
+            client.send(peer, HttpMethod.POST, MembersClient.DRAIN);
+            return true;
+        } catch (IOException down) {
+            progress.accept(String.valueOf(down.getMessage()));
+            return false;
+        }
+    }
+
+    private void remove(Peer peer) throws IOException {
+        Running at = current();
+        if (at.epoch().member(peer.node()).isPresent()) {
+            client.send(
+                    at.peer(),
+                    HttpMethod.DELETE,
+                    MembersClient.MEMBERS + '/' + peer.node() + "?epoch="
+                            + at.epoch().epoch());
+        }
+    }
+
+    private void requireReleased(Peer peer) throws IOException {
+        if (!status(peer).membership().role().equals("released")) {
+            throw new IOException("node " + peer.node() + " is removed, but the others may still need its log");
+        }
+    }
+
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    private static void retry(Step step) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + STEP_WITHIN.toNanos();
+        while (true) {
+            try {
+                step.run();
+                return;
+            } catch (IOException e) {
+                if (System.nanoTime() - deadline > 0) {
+                    throw e;
+                }
+                TimeUnit.SECONDS.sleep(1);
+            }
+        }
+    }
+}

@@ -1,0 +1,239 @@
+package io.metroon.node.bootstrap;
+
+import io.metroon.gateway.auth.AccessKeys;
+import io.metroon.namespace.NamespaceService;
+import io.metroon.node.config.ConfigException;
+import io.metroon.node.config.ContainerSettings;
+import io.metroon.node.config.EmptyDirectory;
+import io.metroon.node.config.Founding;
+import io.metroon.node.config.NodeConfig;
+import io.metroon.node.config.NodeDirectory;
+import io.metroon.node.config.NodeSettings;
+import io.metroon.node.config.TlsFiles;
+import io.metroon.node.peer.PeerKeys;
+import io.metroon.node.status.ClusterStatus;
+import io.metroon.node.status.ClusterView;
+import io.metroon.node.status.ReadinessHold;
+import io.metroon.node.tls.NodeCertificates;
+import io.metroon.replica.disk.RealDisk;
+import io.metroon.replica.log.MetaFile;
+import io.netty.util.NetUtil;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The steps of a start around the node itself. {@link #prepare} runs before it opens, and {@link #follow} after it has recovered, both on
+ * one thread, which they block.
+ *
+ * <p>A node in a container reports that it is ready only once the cluster has users. One that was empty also waits until it votes and has
+ * all content, so that an orchestrator stops no other node before that.
+ */
+public final class Startup {
+    private static final Logger LOG = LoggerFactory.getLogger(Startup.class);
+    private static final long POLL_MILLIS = 250;
+    private static final long LOG_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    /** After this a node counts as started even without a quorum: its peers may be started only after it. */
+    private static final Duration QUORUM_WITHIN = Duration.ofSeconds(15);
+
+    /** The same for a node that was empty, whose peers run. */
+    private static final Duration JOINED_WITHIN = Duration.ofSeconds(60);
+
+    private final NodeConfig config;
+    private final Supervisor supervisor;
+    private final @Nullable Container container;
+    private final @Nullable FirstUser firstUser;
+    private final ReadinessHold hold = new ReadinessHold();
+
+    private boolean wasEmpty;
+    private String cluster = PeerKeys.NO_CLUSTER;
+    private String logged = "";
+    private long loggedNanos = System.nanoTime() - LOG_NANOS;
+
+    /** For a node inside another program. */
+    public Startup(NodeConfig config) {
+        this.config = config;
+        supervisor = new Supervisor(Map.of());
+        container = null;
+        firstUser = null;
+    }
+
+    /** For a node that is a process. */
+    public Startup(NodeSettings settings) throws IOException {
+        config = settings.config();
+        supervisor = new Supervisor(settings.environment());
+        ContainerSettings variables = settings.container();
+        firstUser = variables == null ? null : new FirstUser(settings, variables);
+        container = variables == null ? null : new Container(settings, variables);
+    }
+
+    /** Whether nodes may change the members without an operator. */
+    public boolean isUnattended() {
+        return container != null;
+    }
+
+    /** Whether a node creates root, so that no client may come before. */
+    public boolean createsRoot() {
+        return firstUser != null && firstUser.isExpected();
+    }
+
+    public AccessKeys.@Nullable RootKey rootKey() {
+        return firstUser == null ? null : firstUser.key();
+    }
+
+    public ReadinessHold hold() {
+        return hold;
+    }
+
+    /** Formats an empty directory with the help of the peers, in a container or after {@code metroon node init}. */
+    public void prepare(Vertx vertx) throws ConfigException, IOException, InterruptedException {
+        EmptyDirectory directory = new EmptyDirectory(new NodeDirectory(config.data()));
+        Optional<Founding> permitted = directory.permitted();
+        if (permitted.isPresent()) {
+            // The age of the file was checked by "node init".
+            Founding files = new Founding(permitted.get().cluster(), Instant.MAX);
+            discover(
+                    vertx,
+                    new Discovery.Plan(files.secret(), files, container == null ? config::members : container::nodes));
+        } else if (container != null && !directory.isFormatted()) {
+            discover(vertx, container.plan());
+        }
+        OwnCertificates own = ownCertificates();
+        if (own != null) {
+            cluster = MetaFile.load(new RealDisk(config.data()))
+                    .meta()
+                    .identity()
+                    .cluster()
+                    .toString();
+            own.keepCurrent(cluster);
+            supervisor.publishLogin(own.ofRoot());
+            requireOwnHost(vertx);
+        }
+        if (createsRoot() || (wasEmpty && isUnattended())) {
+            hold.starting(Optional.of("the node is starting"));
+        }
+    }
+
+    private void discover(Vertx vertx, Discovery.Plan plan) throws IOException, InterruptedException {
+        wasEmpty = true;
+        PeerKeys keys = plan.keys(vertx, config);
+        supervisor.publish(config, keys.certificates());
+        new Discovery(config, plan, reason -> {
+                    waiting(reason);
+                    supervisor.notifySystemd();
+                })
+                .run(vertx, keys);
+    }
+
+    private @Nullable OwnCertificates ownCertificates() {
+        return container == null ? null : container.certificates();
+    }
+
+    /** Otherwise the node would be ready, and its peers could store no chunk on it. */
+    private void requireOwnHost(Vertx vertx) throws IOException {
+        TlsFiles given = config.http().tls();
+        String host = config.own().http().host().toLowerCase(Locale.ROOT);
+        if (given != null
+                && config.members().size() > 1
+                && NetUtil.createByteArrayFromIpAddressString(host) == null
+                && Collections.disjoint(
+                        NodeCertificates.of(vertx, config).hosts(), List.of(host, host.replaceFirst("[^.]+", "*")))) {
+            throw new IOException(
+                    given.certificate() + " is not valid for " + host + ", by which the other nodes reach this one");
+        }
+    }
+
+    /** Completes the start, and then renews the node's own certificates for as long as it runs. */
+    public void follow(
+            NamespaceService service,
+            ClusterView view,
+            @Nullable NodeCertificates certificates,
+            @Nullable AccessKeys s3)
+            throws InterruptedException {
+        if (container == null && !supervisor.exists()) {
+            return;
+        }
+        supervisor.publish(config, certificates);
+        long deadline = System.nanoTime() + (wasEmpty ? JOINED_WITHIN : QUORUM_WITHIN).toNanos();
+        for (Optional<String> why = step(service, view, s3); why.isPresent(); why = step(service, view, s3)) {
+            if (hold.isStarting()) {
+                hold.starting(why);
+            }
+            waiting(why.get());
+            if (System.nanoTime() - deadline > 0) {
+                supervisor.started();
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+        // The first request to the peers is slow, and would show them to the operator as unreachable.
+        view.status().toCompletableFuture().exceptionally(failure -> null).join();
+        hold.starting(Optional.empty());
+        supervisor.started();
+        LOG.info("node {} is ready", config.node());
+        while (true) {
+            TimeUnit.MINUTES.sleep(1);
+            renew();
+            supervisor.publish(config, certificates);
+        }
+    }
+
+    /** What the node still waits for. */
+    private Optional<String> step(NamespaceService service, ClusterView view, @Nullable AccessKeys s3) {
+        try {
+            ClusterStatus.Node own =
+                    view.ownStatus().toCompletableFuture().join().nodes().get(0);
+            if (!wasEmpty
+                    && List.of("outsider", "released").contains(own.membership().role())) {
+                return Optional.of(
+                        "this directory is no member, as far as it knows. A removed node joins again with an empty one");
+            }
+            if (!own.ready() || service.awaitsFeatureLevel()) {
+                return Optional.of("this node waits for a quorum");
+            }
+            if (firstUser != null && createsRoot() && !firstUser.create(service, s3)) {
+                return Optional.of("this node waits until node 1 has created root");
+            }
+            if (wasEmpty && !own.votes() && !own.membership().role().equals("learner")) {
+                return Optional.of("this node catches up");
+            }
+            return wasEmpty && !own.content().lacksNothing()
+                    ? Optional.of(
+                            "this node copies the content: it " + own.content().describe())
+                    : Optional.empty();
+        } catch (CompletionException e) {
+            return Optional.of("this node waits for its cluster: " + e.getMessage());
+        }
+    }
+
+    private void waiting(String reason) {
+        if (!reason.equals(logged) && System.nanoTime() - loggedNanos >= LOG_NANOS) {
+            LOG.info("{}", reason);
+            logged = reason;
+            loggedNanos = System.nanoTime();
+        }
+        supervisor.waiting(reason);
+    }
+
+    private void renew() {
+        OwnCertificates own = ownCertificates();
+        try {
+            if (own != null) {
+                own.renew(cluster);
+            }
+        } catch (IOException e) {
+            LOG.warn("the node's certificates can't be renewed: {}", e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,215 @@
+package io.metroon.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.metroon.consensus.epoch.EpochConfig;
+import io.metroon.node.bootstrap.Startup;
+import io.metroon.node.config.Address;
+import io.metroon.node.config.ClusterBootstrap;
+import io.metroon.node.config.Founding;
+import io.metroon.node.config.NodeConfig;
+import io.metroon.node.config.NodeConfigFile;
+import io.metroon.node.config.NodeSettings;
+import io.metroon.replica.disk.RealDisk;
+import io.metroon.testing.Effort;
+import io.metroon.testing.Ports;
+import io.metroon.testing.Seeds;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Three nodes that start as in a container, with the files of {@code metroon config new}, and lose their disks. */
+@Tag("full")
+class BootstrapTest {
+    @TempDir
+    Path root;
+
+    private final int port = Ports.freeBlock(3);
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final Map<Integer, Running> running = new TreeMap<>();
+    private final Map<String, String> acknowledged = new HashMap<>();
+
+    private record Running(Vertx vertx, Thread thread, FutureTask<Void> start) {}
+
+    private void plan(EpochConfig.Engine engine, Instant until) throws IOException {
+        List<NodeConfig.Addresses> members = IntStream.range(0, 3)
+                .mapToObj(i -> new NodeConfig.Addresses(
+                        i + 1, Address.loopback(port + i), Address.loopback(port + i + Ports.PEER_OFFSET)))
+                .toList();
+        new Founding(new ClusterBootstrap(members, engine), until).write(root.resolve(Founding.NAME));
+        for (int node = 1; node <= 3; node++) {
+            NodeConfigFile.write(
+                    root.resolve(node + ".yaml"), new NodeConfig(node, root.resolve("data-" + node), members));
+        }
+    }
+
+    private void start(int... nodes) throws Exception {
+        for (int node : nodes) {
+            NodeSettings settings =
+                    NodeSettings.read(root.resolve(node + ".yaml"), Map.of(), Map.of("METROON_BOOTSTRAP", "true"));
+            Vertx vertx = ConnectionLimit.vertx(settings.config());
+            FutureTask<Void> start = new FutureTask<>(() -> {
+                Startup startup = new Startup(settings);
+                startup.prepare(vertx);
+                NodeVerticle verticle = new NodeVerticle(settings.config(), startup, (reason, cause) -> {});
+                vertx.deployVerticle(verticle)
+                        .toCompletionStage()
+                        .toCompletableFuture()
+                        .join();
+                verticle.followStart();
+                return null;
+            });
+            Thread thread = new Thread(start);
+            running.put(node, new Running(vertx, thread, start));
+            thread.start();
+        }
+    }
+
+    /** The interrupt also ends a write to a file, as a crash would. */
+    private void stop(int node) throws InterruptedException {
+        Running one = Objects.requireNonNull(running.remove(node));
+        one.thread().interrupt();
+        one.thread().join();
+        one.vertx().close().await();
+    }
+
+    @AfterEach
+    void stopAll() throws InterruptedException {
+        for (int node : List.copyOf(running.keySet())) {
+            stop(node);
+        }
+    }
+
+    private void wipe(int node) throws IOException {
+        new RealDisk(root).delete("data-" + node);
+    }
+
+    private HttpResponse<String> send(int node, String method, String target, String body) throws Exception {
+        return http.send(
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + (port + node - 1) + target))
+                        .method(method, HttpRequest.BodyPublishers.ofString(body))
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
+
+    private static ConditionFactory await() {
+        return Awaitility.await().atMost(Duration.ofMinutes(2)).ignoreExceptionsInstanceOf(IOException.class);
+    }
+
+    private void awaitHealth(String text, int... nodes) {
+        for (int node : nodes) {
+            await().untilAsserted(() ->
+                    assertThat(send(node, "GET", "/health/ready", "").body()).contains(text));
+        }
+    }
+
+    private void write(int node) {
+        String target = "/v1/content/" + acknowledged.size();
+        String chunk = target.repeat(10_000);
+        await().untilAsserted(() ->
+                assertThat(send(node, "PUT", target, chunk).statusCode()).isLessThan(300));
+        acknowledged.put(target, chunk);
+    }
+
+    private void requireAll(int node) {
+        acknowledged.forEach((target, content) -> assertThat(
+                        await().until(() -> send(node, "GET", target, ""), read -> read.statusCode() < 503)
+                                .body())
+                .as(target)
+                .isEqualTo(content));
+    }
+
+    static LongStream seeds() {
+        return Seeds.of("bootstrap", Effort.of(1, 10));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void disksLostInTurn_andStartsThatAreCutOff_loseNothing_andAnEmptyMajorityWaits(long seed) throws Exception {
+        Random random = new Random(seed);
+        plan(seed % 2 == 0 ? EpochConfig.Engine.PAXOS : EpochConfig.Engine.RAFT, Instant.MAX);
+        start(1, 2);
+        awaitHealth("node 2 is empty; node 3 at", 1);
+        start(3);
+        for (int round = 0; round < Effort.of(3, 8); round++) {
+            awaitHealth("UP", 1, 2, 3);
+            int lost = 1 + random.nextInt(3);
+            write(lost);
+            stop(lost);
+            wipe(lost);
+            write(1 + lost % 3);
+            for (int cut = random.nextInt(3); cut > 0; cut--) {
+                start(lost);
+                Thread.sleep(random.nextInt(200));
+                stop(lost);
+            }
+            start(lost);
+        }
+        awaitHealth("UP", 1, 2, 3);
+        IntStream.of(1, 2, 3).forEach(this::requireAll);
+
+        stopAll();
+        wipe(1);
+        wipe(2);
+        start(1, 2);
+        awaitHealth("is empty; node 3 at", 1, 2);
+        start(3);
+        awaitHealth("needs a quorum", 1, 2);
+        assertThat(send(1, "GET", "/v1/content/0", "").statusCode()).isEqualTo(503);
+    }
+
+    @Test
+    void oldFiles_foundNoSecondCluster() throws Exception {
+        plan(EpochConfig.Engine.PAXOS, Instant.EPOCH);
+        start(1, 2, 3);
+
+        awaitHealth("too old to found a cluster", 1);
+    }
+
+    @Test
+    void aDirectoryThatHasLostItsIdentity_isNotEmpty_andStrangersChangeNoMember() throws Exception {
+        plan(EpochConfig.Engine.PAXOS, Instant.MAX);
+        start(1, 2, 3);
+        awaitHealth("UP", 1, 3);
+        stop(3);
+        Files.delete(root.resolve("data-3/meta.a"));
+        Files.delete(root.resolve("data-3/meta.b"));
+
+        start(3);
+
+        assertThatThrownBy(Objects.requireNonNull(running.get(3)).start()::get).hasMessageContaining("is not empty");
+        assertThat(root.resolve("data-3/log")).isNotEmptyDirectory();
+        for (String request : List.of("GET members", "PUT members/3", "DELETE members/3", "POST drain")) {
+            String[] words = request.split(" ", 2);
+            assertThat(send(1, words[0], "/peer/v1/" + words[1], "").statusCode())
+                    .as(request)
+                    .isEqualTo(403);
+        }
+    }
+}
