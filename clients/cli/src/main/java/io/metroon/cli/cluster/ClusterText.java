@@ -8,15 +8,22 @@ import io.metroon.client.Cluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Formats the state of a cluster as text and as JSON. */
 final class ClusterText {
-    private static final String COLUMNS = "%-4s %-28s %-8s %-11s %-6s %12s %8s %10s  %-32s  %s";
 
     private ClusterText() {}
 
+    /** The format of a column with a text of each node. */
+    static String column(Cluster cluster, int leastWidth, Function<Cluster.Node, String> text) {
+        return " %-"
+                + cluster.nodes().stream().map(text).mapToInt(String::length).reduce(leastWidth, Math::max) + "s";
+    }
+
     static List<String> lines(Cluster cluster) {
+        String columns = "%-4s" + column(cluster, 28, Cluster.Node::url) + " %-8s %-11s %-6s %12s %8s %10s  %-32s  %s";
         List<String> lines = new ArrayList<>();
         lines.add(String.format(
                 Locale.ROOT,
@@ -28,7 +35,7 @@ final class ClusterText {
                 cluster.leader().map(leader -> "leader " + leader).orElse("no leader")));
         lines.add(String.format(
                 Locale.ROOT,
-                COLUMNS,
+                columns,
                 "NODE",
                 "HTTP",
                 "MEMBER",
@@ -39,7 +46,7 @@ final class ClusterText {
                 "DISK FREE",
                 "DIGEST",
                 "VERSION"));
-        cluster.nodes().forEach(node -> lines.add(line(node)));
+        cluster.nodes().forEach(node -> lines.add(line(columns, node)));
         if (cluster.disksMayBeLost() >= 0) {
             lines.add(copies(cluster));
         }
@@ -144,10 +151,10 @@ final class ClusterText {
                 kept.pins());
     }
 
-    private static String line(Cluster.Node node) {
+    private static String line(String columns, Cluster.Node node) {
         return String.format(
                 Locale.ROOT,
-                COLUMNS,
+                columns,
                 node.id(),
                 node.url(),
                 node.membership().role(),

@@ -30,8 +30,6 @@ public final class MembersVerb {
     /** {@code members list}. */
     @Command(name = "list", description = "List the members of the current epoch.")
     static final class ListVerb implements Runnable {
-        private static final String COLUMNS = "%-4s %-28s %-22s %-8s %-11s %8s %s";
-
         @Mixin
         private ClusterOptions cluster;
 
@@ -42,6 +40,8 @@ public final class MembersVerb {
         public void run() {
             try (MetroonClient client = cluster.connect()) {
                 Cluster seen = client.blocking().cluster();
+                String columns = "%-4s" + ClusterText.column(seen, 28, Cluster.Node::url)
+                        + ClusterText.column(seen, 22, Cluster.Node::peer) + " %-8s %-11s %8s %s";
                 print.json(json -> ClusterText.fill(json, seen));
                 print.line(String.format(
                         Locale.ROOT,
@@ -51,15 +51,15 @@ public final class MembersVerb {
                         seen.quorums().phase1(),
                         seen.quorums().phase2()));
                 print.line(String.format(
-                        Locale.ROOT, COLUMNS, "NODE", "HTTP", "PEER", "MEMBER", "ROLE", "PRIORITY", "READY"));
-                seen.nodes().forEach(this::show);
+                        Locale.ROOT, columns, "NODE", "HTTP", "PEER", "MEMBER", "ROLE", "PRIORITY", "READY"));
+                seen.nodes().forEach(node -> show(columns, node));
             }
         }
 
-        private void show(Cluster.Node node) {
+        private void show(String columns, Cluster.Node node) {
             print.line(String.format(
                     Locale.ROOT,
-                    COLUMNS,
+                    columns,
                     node.id(),
                     node.url(),
                     node.peer(),

@@ -30,8 +30,10 @@ public final class ClusterOptions {
     private static final int PROBE_MILLIS = 1_000;
     private static final int TIMEOUT_SECONDS = 10;
     private static final int BULK_SECONDS = 60;
+    private static final int START_SECONDS = 120;
 
     private final Terminal terminal;
+    private final InstalledNode installed;
 
     @Spec(Spec.Target.MIXEE)
     @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -40,7 +42,8 @@ public final class ClusterOptions {
     @Option(
             names = "--endpoints",
             paramLabel = "URLS",
-            description = "URLs of nodes, comma-separated. Default: METROON_ENDPOINTS, else the cluster of --data.")
+            description =
+                    "URLs of nodes, comma-separated. Default: METROON_ENDPOINTS, else the cluster of --data, else this machine's node.")
     private @Nullable String endpoints;
 
     @Option(
@@ -89,6 +92,7 @@ public final class ClusterOptions {
 
     ClusterOptions(Terminal terminal) {
         this.terminal = terminal;
+        installed = new InstalledNode(terminal);
     }
 
     /**
@@ -136,6 +140,11 @@ public final class ClusterOptions {
                             own,
                             ownKey.orElseThrow(() -> new IllegalArgumentException(
                                     "the certificate " + own + " needs its key: --key FILE or METROON_KEY"))));
+            if (ownKey.isEmpty() && usesInstalledFiles()) {
+                installed
+                        .login(".crt")
+                        .ifPresent(root -> installed.login(".key").ifPresent(its -> builder.certificate(root, its)));
+            }
             login(builder);
             String unused = listener();
             return builder;
@@ -223,7 +232,24 @@ public final class ClusterOptions {
     /** The file with the authorities that sign the certificates of the nodes; empty for those that the JVM trusts. */
     public Optional<Path> authorities() {
         return file(authorities, "METROON_CA")
-                .or(() -> directory().map(ClusterOptions::authorityOf).filter(Files::exists));
+                .or(() -> directory().map(ClusterOptions::authorityOf).filter(Files::exists))
+                .or(() -> usesInstalledFiles() ? installed.authorities() : Optional.empty());
+    }
+
+    private boolean usesInstalledFiles() {
+        return meansInstalledNode() || (installed.inImage() && isNamed());
+    }
+
+    private boolean isNamed() {
+        return endpoints != null
+                || (data == null && !environment("METROON_ENDPOINTS").isEmpty());
+    }
+
+    private boolean meansInstalledNode() {
+        return !isNamed()
+                && data == null
+                && installed.exists()
+                && !Files.exists(HomeDirectory.defaultCluster(terminal.home()).resolve("cluster.json"));
     }
 
     /** Where "metroon up --tls" keeps the certificate of a cluster's own authority. */
@@ -233,6 +259,12 @@ public final class ClusterOptions {
 
     /** The URLs of the cluster's nodes, comma-separated. */
     public String urls() {
+        if (directory().isEmpty()) {
+            installed.awaitStart(timeout(START_SECONDS));
+        }
+        if (meansInstalledNode()) {
+            return installed.url();
+        }
         if (endpoints != null) {
             return endpoints;
         }
@@ -248,14 +280,9 @@ public final class ClusterOptions {
         return Optional.ofNullable(data);
     }
 
-    /** The data directory of the cluster; empty if it was selected by URLs. */
+    /** The data directory of the cluster; empty unless it is one of "metroon up". */
     public Optional<Path> directory() {
-        boolean named = endpoints != null
-                || (data == null
-                        && !terminal.environment()
-                                .getOrDefault("METROON_ENDPOINTS", "")
-                                .isBlank());
-        return named
+        return isNamed() || meansInstalledNode()
                 ? Optional.empty()
                 : Optional.of(data == null ? HomeDirectory.defaultCluster(terminal.home()) : data);
     }
@@ -295,8 +322,16 @@ public final class ClusterOptions {
         return nodes().stream()
                 .filter(ClusterOptions::listens)
                 .findFirst()
-                .orElseThrow(() -> new UnavailableException(
-                        "nothing listens at " + urls() + "; start a cluster with \"metroon up\""));
+                .orElseThrow(() -> new UnavailableException("nothing listens at " + urls() + "; " + advice()));
+    }
+
+    private String advice() {
+        if (meansInstalledNode()) {
+            return installed.advice();
+        }
+        boolean local =
+                directory().isPresent() || (!installed.exists() && urls().matches("(\\w+://)?(localhost|127\\.).*"));
+        return local ? "start a cluster with \"metroon up\"" : "check the URLs, and that the nodes run";
     }
 
     /** As {@link #listener()}, but tries until {@code --timeout} is over, which has this default. */
