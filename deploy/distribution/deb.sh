@@ -37,9 +37,9 @@ mkdir -p "$root/usr/bin" "$root/usr/sbin"
 ln -s ../share/metroon/bin/mount.metroon "$root/usr/sbin/mount.metroon"
 ln -s ../share/metroon/bin/umount.fuse.metroon "$root/usr/sbin/umount.fuse.metroon"
 ln -s ../share/metroon/bin/metroon "$root/usr/bin/metroon"
-# node.yaml is not in the package: an upgrade would offer to replace the settings of the node by the sample.
+# The package has no file in /etc: an upgrade would stop to ask whether a sample shall replace the settings of the node.
 mkdir -p "$root/etc/metroon"
-file 644 "$here/debian/default" etc/default/metroon
+file 644 "$here/debian/default" usr/share/metroon/conf/default
 file 644 "$here/debian/metroon.service" lib/systemd/system/metroon.service
 file 644 "$here/debian/copyright" usr/share/doc/metroon/copyright
 printf 'metroon (%s) unstable; urgency=medium\n\n  * See CHANGELOG.md in the sources.\n\n -- %s  %s\n' "$version" \
@@ -49,7 +49,8 @@ printf 'metroon (%s) unstable; urgency=medium\n\n  * See CHANGELOG.md in the sou
 for script in postinst prerm postrm; do
     file 755 "$here/debian/$script" "DEBIAN/$script"
 done
-printf '/etc/default/metroon\n' >"$root/DEBIAN/conffiles"
+# Class data archives fit only the JVM that made them.
+printf 'interest-noawait /usr/lib/jvm\n' >"$root/DEBIAN/triggers"
 size=$(du -sk --apparent-size "$root" | cut -f1)
 sed "s/@VERSION@/$version/; s/@SIZE@/$size/" "$here/debian/control" >"$root/DEBIAN/control"
 (cd "$root" && find usr lib -type f -exec md5sum {} + | LC_ALL=C sort -k2) >"$root/DEBIAN/md5sums"
