@@ -2,32 +2,92 @@ image:
   repository: metroon
   tag: ""  # default: that of the chart
   pullPolicy: IfNotPresent
+imagePullSecrets: []
 
-# Node N runs in the pod RELEASE-N, with the files in the secret RELEASE-node-N.
+# Node N runs in the pod RELEASE-N. Three survive the loss of one, and five that of two.
 nodes: 3
 
-# How a node with an empty volume starts: "init" in a new cluster, "add" as another member, "replace" after its volume was lost.
-start: init
+# Pods spread over the workers, and share one if there are too few. With true they never do: use that in production.
+onePerWorker: false
 
-# The port for S3's clients, such as 9000; 0 for none.
+# Stops all nodes and keeps their pods, for a restore or after a lost quorum.
+maintenance: false
+
+# A secret with ca.crt, ca.key and secret, as "metroon config secrets" makes them. Default: RELEASE-cluster, made once.
+existingSecret: ""
+
+auth:
+  # A secret with root's first password, and optionally accessKeyId and secretAccessKey. Default: RELEASE-login, made once.
+  existingSecret: ""
+
+tls:
+  # Further names and addresses for the nodes' certificates, such as that of a load balancer.
+  names: []
+  # A secret with tls.crt, tls.key and optionally ca.crt, for clients. It must be valid for *.RELEASE-nodes.NAMESPACE.svc too.
+  # Set it at the installation: while only some nodes have it, writes of large files can fail.
+  existingSecret: ""
+
+clusterDomain: cluster.local
+
+# The port for S3's clients; 0 for none.
 s3:
-  port: 0
+  port: 9000
 
 storage:
   size: 20Gi
   className: ""  # default: that of the cluster
+
+service:
+  type: ClusterIP
+  annotations: {}
+
+ingress:
+  enabled: false
+  className: ""
+  host: ""
+  s3Host: ""
+  tls: []  # as in an Ingress
+  # The nodes speak HTTPS, and uploads have any size. The chart tells ingress-nginx; other controllers need their own annotations.
+  annotations: {}
+
+serviceMonitor:
+  enabled: false
+  labels: {}
+  interval: 30s
+  # A secret with the token of a user in the group metrics, and ca.crt. Default: RELEASE-metrics.
+  existingSecret: ""
 
 # Options for the JVM. By default its heap is a quarter of the memory limit.
 javaOptions: -XX:MaxRAMPercentage=50
 
 resources:
   requests:
-    cpu: 500m
-    memory: 2Gi
+    cpu: 250m
+    memory: 1Gi
   limits:
     memory: 2Gi
 
-# Environment variables of all nodes. They replace settings of node.yaml, for example METROON_DISK_HEADROOM_MIB: "1024".
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
+
+# Added to that of each container, which has no capabilities and a read-only root file system.
+securityContext: {}
+
+podAnnotations: {}
+podLabels: {}
+priorityClassName: ""
+nodeSelector: {}
+tolerations: []
+affinity: {}
+topologySpreadConstraints: []
+
+# Settings of all nodes as environment variables, for example METROON_DISK_HEADROOM_MIB: "1024".
 env: {}
 
 # Secrets and config maps whose keys become environment variables, for example [{secretRef: {name: s3}}].

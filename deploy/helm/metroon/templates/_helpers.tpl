@@ -1,55 +1,108 @@
+{{/* After "helm upgrade --reuse-values" a release of 0.1.0 has none of the newer values, so the templates expect that any is missing. */}}
+
 {{- define "metroon.labels" -}}
 app.kubernetes.io/name: metroon
 app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end }}
 
-{{- define "metroon.image" -}}
-image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
-imagePullPolicy: {{ .Values.image.pullPolicy }}
-securityContext:
-  allowPrivilegeEscalation: false
-  readOnlyRootFilesystem: true
-  capabilities:
-    drop: [ALL]
-env:
-  - name: NODE
-    valueFrom:
-      fieldRef:
-        fieldPath: metadata.labels['apps.kubernetes.io/pod-index']
+{{- define "metroon.service" -}}
+{{ .Release.Name }}.{{ .Release.Namespace }}.svc
 {{- end }}
 
-{{- define "metroon.container" -}}
-{{ include "metroon.image" . }}
-  - name: METROON_ENDPOINTS
-    value: https://{{ .Release.Name }}.{{ .Release.Namespace }}.svc:8420
-  - name: METROON_CA
-    value: /etc/metroon/ca.crt
-  - name: METROON_TOKEN
-    valueFrom:
-      secretKeyRef:
-        name: {{ .Release.Name }}-root
-        key: token
-        optional: true
-  - name: METROON_JAVA_OPTS
-    value: {{ .Values.javaOptions | quote }}
-  {{- range $name, $value := .Values.env }}
-  - name: {{ $name }}
-    value: {{ $value | quote }}
-  {{- end }}
-{{- with .Values.envFrom }}
-envFrom:
-  {{- toYaml . | nindent 2 }}
+{{- define "metroon.hosts" -}}
+{{- range $index := until (int .Values.nodes) -}}
+{{ if $index }},{{ end }}{{ $.Release.Name }}-{{ add1 $index }}.{{ $.Release.Name }}-nodes.{{ $.Release.Namespace }}.svc
 {{- end }}
-volumeMounts:
-  - name: data
-    mountPath: /var/lib/metroon
-  # Only the node's own key.
-  - name: settings
-    mountPath: /etc/metroon
-    readOnly: true
-  - name: tmp
-    mountPath: /tmp
-  {{- with .Values.extraVolumeMounts }}
+{{- end }}
+
+{{- define "metroon.login" -}}
+{{ (.Values.auth).existingSecret | default (print .Release.Name "-login") }}
+{{- end }}
+
+{{/* A number in a file of values is a float, which would be written as 1e+06. */}}
+{{- define "metroon.text" -}}
+{{ if kindIs "float64" . }}{{ toJson . }}{{ else }}{{ . }}{{ end }}
+{{- end }}
+
+{{/* What the pods of the nodes and of the hook have in common. */}}
+{{- define "metroon.pod" -}}
+# Their variables would look like settings.
+enableServiceLinks: false
+securityContext:
+  {{- with .Values.podSecurityContext }}
   {{- toYaml . | nindent 2 }}
+  {{- else }}
+  {runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001, fsGroupChangePolicy: OnRootMismatch, seccompProfile: {type: RuntimeDefault}}
   {{- end }}
+{{- range $key, $value := pick .Values "imagePullSecrets" "nodeSelector" "tolerations" "priorityClassName" }}
+{{- if $value }}
+{{ dict $key $value | toYaml }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "metroon.image" -}}
+image: "{{ .Values.image.repository }}:{{ include "metroon.text" (.Values.image.tag | default .Chart.AppVersion) }}"
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+terminationMessagePolicy: FallbackToLogsOnError
+securityContext:
+  {{- $closed := dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL")) }}
+  {{- mergeOverwrite $closed (.Values.securityContext | default dict) | toYaml | nindent 2 }}
+{{- end }}
+
+{{/* The resources of a container that is no node. A namespace with a quota for limits.cpu needs that limit on each. */}}
+{{- define "metroon.resources" -}}
+resources:
+  requests: {cpu: {{ index . 1 }}, memory: {{ index . 2 }}}
+  limits: {memory: {{ index . 2 }}{{ if ((index . 0).Values.resources.limits).cpu }}, cpu: {{ index . 3 }}{{ end }}}
+{{- end }}
+
+{{- define "metroon.settings" -}}
+{{- $service := include "metroon.service" . }}
+{{- $names := list .Release.Name (trimSuffix ".svc" $service) $service (print $service "." (.Values.clusterDomain | default "cluster.local")) }}
+{{- $env := dict "METROON_JAVA_OPTS" .Values.javaOptions "METROON_S3_PORT" (.Values.s3.port | default "") }}
+{{- $_ := set $env "METROON_NAMES" (concat $names ((.Values.tls).names | default list) | join ",") }}
+{{- if (.Values.tls).existingSecret }}
+{{- $_ := merge $env (dict "METROON_HTTP_TLS_CERTIFICATE" "/etc/metroon/http.pem" "METROON_HTTP_TLS_KEY" "/etc/metroon/http.pem") }}
+{{- end }}
+{{- if and (.Values.ingress).enabled (.Values.ingress).host }}
+{{- $_ := set $env "METROON_HTTP_PUBLIC_URLS" (printf "https://%s,https://%s:8420" .Values.ingress.host $service) }}
+{{- end }}
+{{- range $name, $value := mergeOverwrite $env (.Values.env | default dict) }}
+- {name: {{ $name }}, value: {{ include "metroon.text" $value | quote }}}
+{{- end }}
+{{- end }}
+
+{{/* Up to nine nodes, these don't depend on their number: a change of the pod template restarts all pods. */}}
+{{- define "metroon.volumes" -}}
+- {name: tmp, emptyDir: {}}
+- {name: settings, emptyDir: {medium: Memory, sizeLimit: 4Mi}}
+- name: secrets
+  projected:
+    defaultMode: 0440
+    sources:
+      - secret:
+          name: {{ .Values.existingSecret | default (print .Release.Name "-cluster") }}
+          optional: true
+          items: [{key: ca.crt, path: cluster/ca.crt}, {key: ca.key, path: cluster/ca.key}, {key: secret, path: cluster/secret}]
+      {{- with (.Values.tls).existingSecret }}
+      - secret:
+          name: {{ . }}
+          optional: true
+          items: [{key: tls.key, path: tls/1}, {key: tls.crt, path: tls/2}, {key: ca.crt, path: tls/3}]
+      {{- end }}
+      {{- range $node := untilStep 1 (int (add1 (max 9 .Values.nodes))) 1 }}
+      - secret:
+          name: {{ $.Release.Name }}-node-{{ $node }}
+          optional: true
+          items:
+            {{- range list "node.yaml" "cluster.yaml" "node.crt" "node.key" "ca.crt" }}
+            - {key: {{ . }}, path: node-{{ $node }}/{{ . }}}
+            {{- end }}
+      {{- end }}
+{{- end }}
+
+{{/* Kubernetes would take $(NAME) and $$ in a command for its own. */}}
+{{- define "metroon.script" -}}
+{{ . | replace "$" "$$" | quote }}
 {{- end }}

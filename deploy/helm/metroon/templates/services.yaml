@@ -5,15 +5,22 @@ metadata:
   name: {{ .Release.Name }}
   labels:
     {{- include "metroon.labels" . | nindent 4 }}
+  {{- with (.Values.service).annotations }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
 spec:
+  type: {{ (.Values.service).type | default "ClusterIP" }}
   selector:
     {{- include "metroon.labels" . | nindent 4 }}
   ports:
     - name: https
       port: 8420
+      appProtocol: https
     {{- with .Values.s3.port }}
     - name: s3
       port: {{ . }}
+      appProtocol: https
     {{- end }}
 ---
 # Gives each node a name, by which the others find it before it is ready.
@@ -23,6 +30,7 @@ metadata:
   name: {{ .Release.Name }}-nodes
   labels:
     {{- include "metroon.labels" . | nindent 4 }}
+    app.kubernetes.io/component: nodes
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
