@@ -6,6 +6,11 @@ packages=(shellcheck chromium python3 litmus rclone cadaver davfs2 fuse3 gvfs gv
     curl openssl default-jre-headless systemd prometheus nginx postgresql fio restic tzdata python3-pandas)
 # A Node.js from another source includes npm, and Debian's npm package would conflict with it.
 command -v npm >/dev/null || packages+=(nodejs npm)
+# The engines need cgroup v1. Debian's Docker would replace one from another source.
+if [ -d /sys/fs/cgroup/memory ]; then
+    packages+=(containernetworking-plugins iptables conntrack dnsmasq-base mmdebstrap debian-archive-keyring jq)
+    command -v dockerd >/dev/null || packages+=(docker.io containerd runc)
+fi
 
 install_packages() {
     local missing=() package
@@ -18,7 +23,8 @@ install_packages() {
         return 0
     fi
     apt-get update -qq >/dev/null
-    DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends "${missing[@]}" >/dev/null
+    # No service starts: Docker would change the network of this machine.
+    SYSTEMD_OFFLINE=1 DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends "${missing[@]}" >/dev/null
 }
 
 # Debian has neither Helm, ruff, actionlint, SeaweedFS nor current versions of Compose and S3's clients.

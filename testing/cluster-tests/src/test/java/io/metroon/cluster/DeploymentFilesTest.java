@@ -2,6 +2,7 @@ package io.metroon.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -23,7 +24,7 @@ class DeploymentFilesTest {
     }
 
     @Test
-    void theChart_passesLint_andMakesValidObjects_forEachWayToStart() throws Exception {
+    void theChart_passesLint_andMakesValidObjects() throws Exception {
         Program.require("helm", "npm", "node");
         run(NPM + "; cp -r \"$DEPLOY/helm/metroon\" chart; helm lint --strict chart");
         String template = "helm template metroon chart --kube-version 1.31.0 --set ";
@@ -40,7 +41,31 @@ class DeploymentFilesTest {
         assertThat(run(template + secrets + " | tee objects | node schemas.mjs; cat objects"))
                 .contains("secretName: s3", "mountPath: /etc/s3", "name: keys")
                 .doesNotContain("subPathExpr:");
-        assertThat(run("! " + template + "nodes=three | node schemas.mjs")).contains("replicas must be integer");
+        for (String wrong : List.of("nodes=three", "nodes=0", "nodez=5", "storage.sise=1Gi", "resources.limit.cpu=1")) {
+            assertThat(run("! " + template + wrong)).contains("values don't meet");
+        }
+        for (String usual : List.of(
+                "imagePullSecrets[0].name",
+                "nodeSelector.disk",
+                "tolerations[0].key",
+                "priorityClassName",
+                "podAnnotations.a",
+                "podLabels.a",
+                "service.annotations.a",
+                "ingress.enabled=true,ingress.host",
+                "serviceMonitor.enabled=true,serviceMonitor.labels.a")) {
+            assertThat(run(template + "'" + usual + "=marker'")).as(usual).contains("marker");
+        }
+        assertThat(run(template + "nodes=5,start=add | grep checksum/"))
+                .as("no pod restarts")
+                .isEqualTo(run(template + "nodes=3 | grep checksum/"));
+        // What "helm upgrade --reuse-values" leaves of a release of version 0.1.0.
+        run("""
+        echo '{image: {repository: m, pullPolicy: Always}, nodes: 3, start: init, s3: {port: 0}, storage: {size: 1Gi},
+            javaOptions: "", resources: {}}' >chart/values.yaml
+        """);
+        assertThat(run(template + "nodes=3 | tee objects | node schemas.mjs; cat objects"))
+                .contains("fsGroup: 10001", "requiredDuringScheduling");
     }
 
     @Test
@@ -49,7 +74,7 @@ class DeploymentFilesTest {
             mkdir -p secrets/first/node-1 secrets/second/node-1 own
             echo old >secrets/first/node-1/node.crt; echo new >secrets/second/node-1/node.crt
             ln -s first secrets/..data; ln -s ..data/node-1 secrets/node-1
-            timeout 100 sh -c "$(sed 's/sleep 10/sleep 0.1/' "$DEPLOY/helm/metroon/files/copy-settings.sh")" copy secrets/node-1 own &
+            timeout 100 sh -c "$(sed 's/sleep 10/sleep 0.1/' "$DEPLOY/helm/metroon/files/copy-settings.sh")" copy secrets 1 own &
             await() { timeout 60 sh -c "until grep -qs $1 own/node.crt && test -e own/.copied; do sleep 0.1; done"; }
             await old
             ln -s second secrets/next; mv -T secrets/next secrets/..data
@@ -64,7 +89,9 @@ class DeploymentFilesTest {
         run(NPM);
         assertThat(run("node_modules/.bin/dockerfile-utils lint \"$DEPLOY/container/Dockerfile\""))
                 .isBlank();
-        assertThat(run("docker-compose -f \"$DEPLOY/container/compose.yaml\" config --services")
+        assertThat(run("sed 's/--from=build [^ ]*/./' \"$DEPLOY/../Dockerfile\""))
+                .endsWith(run("sed 1d \"$DEPLOY/container/Dockerfile\""));
+        assertThat(run("docker-compose -f \"$DEPLOY/../compose.yaml\" config --services")
                         .lines())
                 .contains("files-1", "files-2", "files-3");
     }

@@ -26,18 +26,13 @@ final class Servers {
 
     private final Hosts hosts;
     private final Path deb;
-    private final boolean archivesClasses;
+
     private final Host client;
     private final List<Host> servers = new ArrayList<>();
     private String password = "";
 
-    /**
-     * Installs a cluster from a package.
-     *
-     * @param archivesClasses whether to add class data archives, which halve the time of each start; only for the build under test
-     */
-    Servers(Hosts hosts, Path deb, boolean archivesClasses) throws IOException, InterruptedException {
-        this.archivesClasses = archivesClasses;
+    /** Installs a cluster from a package. */
+    Servers(Hosts hosts, Path deb) throws IOException, InterruptedException {
         this.hosts = hosts;
         this.deb = deb;
         client = hosts.add("files.example.org");
@@ -98,28 +93,16 @@ final class Servers {
         Host host = hosts.add("files-" + number + ".example.org");
         deliver(deb, host);
         host.run(guide(INSTALL, 0) + "echo 'METROON_JAVA_OPTS=" + Launcher.NODE_OPTIONS + "' >>/etc/default/metroon");
-        if (archivesClasses) {
-            archiveClasses(host);
-        }
+
         return host;
     }
 
-    /** The first host makes them for all. */
-    private static void archiveClasses(Host host) throws IOException, InterruptedException {
+    /** Also brings the lists for the class data archives, which each installation would otherwise make anew. */
+    static void deliver(Path deb, Host host) throws IOException, InterruptedException {
         for (String list : List.of("cli.classes", "node.classes")) {
             Files.copy(Launcher.home().resolve(list), host.home().resolve(list), StandardCopyOption.REPLACE_EXISTING);
         }
-        host.run("""
-                archive() {
-                    [ -f "/run/hosts/$1" ] || java -Xshare:dump "-XX:SharedClassListFile=${1%.jsa}.classes" "-XX:SharedArchiveFile=/run/hosts/$1" -cp "$2"
-                    install -m 644 "/run/hosts/$1" /usr/share/metroon
-                }
-                archive cli.jsa /usr/share/metroon/lib/metroon-cli-*.jar
-                archive node.jsa '/usr/share/metroon/lib/*'
-                """);
-    }
-
-    static void deliver(Path deb, Host host) throws IOException {
+        host.run("install -D -m 644 -t /usr/share/metroon *.classes");
         Files.copy(deb, host.home().resolve("metroon_next_all.deb"), StandardCopyOption.REPLACE_EXISTING);
     }
 

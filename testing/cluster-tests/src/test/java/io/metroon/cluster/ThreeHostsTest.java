@@ -46,7 +46,7 @@ class ThreeHostsTest {
     @BeforeAll
     static void install() throws Exception {
         hosts = new Hosts("fd91::");
-        servers = new Servers(hosts, Servers.currentPackage(), true);
+        servers = new Servers(hosts, Servers.currentPackage());
         client = servers.client();
         first = servers.server(1);
         second = servers.server(2);
@@ -77,10 +77,9 @@ class ThreeHostsTest {
         load.awaitWritesAt(2);
 
         Servers.lose(third);
-        // Soon after the cluster was founded, the empty directory can get its old
-        // identity back. The other nodes notice.
+        // The wrong command does no harm: the node asks its peers.
         third.run("runuser -u metroon -- metroon node init; systemctl start metroon");
-        await().untilAsserted(() -> assertThat(Servers.journal(third)).contains("has forgotten votes"));
+        await().untilAsserted(() -> assertThat(Servers.journal(third)).contains("only an operator changes"));
         Servers.lose(third);
         third.run(servers.guide("Replace a server or its disk", 0));
         servers.awaitHealthy(3);
@@ -127,6 +126,7 @@ class ThreeHostsTest {
 
     @Order(3)
     @Test
+    @Tag("soak")
     void aFourthServer_isAdded_andRemoved() throws Exception {
         Host fourth = servers.withPackage(4);
         first.run(servers.guide("Add a server", 0));
@@ -140,6 +140,7 @@ class ThreeHostsTest {
 
     @Order(4)
     @Test
+    @Tag("soak")
     void aNode_movesToAnotherAddress_andTheOthersFindItByItsName() throws Exception {
         third.run("systemctl stop metroon; cd /var/lib; cp -a metroon copy; rm -r metroon; mv copy metroon");
         first.run("metroon mkdir --timeout 60 /before-the-move");
@@ -161,6 +162,7 @@ class ThreeHostsTest {
 
     @Order(5)
     @Test
+    @Tag("soak")
     void prometheus_scrapesAllNodes_answersTheDashboard_andAlertsWhenANodeIsDown() throws Exception {
         Program.require("prometheus");
         String page = "docs/operations/metrics.md";
@@ -203,6 +205,7 @@ class ThreeHostsTest {
 
     @Order(6)
     @Test
+    @Tag("soak")
     void behindNginx_redirectsAndDestinations_haveThePublicUrl() throws Exception {
         Program.require("nginx");
         String page = "docs/operations/reverse-proxy.md";
@@ -233,6 +236,7 @@ class ThreeHostsTest {
     /** The last test: it leaves another cluster. */
     @Order(7)
     @Test
+    @Tag("soak")
     void files_surviveALostQuorum_andTheLossOfAllDisksButABackup() throws Exception {
         client.run("head -c 200K /dev/urandom >kept; " + CURL + "--retry 5 -T kept " + url(first) + "/v1/content/kept");
         String read = CURL + "--retry 5 -o back " + url(second) + "/v1/content/kept; cmp kept back";

@@ -27,7 +27,7 @@ class ThreeHostsUpgradeTest {
     private static void upgradeFrom(EarlierRelease earlier) throws Exception {
         try (Hosts hosts = new Hosts("10.91.0.")) {
             Servers servers = new Servers(
-                    hosts, Servers.packageOf(earlier.checkout(), earlier.home().toString()), false);
+                    hosts, Servers.packageOf(earlier.checkout(), earlier.home().toString()));
             Path current = Servers.currentPackage();
             ServersLoad load = new ServersLoad(servers);
             for (Host server : servers.all()) {

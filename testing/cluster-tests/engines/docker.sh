@@ -1,0 +1,12 @@
+#!/bin/bash
+# docker.sh DIR: starts a Docker engine in the box DIR, with a stand-in for the base image. Stop it with box.sh.
+#   TOOLS  of prepare.sh     SOURCE  a checkout
+set -eu
+box=$(dirname "$(realpath "$0")")/box.sh dir=$1
+"$box" start "$dir"
+"$box" spawn "$dir" dockerd --oom-score-adjust 0 --bip 10.23.200.1/24 --default-address-pool base=10.23.208.0/20,size=24
+mkdir -p "$dir/home/.docker/cli-plugins"; ln -sf "$TOOLS/conda/bin/docker-compose" "$dir/home/.docker/cli-plugins"
+docker() { "$box" in "$dir" /usr/bin/docker "$@"; }
+for _ in $(seq 60); do docker version >/dev/null 2>&1 && break; sleep .5; done
+base=$(awk '/^FROM/ {print $2}' "$SOURCE/deploy/container/Dockerfile")
+docker image inspect "$base" >/dev/null 2>&1 || docker import -c 'ENV PATH=/usr/sbin:/usr/bin LANG=C.UTF-8' "$TOOLS/base.tar" "$base"

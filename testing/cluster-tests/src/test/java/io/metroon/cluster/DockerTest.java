@@ -1,0 +1,36 @@
+package io.metroon.cluster;
+
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** Runs the commands of {@code docs/operations/containers.md}. */
+@Tag("full")
+@Order(1)
+@ResourceLock("hosts")
+@Timeout(value = Engine.MINUTES_MAX, unit = TimeUnit.MINUTES)
+class DockerTest {
+    @BeforeEach
+    void requireEngine() {
+        Engine.require();
+    }
+
+    @Test
+    void oneDockerRun_givesANodeWithALogin_thatKeepsItsData() throws Exception {
+        Engine.play("docker", Map.of(), "from_distribution one_node");
+    }
+
+    @Test
+    @Tag("soak")
+    void everyRecipe_works_andLosesNothingAcknowledged() throws Exception {
+        Engine.play(
+                "docker",
+                Engine.withLastRelease(),
+                "from_sources one_node as_a_client three_nodes backup restore lost_quorum uninstall several_machines released_recipe");
+    }
+}
