@@ -100,6 +100,8 @@ lost_quorum() {
 }
 
 uninstall() {
+    page 'Three nodes' 2
+    within 30 has_voters $url 2
     page Uninstall
     ! says metroon_ docker volume ls 2>/dev/null || fail "volumes are left"
 }
