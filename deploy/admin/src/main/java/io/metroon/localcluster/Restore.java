@@ -14,6 +14,7 @@ import io.metroon.node.backup.ContentReader;
 import io.metroon.node.config.ClusterBootstrap;
 import io.metroon.node.config.NodeDirectory;
 import io.metroon.node.config.PrivateFiles;
+import io.metroon.node.config.SecretFile;
 import io.metroon.replica.Replica;
 import io.metroon.replica.disk.RealDisk;
 import io.metroon.replica.snapshot.BackupFile;
@@ -90,6 +91,12 @@ public record Restore(
      * @throws LocalClusterException naming the damaged part, or when content is missing or the directory is not empty
      */
     public Restored create(ClusterDirectory target, int nodes) throws IOException, LocalClusterException {
+        return create(target, nodes, SecretFile.draw());
+    }
+
+    /** The same with a given shared secret. With that of the old cluster, its keys for S3 stay valid. */
+    public Restored create(ClusterDirectory target, int nodes, String secret)
+            throws IOException, LocalClusterException {
         ClusterFile plan = ClusterFile.plan(new UpRequest(nodes, null, null).checked());
         if (!target.isVacant()) {
             throw LocalClusterException.refused(
@@ -99,7 +106,7 @@ public record Restore(
         Files.createDirectories(Objects.requireNonNull(target.path().getParent()));
         try (Unfinished building = Unfinished.nextTo(target.path())) {
             Path directory = building.createDirectory();
-            ClusterBootstrap founding = new ClusterBootstrap(plan.addresses());
+            ClusterBootstrap founding = new ClusterBootstrap(plan.addresses()).withSecret(secret);
             Map<Integer, NodeDirectory> homes = new TreeMap<>();
             plan.nodes().forEach(node -> homes.put(node.id(), NodeDirectory.of(directory, node.id())));
             Restored restored = format(founding, state, homes);

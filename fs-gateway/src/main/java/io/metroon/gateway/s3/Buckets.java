@@ -89,16 +89,21 @@ final class Buckets {
                 Condition.NONE);
         return call.document()
                 .compose(body -> call.exchange().execute(create, Buffer.buffer()))
-                .compose(answer -> requireOwn(call, answer.reply()))
-                .compose(bucket -> {
-                    // rclone asks this before each upload, so it must not close a bucket that others use.
-                    if (acl == ObjectAcl.PRIVATE && ((bucket.mode() & 0077) != 0 || Acls.isPublic(bucket))) {
-                        throw S3Error.BUCKET_OWNED.because(
-                                "the bucket exists, and is not private: PutBucketAcl closes it");
-                    }
-                    return acl == ObjectAcl.PUBLIC_READ ? Acls.setOnBucket(call, acl) : Future.succeededFuture();
-                })
+                .compose(answer -> answer.reply() instanceof Reply.Stated made && made.created()
+                        ? (acl == ObjectAcl.PUBLIC_READ
+                                ? Acls.setOnBucket(call, acl).mapEmpty()
+                                : Future.succeededFuture())
+                        : requireOwn(call, answer.reply()).map(bucket -> requireAcl(bucket, acl)))
                 .map(Response.empty(Response.OK).with(HttpHeaders.LOCATION, "/" + name));
+    }
+
+    /** rclone creates its bucket before each upload, with the ACL of its objects. That must neither close nor publish an existing one. */
+    private static Stat requireAcl(Stat bucket, ObjectAcl acl) {
+        boolean isPrivate = (bucket.mode() & 0077) == 0 && !Acls.isPublic(bucket);
+        if (acl == ObjectAcl.PRIVATE ? !isPrivate : acl == ObjectAcl.PUBLIC_READ && !Acls.isPublic(bucket)) {
+            throw S3Error.BUCKET_OWNED.because("the bucket exists with other rights: PutBucketAcl changes them");
+        }
+        return bucket;
     }
 
     /** Clients create their bucket at each start, and go on after BucketAlreadyOwnedByYou. So all who can use it get that. */

@@ -206,7 +206,9 @@ class S3RightsTest {
         assertThat(Stream.of("secret", "new", "over", "parts"))
                 .map(key -> bob.ask("GET /web/" + key).outcome())
                 .containsOnly("403 AccessDenied");
-        assertThat(ada.ask("PUT /web", "x-amz-acl", "private").outcome()).isEqualTo("409 BucketAlreadyOwnedByYou");
+        assertThat(Stream.of("private", "public-read"))
+                .map(acl -> ada.ask("PUT /web", "x-amz-acl", acl).outcome())
+                .containsOnly("409 BucketAlreadyOwnedByYou");
 
         asRoot("PATCH /v1/fs/web", "{'mode':'0777'}");
         String others = bob.ask("POST /web/f?uploads").all("UploadId").get(0);

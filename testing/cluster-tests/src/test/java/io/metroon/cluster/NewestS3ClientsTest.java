@@ -65,11 +65,15 @@ class NewestS3ClientsTest {
 
     @Test
     void theDocumentedMoveFromMinio_keepsContentMetadataAndSettings() throws Exception {
-        begin(
+        Program.Started minio = begin(
                 "MINIO_ROOT_USER=minio MINIO_ROOT_PASSWORD=minio-secret MINIO_CI_CD=on MINIO_BROWSER=off MINIO_UPDATE=off "
                         + "exec minio server --quiet --address 127.0.0.1:" + minioPort + " minio");
-        run("mc ready old; python3 \"$SCRIPTS/moved.py\" fill");
-        run(String.join("\n", Document.section("docs/s3.md", "Move from MinIO", "sh")));
-        run("python3 \"$SCRIPTS/moved.py\" compare");
+        try {
+            run("mc ready old; python3 \"$SCRIPTS/moved.py\" fill");
+            run(String.join("\n", Document.section("docs/s3.md", "Move from MinIO", "sh")));
+            run("python3 \"$SCRIPTS/moved.py\" compare");
+        } finally {
+            minio.process().destroyForcibly().waitFor();
+        }
     }
 }

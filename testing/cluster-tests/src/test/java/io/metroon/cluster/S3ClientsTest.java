@@ -121,4 +121,27 @@ class S3ClientsTest {
                     Mounts.MINUTES_MAX);
         }
     }
+
+    @Test
+    void aKey_worksInAClusterThatIsRestoredWithTheOldSecret() throws Exception {
+        int restoredPort = Ports.freeBlock(1);
+        try (Program user = new Program("s3");
+                TestCluster restored = TestCluster.in(TestCluster.temporaryDirectory(), 1)) {
+            user.ended(
+                    key.start(
+                            user,
+                            "sh",
+                            "-ec",
+                            "\"$0\" backup --without-content file; \"$0\" restore file --without-content --nodes 1 --data \"$1\" --secret \"$2/secret\"",
+                            Launcher.home() + "/bin/metroon",
+                            restored.directory().toString(),
+                            cluster.nodeDirectory(1).toString()),
+                    Mounts.MINUTES_MAX);
+            restored.up("--s3-port", "" + restoredPort);
+            user.ended(
+                    new S3Key(restored, restoredPort, key.id(), key.secret())
+                            .start(user, "aws", "s3api", "head-bucket", "--bucket", "doors"),
+                    Mounts.MINUTES_MAX);
+        }
+    }
 }
