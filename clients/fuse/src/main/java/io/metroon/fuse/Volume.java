@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Volume {
     /** Of the heap, for names and attributes; for data to send; and for data that is read ahead. */
-    private static final double NODES_SHARE = 0.3;
+    private static final double NODES_SHARE = 0.31;
 
     private static final double WRITES_SHARE = 0.18;
     private static final double READS_SHARE = 0.135;
