@@ -6,6 +6,7 @@ copy each, and syncs its log and each close. bindfs passes calls to the local di
 take turns in each round, and ratios are taken within a round: of the mount with --delegate if it takes part, but to a baseline in the same mode.
 
 MooseFS needs root, for a network namespace. The baseline is another release of Metroon, whose launcher the variable BASELINE names.
+With --distant as the first option, it measures a large tree over a slow link instead.
 """
 import argparse
 import contextlib
@@ -276,6 +277,9 @@ class Machine(contextlib.ExitStack):
         # The port of the cluster behind each of Metroon's mounts.
         self.ports: dict[Path, int] = {}
         self.mounts_twice = False
+        # The command under which mounts run, and their own address.
+        self.enter: list[str] = []
+        self.mount_address = HOST
 
     def directory(self, name: str) -> Path:
         (self.work / name).mkdir(parents=True, exist_ok=True)
@@ -297,7 +301,7 @@ class Machine(contextlib.ExitStack):
     def mount(self, name: str, command: Callable[[Path], list[str | Path]]) -> Path:
         point = self.directory(f"mounts/{name}")
         self.callback(unmount, point)  # for a mount that comes only while it is given up
-        self.start(f"{name}-mount", lambda: os.path.ismount(point), *command(point))
+        self.start(f"{name}-mount", lambda: os.path.ismount(point), *self.enter, *command(point))
         self.callback(unmount, point)
         # SeaweedFS creates its volumes for the first write, which takes seconds.
         signal.alarm(START_SECONDS)
@@ -394,9 +398,15 @@ def moosefs(machine: Machine, port: int) -> Path:
         (machine.work / f"disks-{own}").write_text(f"{machine.directory(f'chunks-{own}')}\n")
         server(f"mfschunkserver-{own}", "mfschunkserver", own, HDD_CONF_FILENAME=machine.work / f"disks-{own}", HDD_FSYNC_BEFORE_CLOSE=1,
                MASTER_HOST=address, MASTER_PORT=servers, CSSERV_LISTEN_PORT=own)
-    mounted = machine.mount("moosefs", lambda point: ["mfsmount", point, "-f", "-H", address, "-P", str(clients), "-o", "mfsnice=0"])
+    mounted = moosefs_mount(machine, port, "moosefs")
     run("mfssetgoal", "3", mounted)
     return mounted
+
+
+def moosefs_mount(machine: Machine, port: int, name: str) -> Path:
+    address = os.environ["OWN_ADDRESS"]
+    options = f"mfsnice=0,mfsproxy={machine.mount_address}"
+    return machine.mount(name, lambda point: ["mfsmount", point, "-f", "-H", address, "-P", str(port + 192), "-o", options])
 
 
 def seaweedfs_filer(machine: Machine, port: int) -> str:
