@@ -28,7 +28,7 @@ lose_disk() { on "$1" 'systemctl stop metroon; find /var/lib/metroon -mindepth 1
 package() {
     cp "$2" "$(disk "$1" /root/metroon_0_all.deb)"
     page "$1" "$top"
-    on "$1" "echo METROON_JAVA_OPTS=$JVM >>/etc/default/metroon"
+    on "$1" "echo METROON_JAVA_OPTS=$JVM $FAST_LOGIN >>/etc/default/metroon"
 }
 
 installation() {
@@ -44,6 +44,9 @@ installation() {
     on_each "$top" 3
     page 1 "$top" 4 >said
     sed 's/.* //' said >password
+}
+
+first_commands() {
     page 2 "$top" 5
     for n in 1 2 3; do block install "$top" 5 | sed -n "s/PASSWORD/$(cat password)/; /^export/p" >"$(disk $n /root/login)"; done
     cp "$(disk 1 /etc/metroon/ca.crt)" .

@@ -8,7 +8,7 @@ chart=deploy/helm/metroon
 kubectl() { there kubectl "$@"; }
 helm() { there helm "$@"; }
 change() { helm upgrade metroon $chart --reuse-values "$@"; }
-shell() { there "PATH=$DISTRIBUTION/bin:$PATH" bash -exc "${1//helm install/helm install --set javaOptions=$JVM}"; }
+shell() { there "PATH=$DISTRIBUTION/bin:$PATH" bash -exc "${1//helm install/helm install --set \"javaOptions=$JVM $FAST_LOGIN\"}"; }
 page() { shell "$(block kubernetes "$@" | sed 's/rollout status/& --timeout 10m/')"; }
 service() { echo "metroon.$(kubectl config view --minify -o json | jq -r '.contexts[0].context.namespace // "default"').svc"; }
 url() { echo "https://$(service):8420"; }
@@ -117,7 +117,7 @@ backup_and_restore() {
 
 lost_quorum() {
     kubectl delete pvc data-metroon-{2,3} --wait=false
-    kubectl delete pod metroon-{1,2,3}
+    kubectl delete pod metroon-{1,2,3} --wait=false
     within 180 says 'needs a quorum' kubectl logs metroon-2
     page 'Continue after a lost quorum'
     page Restore 2

@@ -5,7 +5,7 @@ shopt -s inherit_errexit
 recipes=$(dirname "$(realpath "$0")")
 engines=$recipes/../engines
 # All nodes share two processors.
-export JVM=-XX:TieredStopAtLevel=1
+export JVM=-XX:TieredStopAtLevel=1 FAST_LOGIN=-Dmetroon.password.iterations=10000
 
 there() { "$engines/box.sh" in "$PLACE" "$@"; }
 
