@@ -214,10 +214,7 @@ public record Barrier(
                     && keys.selection() != ObjectQuery.Selection.BUCKETS_WITH_LIFECYCLE) {
                 walk(tree, keys.path(), false, keys.delimited() ? Reach.NONE : Reach.BELOW);
             }
-        } else if (query instanceof ObjectQuery.Bucket && !query.path().isRoot()) {
-            walk(tree, query.path().parent(), false, Reach.NONE);
-        } else if (!(query instanceof ObjectQuery.Publisher || query instanceof ObjectQuery.Uploads)) {
-            // No holder begins an upload.
+        } else if (!(query instanceof ObjectQuery.Publisher )) {
             walk(tree, query.path(), false, Reach.NONE);
         }
     }
