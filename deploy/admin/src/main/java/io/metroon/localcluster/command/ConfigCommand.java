@@ -127,29 +127,6 @@ public final class ConfigCommand extends LocalCommand {
         }
     }
 
-    /** The secret of a new cluster. */
-    static final class SecretOption {
-        @Option(
-                names = "--secret",
-                paramLabel = "FILE",
-                description =
-                        "Keep the keys for S3 of an earlier cluster: the file \"secret\" or cluster.yaml of one of its nodes.")
-        private @Nullable Path file;
-
-        String text() throws IOException, LocalClusterException {
-            if (file == null) {
-                return SecretFile.draw();
-            }
-            try {
-                String text = Files.readString(file).stripTrailing();
-                PeerSecret unused = PeerSecret.of(text.getBytes(StandardCharsets.UTF_8));
-                return file.toString().endsWith(".yaml") ? Founding.read(file).secret() : text;
-            } catch (ConfigException | IllegalArgumentException e) {
-                throw LocalClusterException.usage("--secret: " + e.getMessage());
-            }
-        }
-    }
-
     /** {@code metroon config secrets}. */
     @Command(
             name = "secrets",

@@ -103,11 +103,7 @@ public final class RestoreCommand extends LocalCommand {
                     "The s3:// URL where the chunks are, or are to be put. Default: the bucket to which the source refers, or else the disks.")
     private @Nullable String bucket;
 
-    @Option(
-            names = "--secret",
-            paramLabel = "FILE",
-            description = "With --data, keep the keys for S3: the file \"secret\" of a node of the old cluster.")
-    private @Nullable Path secretFile;
+    @Mixin private SecretOption secret;
 
     @Override
     void run(Output out) throws IOException, LocalClusterException {
@@ -116,21 +112,8 @@ public final class RestoreCommand extends LocalCommand {
         out.result(new Report.Lines("done", isArchive ? fromArchive() : fromFile(out)));
     }
 
-    private String secret() throws LocalClusterException {
-        if (secretFile == null) {
-            return SecretFile.draw();
-        }
-        try {
-            String text = Files.readString(secretFile).stripTrailing();
-            PeerSecret unused = PeerSecret.of(text.getBytes(StandardCharsets.UTF_8));
-            return text;
-        } catch (IOException | IllegalArgumentException e) {
-            throw LocalClusterException.usage("--secret " + secretFile + " can't be used: " + e);
-        }
-    }
-
     private void requireOneTarget() throws LocalClusterException {
-        if (secretFile != null && (path != null || config != null)) {
+        if (secret.isGiven() && (path != null || config != null)) {
             throw LocalClusterException.usage(
                     "--secret goes with --data. For several machines, give it to metroon config new");
         }
@@ -206,7 +189,7 @@ public final class RestoreCommand extends LocalCommand {
         if (config == null) {
             ClusterDirectory directory = directory(cluster.givenData().orElseThrow());
             int nodes = nodeCount == null ? NODES : nodeCount;
-            restored = restore.into(bucket).create(directory, nodes, secret());
+            restored = restore.into(bucket).create(directory, nodes, secret.text());
             lines.add("Restored revision " + restored.revision() + " to " + directory.display() + ", "
                     + (nodes == 1 ? "1 node" : nodes + " nodes") + "; start it with metroon up --data "
                     + directory.display());
