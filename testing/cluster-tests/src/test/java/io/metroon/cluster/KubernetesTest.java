@@ -1,5 +1,6 @@
 package io.metroon.cluster;
 
+import org.junit.jupiter.api.parallel.Isolated;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
@@ -11,8 +12,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Runs the commands of {@code docs/operations/kubernetes.md}. */
 @Tag("full")
-@Order(1)
-@ResourceLock("hosts")
+@Isolated
 @Timeout(value = Engine.MINUTES_MAX, unit = TimeUnit.MINUTES)
 class KubernetesTest {
     @BeforeEach

@@ -1,5 +1,6 @@
 package io.metroon.cluster;
 
+import org.junit.jupiter.api.parallel.Isolated;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What real programs cost in a mount: round trips, bytes and log entries. */
-@Tag("full")
+@Tag("full") @Isolated
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MountCostTest {
     private static final int MIB = 1 << 20;
@@ -62,7 +63,7 @@ class MountCostTest {
     @Order(1)
     @Test
     void pythonPackages_areSearchedInBatches_andImportedAgainWithoutTheirContent() throws Exception {
-        assumeTrue(Files.exists(Path.of(PACKAGES, "pandas")), "needs Debian's python3-pandas");
+        assumeTrue(Files.exists(Path.of(PACKAGES, "pandas")), "needs the package python3-pandas");
         long files = Long.parseLong(mounts.sh(
                         "mkdir fast/env; tar -C " + PACKAGES
                                 + " --exclude tests -c numpy pandas | tar -C fast/env -x; find fast/env -type f | wc -l; touch fast")
