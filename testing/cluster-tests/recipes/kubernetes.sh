@@ -4,6 +4,7 @@ BUCKET_HOST=10.23.0.254
 # shellcheck source=testing/cluster-tests/recipes/lib.sh
 . "$(dirname "$0")/lib.sh"
 chart=deploy/helm/metroon
+PATH=$TOOLS/conda/bin:$PATH
 
 kubectl() { there kubectl "$@"; }
 helm() { there helm "$@"; }

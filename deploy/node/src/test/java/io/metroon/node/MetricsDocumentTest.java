@@ -48,7 +48,7 @@ class MetricsDocumentTest {
     private static final Pattern CODE = Pattern.compile("`(\\w+)`");
     private static final Pattern LABEL = Pattern.compile("[{,](\\w+)=\"");
     // Not the volumes of Compose, such as metroon_files-3.
-    private static final Pattern METRIC = Pattern.compile("\\bmetroon_[a-z][a-z_]*[a-z]\\b(?!-\\d)");
+    private static final Pattern METRIC = Pattern.compile("(?<!network |-v )\\bmetroon_[a-z][a-z_]*[a-z]\\b(?!-\\d)");
     private static final Pattern RUNBOOK = Pattern.compile("runbooks\\.md#([a-z-]+)");
 
     /** The type and labels of each metric in the table. */
