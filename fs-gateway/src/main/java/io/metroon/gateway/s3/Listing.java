@@ -100,7 +100,8 @@ final class Listing {
      */
     private Future<Reply.ObjectPage> keysForMarker(String marker) {
         AtomicReference<Reply.ObjectPage> last = new AtomicReference<>(new Reply.ObjectPage(List.of(), marker));
-        return AsyncLoop.whileTrue(() -> keys(Objects.requireNonNull(Objects.requireNonNull(last.get()).next()))
+        return AsyncLoop.whileTrue(() -> keys(Objects.requireNonNull(
+                                Objects.requireNonNull(last.get()).next()))
                         .map(page -> {
                             int end = page.entries().size();
                             while (end > 0

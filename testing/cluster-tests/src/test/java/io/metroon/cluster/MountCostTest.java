@@ -1,6 +1,5 @@
 package io.metroon.cluster;
 
-import org.junit.jupiter.api.parallel.Isolated;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -15,11 +14,13 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What real programs cost in a mount: round trips, bytes and log entries. */
-@Tag("full") @Isolated
+@Tag("full")
+@Isolated
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MountCostTest {
     private static final int MIB = 1 << 20;

@@ -1,13 +1,12 @@
 package io.metroon.cluster;
 
-import org.junit.jupiter.api.parallel.Isolated;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Runs the commands of {@code docs/operations/install.md}. */
 @Tag("full")

@@ -15,10 +15,7 @@ import io.metroon.localcluster.Restore;
 import io.metroon.node.archive.Archive;
 import io.metroon.node.archive.History;
 import io.metroon.node.config.NodeSettings;
-import io.metroon.node.config.SecretFile;
-import io.metroon.replica.transport.PeerSecret;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.OffsetDateTime;
@@ -103,7 +100,8 @@ public final class RestoreCommand extends LocalCommand {
                     "The s3:// URL where the chunks are, or are to be put. Default: the bucket to which the source refers, or else the disks.")
     private @Nullable String bucket;
 
-    @Mixin private SecretOption secret;
+    @Mixin
+    private SecretOption secret;
 
     @Override
     void run(Output out) throws IOException, LocalClusterException {

@@ -249,9 +249,14 @@ class AllCommandsTest {
                 .filter(query -> !(query instanceof Query.At
                         || query instanceof Query.GetChanges
                         || query instanceof Query.GetUsage))
-// A common prefix has its stored time. Scans for expiry wait only when they delete.
-.filter(query -> !(query instanceof Query.OnObjects objects && objects.about() instanceof ObjectQuery.Keys keys
-&& (keys.delimited() || List.of(ObjectQuery.Selection.DELETABLE, ObjectQuery.Selection.BUCKETS_WITH_LIFECYCLE).contains(keys.selection()))))
+                // A common prefix has its stored time. Scans for expiry wait only when they delete.
+                .filter(query -> !(query instanceof Query.OnObjects objects
+                        && objects.about() instanceof ObjectQuery.Keys keys
+                        && (keys.delimited()
+                                || List.of(
+                                                ObjectQuery.Selection.DELETABLE,
+                                                ObjectQuery.Selection.BUCKETS_WITH_LIFECYCLE)
+                                        .contains(keys.selection()))))
                 .limit(6)
                 // The rights to a snapshot follow the stored directories, and so do sums behind closed ones.
                 .<Query>map(query -> new Query.As(
