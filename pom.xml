@@ -60,7 +60,7 @@
     <jacoco.skip>true</jacoco.skip>
     <spotless.check.skip>true</spotless.check.skip>
     <!-- Tests that take long, or need packages or root, have the tag "full". -Pfull runs them, and those with "scaled". -->
-    <excludedGroups>full</excludedGroups>
+    <excludedGroups>full,soak</excludedGroups>
     <!-- Arabic digits, the Turkish i, a decimal sign that is no point, a time zone with 45 minutes: whatever depends on the
          default locale or time zone fails in every run. -->
     <test.locale>-Duser.language=tr -Duser.country=TR -Duser.extensions=u-nu-arab -Duser.timezone=Asia/Kathmandu</test.locale>

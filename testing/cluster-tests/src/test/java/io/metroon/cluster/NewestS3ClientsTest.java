@@ -11,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** S3's clients in the newest versions that conda-forge has. They are installed anew for each run, so a client that changes shows here first. */
+@Tag("full")
 @Tag("soak")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class NewestS3ClientsTest {
