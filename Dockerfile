@@ -1,5 +1,6 @@
 # Builds Metroon from these sources. The second stage is deploy/container/Dockerfile.
-FROM docker.io/library/maven:3.9-eclipse-temurin-21 AS build
+# On Java 17, as the tests: on a newer one, the libraries ask for further jars.
+FROM docker.io/library/maven:3.9-eclipse-temurin-17 AS build
 
 COPY . /src
 RUN mvn -B -ntp -f /src/pom.xml -Pquick -Darchive.phase=none -pl deploy/distribution -am package
