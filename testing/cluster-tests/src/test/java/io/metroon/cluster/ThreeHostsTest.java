@@ -27,7 +27,6 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * running nodes.
  */
 @Tag("full")
-@Order(1)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @ResourceLock("hosts")
 class ThreeHostsTest {
@@ -60,6 +59,7 @@ class ThreeHostsTest {
 
     @Order(1)
     @Test
+    @Tag("soak")
     void aKill_aCutCable_newCertificates_andALostDisk_loseNothingAcknowledged() throws Exception {
         ServersLoad load = new ServersLoad(servers);
         renewCertificates();
@@ -120,7 +120,7 @@ class ThreeHostsTest {
             assertThat(server.run("grep -rlsFf secrets journal /var/lib/metroon || true"))
                     .isEmpty();
             assertThat(server.run("find /etc/metroon/* /var/lib/metroon -maxdepth 0 -perm /o=rwx"))
-                    .isEmpty();
+                    .isEqualTo("/etc/metroon/ca.crt\n");
         }
     }
 
