@@ -68,6 +68,9 @@ resources:
 {{- if and (.Values.ingress).enabled (.Values.ingress).host }}
 {{- $_ := set $env "METROON_HTTP_PUBLIC_URLS" (printf "https://%s,https://%s:8420" .Values.ingress.host $service) }}
 {{- end }}
+{{- if and (.Values.ingress).enabled (.Values.ingress).s3Host }}
+{{- $_ := set $env "METROON_S3_DOMAINS" .Values.ingress.s3Host }}
+{{- end }}
 {{- range $name, $value := mergeOverwrite $env (.Values.env | default dict) }}
 - {name: {{ $name }}, value: {{ include "metroon.text" $value | quote }}}
 {{- end }}

@@ -81,7 +81,10 @@ public final class RunningGateway implements AutoCloseable {
                         0,
                         FilePath.ROOT,
                         Set.of("localhost"),
-                        new AccessKeys(text -> HexFormat.of().formatHex(BearerToken.hash(text)))));
+                        Set.of("named.test", "both.test", "*.both.test", "*.wild.test"),
+                        new AccessKeys(text -> HexFormat.of().formatHex(BearerToken.hash(text))),
+                        false,
+                        true));
         port = gateway.start().await();
     }
 

@@ -36,11 +36,15 @@ final class NodeS3 {
         if (secret.isNone()) {
             throw new IOException("S3 needs s3.keyFile, or the file \"secret\" in " + config.data());
         }
-        Set<String> domains = lowerCase(
-                List.of("localhost", config.own().http().host()), Objects.requireNonNullElse(s3.domains(), List.of()));
-        Set<String> hosts = lowerCase(
-                certifiedHosts,
-                config.http().origins().publicUrls().stream().map(URI::getHost).toList());
+        Set<String> domains = lowerCase(Stream.of(
+                        List.of("localhost", config.own().http().host()),
+                        config.http().origins().publicUrls().stream()
+                                .map(URI::getHost)
+                                .toList(),
+                        Objects.requireNonNullElse(s3.domains(), List.<String>of()))
+                .flatMap(Collection::stream)
+                .map(name -> name.replace("*.", "")));
+        Set<String> hosts = lowerCase(certifiedHosts.stream());
         return new S3Config(
                 s3.port(),
                 FilePath.parse(s3.rootPath()),
@@ -51,10 +55,8 @@ final class NodeS3 {
                 Objects.requireNonNullElse(s3.publicReads(), true));
     }
 
-    private static Set<String> lowerCase(Collection<String> names, Collection<String> more) {
-        return Stream.concat(names.stream(), more.stream())
-                .map(name -> name.toLowerCase(Locale.ROOT))
-                .collect(Collectors.toUnmodifiableSet());
+    private static Set<String> lowerCase(Stream<String> names) {
+        return names.map(name -> name.toLowerCase(Locale.ROOT)).collect(Collectors.toUnmodifiableSet());
     }
 
     private static PeerSecret read(Path file) throws IOException {

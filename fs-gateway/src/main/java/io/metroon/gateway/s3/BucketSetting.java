@@ -62,7 +62,7 @@ enum BucketSetting {
             }
             case LIFECYCLE -> {
                 List<LifecycleRule> unused = LifecycleRule.parse(body);
-                yield ObjectSetting.Value.of(body);
+                yield ObjectSetting.Value.of(LifecycleRule.withIds(body));
             }
             case TAGS -> ObjectSetting.Value.of(ObjectKey.bytes(Tags.ofDocument(body, Tags.OF_BUCKET_MAX)));
         };

@@ -12,12 +12,14 @@ import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.model.object.ObjectAcl;
 import io.metroon.namespace.model.object.ObjectChange;
 import io.metroon.namespace.model.object.ObjectEntry;
+import io.metroon.namespace.model.object.ObjectKey;
 import io.metroon.namespace.model.object.ObjectQuery;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -70,7 +72,7 @@ final class Buckets {
         return call.bucket().map(Response.empty(Response.OK).with("x-amz-bucket-region", "us-east-1"));
     }
 
-    /** As in AWS's first region, the owner may create a bucket again. The body, with its location, is ignored. */
+    /** As in AWS's first region, the owner may create a bucket again. The location is ignored. */
     static Future<Response> create(S3Call call) {
         String name = call.request().bucket();
         if (!NAME.matcher(name).matches()) {
@@ -88,13 +90,25 @@ final class Buckets {
                 Command.IfExists.KEEP,
                 Condition.NONE);
         return call.document()
-                .compose(body -> call.exchange().execute(create, Buffer.buffer()))
+                .compose(body -> {
+                    requireNoContent(body);
+                    return call.exchange().execute(create, Buffer.buffer());
+                })
                 .compose(answer -> answer.reply() instanceof Reply.Stated made && made.created()
                         ? (acl == ObjectAcl.PUBLIC_READ
                                 ? Acls.setOnBucket(call, acl).mapEmpty()
                                 : Future.succeededFuture())
                         : requireOwn(call, answer.reply()).map(bucket -> requireAcl(bucket, acl)))
                 .map(Response.empty(Response.OK).with(HttpHeaders.LOCATION, "/" + name));
+    }
+
+    /** A put at {@code BUCKET.NAME/KEY} with an unknown name reads as the creation of the bucket KEY. It must not be acknowledged. */
+    private static void requireNoContent(byte[] body) {
+        String text = ObjectKey.text(body).strip();
+        if (!text.isEmpty() && !text.toLowerCase(Locale.ROOT).contains("createbucketconfiguration")) {
+            throw S3Error.MALFORMED_XML.because(
+                    "the body is no CreateBucketConfiguration: to put an object at BUCKET.NAME, add NAME to s3.domains in node.yaml");
+        }
     }
 
     /** rclone creates its bucket before each upload, with the ACL of its objects. That must neither close nor publish an existing one. */

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +72,22 @@ record LifecycleRule(
             enabled.addAll(status.equals("Enabled") ? actions : List.of());
         }
         return enabled;
+    }
+
+    /** A valid document with an ID in each rule. Tools edit and remove rules by it. */
+    static byte[] withIds(byte[] document) {
+        Xml xml = Xml.of("LifecycleConfiguration");
+        for (XmlTree rule : XmlTree.parse(document, "LifecycleConfiguration").children()) {
+            xml.start("Rule")
+                    .text(
+                            "ID",
+                            rule.text("ID")
+                                    .filter(id -> !id.isEmpty())
+                                    .orElseGet(() -> UUID.randomUUID().toString()));
+            rule.children().stream().filter(child -> !child.name().equals("ID")).forEach(child -> child.copyTo(xml));
+            xml.end();
+        }
+        return xml.bytes();
     }
 
     private static List<LifecycleRule> actions(XmlTree rule) {

@@ -49,10 +49,35 @@ final class ObjectReads {
                             .text("ChecksumType", sum.type())
                             .end());
             if (wanted.contains("ObjectParts") && info.partBytes() > 0) {
-                xml.start("ObjectParts").text("PartsCount", (stat.size() - 1) / info.partBytes() + 1);
+                addParts(xml, call.request(), stat.size(), info.partBytes());
             }
             return xml.response().with("Last-Modified", HttpDate.format(stat.mtimeNanos()));
         });
+    }
+
+    /** The checksums of parts are not stored. */
+    private static void addParts(Xml xml, S3Request request, long size, long partBytes) {
+        long count = (size - 1) / partBytes + 1;
+        long marker = numberIn(request, "x-amz-part-number-marker", 0);
+        long most = Math.min(Listing.ENTRIES_MAX, numberIn(request, "x-amz-max-parts", Listing.ENTRIES_MAX));
+        long last = Math.min(count, marker + most);
+        xml.start("ObjectParts")
+                .text("PartsCount", count)
+                .text("PartNumberMarker", marker)
+                .text("NextPartNumberMarker", last)
+                .text("MaxParts", most)
+                .text("IsTruncated", last < count);
+        for (long before = marker; before < last; before++) {
+            xml.start("Part")
+                    .text("PartNumber", before + 1)
+                    .text("Size", Math.min(partBytes, size - before * partBytes))
+                    .end();
+        }
+        xml.end();
+    }
+
+    private static long numberIn(S3Request request, String header, long byDefault) {
+        return request.headers().contains(header) ? S3Request.number(header, request.header(header)) : byDefault;
     }
 
     /** For an object without a stored type. */

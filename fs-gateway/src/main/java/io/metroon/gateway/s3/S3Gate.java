@@ -67,7 +67,12 @@ public final class S3Gate implements Gate, Facade {
             return Future.succeededFuture(
                     new Admitted(Optional.empty(), call -> Future.succeededFuture(preflight(http))));
         }
-        S3Request request = S3Request.of(http, config);
+        return new BucketHosts(config, service, TIMEOUT)
+                .resolve(S3Request.of(http, config))
+                .compose(request -> authenticate(request, http, sender));
+    }
+
+    private Future<Admitted> authenticate(S3Request request, HttpServerRequest http, Sender sender) {
         boolean isForm = FormUpload.isOne(request);
         Proof proof = isForm || !request.isSigned()
                 ? null

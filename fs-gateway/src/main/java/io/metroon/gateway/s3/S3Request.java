@@ -8,7 +8,6 @@ import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.model.object.ObjectKey;
 import io.metroon.namespace.model.object.ObjectMatch;
-import io.netty.util.NetUtil;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
@@ -16,7 +15,6 @@ import io.vertx.core.http.HttpServerRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -52,8 +50,8 @@ record S3Request(
                             // Those of MinIO and Ceph.
                             + "append events")
                     .split(" "));
-    private static final Pattern PORT = Pattern.compile(":\\d*$");
 
+    /** With the bucket in the path. {@link BucketHosts} decides whether that is meant. */
     static S3Request of(HttpServerRequest request, S3Config config) {
         String rawPath = request.path();
         if (rawPath == null
@@ -72,12 +70,7 @@ record S3Request(
                 }
             }
         }
-        String inHost = bucketIn(
-                PORT.matcher(request.getHeader(HttpHeaders.HOST))
-                        .replaceFirst("")
-                        .toLowerCase(Locale.ROOT),
-                config);
-        String[] parts = (inHost.isEmpty() ? decode(rawPath).substring(1) : inHost + decode(rawPath)).split("/", 2);
+        String[] parts = decode(rawPath).substring(1).split("/", 2);
         return new S3Request(
                 request.method(), rawPath, config, parts[0], parts.length > 1 ? parts[1] : "", query, headers);
     }
@@ -98,22 +91,9 @@ record S3Request(
         return value.strip();
     }
 
-    /** Empty if the path has the bucket. */
-    private static String bucketIn(String host, S3Config config) {
-        Set<String> domains = config.domains();
-        if (domains.contains(host)
-                || config.hosts().contains(host)
-                || host.indexOf('.') < 0
-                || NetUtil.isValidIpV4Address(host)
-                || NetUtil.isValidIpV6Address(host)) {
-            return "";
-        }
-        for (int dot = host.indexOf('.'); dot > 0; dot = host.indexOf('.', dot + 1)) {
-            if (domains.contains(host.substring(dot + 1))) {
-                return host.substring(0, dot);
-            }
-        }
-        return "";
+    /** The same request, with its whole path as a key of a bucket. */
+    S3Request inBucket(String name) {
+        return new S3Request(method, rawPath, config, name, decode(rawPath).substring(1), query, headers);
     }
 
     private static Map<String, String> query(@Nullable String raw) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets s3cmd see a change that keeps the size. If an ETag is no MD5, s3cmd asks for the head of the object and looks for an MD5 in its own metadata.
  * Without one it compares only sizes. So this class reads the content, and adds that metadata. Other clients compare times and must not pay for the
- * read; unlike s3cmd, they send a User-Agent. Thread-safe.
+ * read. Thread-safe.
  */
 final class S3cmdSums {
     private static final String HEADER = "x-amz-meta-s3cmd-attrs";
@@ -32,9 +32,7 @@ final class S3cmdSums {
     private record Sum(long inode, long contentVersion, String md5) {}
 
     Future<Response> addTo(Response head, S3Call call) {
-        if (call.request().headers().contains(HttpHeaders.USER_AGENT)
-                || head.status() != Response.OK
-                || !lacksMd5(head)) {
+        if (!isFromS3cmd(call.request()) || head.status() != Response.OK || !lacksMd5(head)) {
             return Future.succeededFuture(head);
         }
         return call.read(call.request().existingObject(), call.exchange().readMode())
@@ -43,6 +41,12 @@ final class S3cmdSums {
                 .recover(failure -> S3Error.INVALID_OBJECT_STATE.isCauseOf(failure)
                         ? Future.succeededFuture(head)
                         : Future.failedFuture(failure));
+    }
+
+    /** It sends no User-Agent, and unlike AWS's signers puts no spaces between the parts of its signature. */
+    private static boolean isFromS3cmd(S3Request request) {
+        return !request.headers().contains(HttpHeaders.USER_AGENT)
+                && request.header("authorization").contains(",SignedHeaders=");
     }
 
     private static boolean lacksMd5(Response head) {

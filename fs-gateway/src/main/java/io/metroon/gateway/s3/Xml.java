@@ -121,10 +121,13 @@ final class Xml {
     }
 
     Response response(int status) {
+        return Response.whole(status, "application/xml", Buffers.wrap(bytes()));
+    }
+
+    byte[] bytes() {
         while (!open.isEmpty()) {
             end();
         }
-        return Response.whole(
-                status, "application/xml", Buffers.wrap(out.toString().getBytes(StandardCharsets.UTF_8)));
+        return out.toString().getBytes(StandardCharsets.UTF_8);
     }
 }

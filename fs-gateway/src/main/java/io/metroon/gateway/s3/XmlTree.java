@@ -74,4 +74,14 @@ record XmlTree(Element element) {
     Optional<String> text(String name) {
         return child(name).map(XmlTree::text);
     }
+
+    void copyTo(Xml xml) {
+        if (children().isEmpty()) {
+            xml.text(name(), text());
+        } else {
+            xml.start(name());
+            children().forEach(child -> child.copyTo(xml));
+            xml.end();
+        }
+    }
 }

@@ -318,4 +318,40 @@ class S3RightsTest {
         lifecycle.round().await();
         assertThat(gateway.service.commandsSeen()).isEqualTo(commands);
     }
+
+    @Test
+    void aRoundThatFindsNothing_recallsNoDelegation(Vertx vertx) {
+        ada.send(
+                        "PUT /web?lifecycle",
+                        RULE.replace(
+                                "</Rule>",
+                                "<AbortIncompleteMultipartUpload><DaysAfterInitiation>1</DaysAfterInitiation></AbortIncompleteMultipartUpload></Rule>"))
+                .ok();
+        assertThat(asRoot("POST /v1/batch", "{'operations':[{'op':'delegate','path':'/web'}]}")
+                        .text())
+                .contains("\"delegation\"");
+        int commands = gateway.service.commandsSeen();
+        new Lifecycle(vertx, gateway.service, FilePath.ROOT, Clock.systemUTC())
+                .round()
+                .await();
+        assertThat(gateway.service.commandsSeen()).isEqualTo(commands);
+    }
+
+    @Test
+    void aRuleWithoutAnId_getsOne() {
+        ada.send("PUT /web?lifecycle", RULE).ok();
+        Reply stored = ada.ask("GET /web?lifecycle");
+        assertThat(stored.all("ID")).singleElement().asString().isNotEmpty();
+        ada.send("PUT /web?lifecycle", stored.body()).ok();
+        assertThat(ada.ask("GET /web?lifecycle").body()).isEqualTo(stored.body());
+    }
+
+    @Test
+    void whoMayListAKey_isToldThatItIsAbsent() {
+        List.of("f", "closed/f").forEach(key -> ada.ask("PUT /web/" + key).ok());
+        asRoot("PATCH /v1/fs/web/closed", "{'mode':'0700'}");
+        ada.ask("PUT /web?acl", "x-amz-acl", "public-read").ok();
+        assertThat(unsigned("GET /web/d/absent").outcome()).isEqualTo("404 NoSuchKey");
+        requireDenied("GET /web/f", "GET /web/closed/absent", "GET /web/.snapshot/s/f");
+    }
 }

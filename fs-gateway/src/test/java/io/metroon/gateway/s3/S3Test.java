@@ -433,10 +433,29 @@ class S3Test {
         assertThat(s3.ask("HEAD /bucket/copy", "x-amz-checksum-mode", "ENABLED").headers())
                 .containsEntry("x-amz-checksum-crc32", crc)
                 .containsEntry("x-amz-meta-a", "b");
-        assertThat(s3.ask("HEAD /bucket/copy").header("x-amz-meta-s3cmd-attrs"))
+        String asS3cmd = s3.sign("HEAD /bucket/copy", "", options -> {}).replace(", Sign", ",Sign");
+        assertThat(s3.send(asS3cmd).header("x-amz-meta-s3cmd-attrs"))
                 .isEqualTo("md5:" + HexFormat.of().formatHex(sum(Algorithm.MD5, String.join("", parts))));
-        assertThat(s3.ask("HEAD /bucket/copy", "User-Agent", "other").headers())
-                .doesNotContainKey("x-amz-meta-s3cmd-attrs");
+        assertThat(List.of(
+                        s3.ask("HEAD /bucket/copy"),
+                        s3.send(asS3cmd.replace("Connection:", "User-Agent: other\r\nConnection:"))))
+                .allSatisfy(head -> assertThat(head.ok().headers()).doesNotContainKey("x-amz-meta-s3cmd-attrs"));
+        assertThat(s3.ask(
+                                "GET /bucket/d/f?attributes",
+                                "x-amz-object-attributes",
+                                "ObjectParts",
+                                "x-amz-max-parts",
+                                "1")
+                        .body())
+                .contains("<Size>5242880<", "<IsTruncated>true<", "<NextPartNumberMarker>1<");
+        assertThat(s3.ask(
+                                "GET /bucket/d/f?attributes",
+                                "x-amz-object-attributes",
+                                "ObjectParts",
+                                "x-amz-part-number-marker",
+                                "1")
+                        .all("Size"))
+                .containsExactly("140000");
         assertThat(s3.ask("GET /bucket/copy", "Range", "bytes=5242879-5242881").body())
                 .isEqualTo("x01");
         assertThat(s3.ask("GET /bucket/d/f?partNumber=2").body().equals(LARGE)).isTrue();
@@ -459,5 +478,31 @@ class S3Test {
                         .all("UploadId"))
                 .containsExactly(ids.get(2));
         s3.ask("DELETE /bucket").ok();
+    }
+
+    @Test
+    void aNameBelowOneOfTheCertificate_isABucket_unlessItIsTheEndpoint() {
+        for (String name : List.of("named", "both", "wild")) {
+            s3.ask("PUT " + name + "." + name + ".test/").ok();
+            s3.send("PUT " + name + "." + name + ".test/d/f", name).ok();
+            assertThat(s3.ask("GET s3.wild.test/" + name + "/d/f").body()).isEqualTo(name);
+        }
+        s3.ask("PUT bucket.both.test/wild/f").ok();
+        assertThat(s3.ask("PUT bucket.wild.test/wild/g").outcome()).isEqualTo("400 InvalidRequest");
+        assertThat(s3.ask("PUT absent.named.test/bucket/g").outcome()).isEqualTo("404 NoSuchBucket");
+        assertThat(s3.ask("GET absent.wild.test/?list-type=2").outcome()).isEqualTo("404 NoSuchBucket");
+        assertThat(s3.ask("GET bucket.wild.test/").all("Key")).containsExactly("wild/f");
+        assertThat(s3.ask("GET s3.both.test/").all("Name")).containsExactly("both", "bucket", "named", "wild");
+    }
+
+    @Test
+    void aPutBelowAnUnknownName_isNotTakenForANewBucket() {
+        assertThat(s3.send("PUT bucket.unknown.test/notes.txt", "text").outcome())
+                .isEqualTo("400 MalformedXML");
+        s3.send(
+                        "PUT unknown.test/other",
+                        "<CreateBucketConfiguration><LocationConstraint>eu</LocationConstraint></CreateBucketConfiguration>")
+                .ok();
+        assertThat(s3.ask("GET /").all("Name")).containsExactly("bucket", "other");
     }
 }

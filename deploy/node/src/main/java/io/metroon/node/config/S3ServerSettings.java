@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param port for S3's clients.
  * @param root the directory whose subdirectories are the buckets, without symlinks. All nodes need the same. Default: the root.
- * @param domains names of the endpoint for which {@code BUCKET.NAME} names a bucket. Default: only {@code localhost} and the node's host.
+ * @param domains names of the endpoint for which {@code BUCKET.NAME} names a bucket. Default: only {@code localhost}, the node's host, the
+ *     names in its certificate and those of {@code http.publicUrls}.
  * @param keyFile a file of 16 or more bytes from which the secrets of S3's keys are derived. All nodes need the same. Default: the
  *     file {@code secret} in {@code data}.
  * @param privateBuckets whether a bucket that is created without an ACL gets mode 0700 instead of 0755. Default: false.

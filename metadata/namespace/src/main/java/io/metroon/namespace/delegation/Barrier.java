@@ -214,7 +214,8 @@ public record Barrier(
                     && keys.selection() != ObjectQuery.Selection.BUCKETS_WITH_LIFECYCLE) {
                 walk(tree, keys.path(), false, keys.delimited() ? Reach.NONE : Reach.BELOW);
             }
-        } else if (!(query instanceof ObjectQuery.Publisher)) {
+        } else if (!(query instanceof ObjectQuery.Publisher
+                || (query instanceof ObjectQuery.Bucket bucket && bucket.use() == ObjectQuery.Bucket.Use.PEEK))) {
             walk(tree, query.path(), false, Reach.NONE);
         }
     }

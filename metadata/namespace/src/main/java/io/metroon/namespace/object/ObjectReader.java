@@ -92,13 +92,14 @@ public record ObjectReader(VisibleTree tree) {
                             bucket,
                             switch (query.use()) {
                                 case FIND -> 0;
-                                case READ -> Permissions.READ;
+                                case READ, PEEK -> Permissions.READ;
                                 case WRITE -> Permissions.WRITE;
                             });
             return new Reply.Stated(found.tree().stat(query.path(), bucket), false);
         } catch (RefusedException refusal) {
             Stat own = refusal.code() == ErrorCode.EACCES
                             && query.use() != ObjectQuery.Bucket.Use.READ
+                            && query.use() != ObjectQuery.Bucket.Use.PEEK
                             && !query.path().isRoot()
                     ? bucketOfToken(query.path().parent())
                     : null;

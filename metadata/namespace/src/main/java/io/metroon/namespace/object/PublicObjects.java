@@ -20,21 +20,34 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides what anybody may read. An ACL publishes its own object. A policy publishes the keys that it names, apart from files and directories below
- * the bucket that are closed to other users. Snapshots are never public. All refusals are alike, so they tell nothing about what exists.
+ * the bucket that are closed to other users. Snapshots are never public. Refusals tell that a key is absent only where anybody may list it.
  */
 record PublicObjects(TreeView tree) {
     /** The user who has allowed it. */
     String requirePublisher(ObjectQuery.Publisher wanted) {
         Optional<ObjectSetting> setting;
+        boolean absent = false;
         try {
             PathWalk.Found found = PathWalk.find(tree, wanted.path(), false, 0);
             Inode bucket = found.tree().inode(Checks.requireDirectory(found.place()));
             setting = found.isInSnapshot() ? Optional.empty() : allowing(wanted, bucket);
+            absent = setting.isEmpty() && !found.isInSnapshot() && isKnownAbsent(wanted, bucket);
         } catch (RefusedException noSuchBucketOrKey) {
             setting = Optional.empty();
         }
+        if (absent) {
+            throw ObjectRules.absent(ObjectKey.of(wanted.path(), wanted.key()));
+        }
         return setting.orElseThrow(() -> new RefusedException(ErrorCode.EACCES, "this is not public"))
                 .user();
+    }
+
+    private boolean isKnownAbsent(ObjectQuery.Publisher wanted, Inode bucket) {
+        FilePath path = wanted.path();
+        return wanted.action() == ObjectQuery.Publisher.Action.READ
+                && allowing(new ObjectQuery.Publisher(path, ObjectQuery.Publisher.Action.LIST, wanted.key()), bucket)
+                        .isPresent()
+                && follow(bucket, path, ObjectKey.of(path, wanted.key()).path()).end() == null;
     }
 
     private Optional<ObjectSetting> allowing(ObjectQuery.Publisher wanted, Inode bucket) {

@@ -75,11 +75,13 @@ public sealed interface ObjectQuery {
 
     /** The attributes of a bucket. */
     record Bucket(FilePath path, Use use) implements ObjectQuery {
-        /** The right that the caller needs. A token for a part of the bucket passes for all but {@link #READ}, and gets no extended attributes. */
+        /** The right that the caller needs. A token for a part of the bucket passes for {@link #FIND} and {@link #WRITE}, and gets no extended attributes. */
         public enum Use {
             FIND,
             READ,
-            WRITE
+            WRITE,
+            /** As {@link #READ}, but waits for no delegation, so strangers can't recall one. */
+            PEEK
         }
     }
 
