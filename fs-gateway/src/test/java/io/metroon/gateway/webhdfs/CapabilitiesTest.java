@@ -6,9 +6,12 @@ import io.metroon.gateway.facade.NodeInfo;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** The table of operations equals the one in the documentation. */
@@ -33,17 +36,22 @@ final class CapabilitiesTest {
         }
     }
 
-    private static String line(Capability row) {
-        String answered = row.handler() == null ? "no: " + row.reason() : "yes";
-        return "| " + row.method() + " | `" + row.name() + "` | " + row.tier() + " | " + answered + " |";
+    private static String answered(Capability row) {
+        return row.handler() == null ? "no: " + row.reason() : "yes";
     }
 
     @Test
     void theDocumentation_hasAllRows_inOrder() throws IOException {
-        List<String> rows = new Capabilities(new NoNode())
-                .rows().stream().map(CapabilitiesTest::line).toList();
+        List<String> rows = new ArrayList<>();
+        new Capabilities(new NoNode())
+                .rows().stream()
+                        .collect(Collectors.groupingBy(
+                                CapabilitiesTest::answered,
+                                LinkedHashMap::new,
+                                Collectors.mapping(row -> "`" + row.name() + "`", Collectors.joining(", "))))
+                        .forEach((answer, names) -> rows.add("| " + answer + " | " + names + " |"));
         List<String> printed = Files.readAllLines(DOCUMENT).stream()
-                .filter(line -> line.matches("\\| (GET|PUT|POST|DELETE) \\| `[A-Z_]+` \\| .*"))
+                .filter(line -> line.matches("\\| (yes|no: .*) \\| `.*"))
                 .toList();
 
         assertThat(printed).isEqualTo(rows);
