@@ -11,6 +11,7 @@ RUN ln -s /usr/share/metroon/bin/metroon /usr/bin/metroon \
 
 # docs/operations/containers.md has the other variables.
 ENV METROON_BOOTSTRAP=true METROON_RUN_DIR=/tmp/metroon HOME=/tmp
+ENV METROON_ENDPOINTS=https://localhost:8420 METROON_CA=/etc/metroon/ca.crt
 
 USER 10001:10001
 VOLUME /var/lib/metroon

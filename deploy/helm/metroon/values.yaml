@@ -7,6 +7,9 @@ imagePullSecrets: []
 # Node N runs in the pod RELEASE-N. Three survive the loss of one, and five that of two.
 nodes: 3
 
+# Deprecated, and has no effect: a node with an empty volume asks its peers.
+start: init
+
 # Pods spread over the workers, and share one if there are too few. With true they never do: use that in production.
 onePerWorker: false
 

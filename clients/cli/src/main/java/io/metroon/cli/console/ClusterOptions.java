@@ -205,7 +205,8 @@ public final class ClusterOptions {
     }
 
     private String environment(String variable) {
-        return terminal.environment().getOrDefault(variable, "").strip();
+        String value = terminal.environment().getOrDefault(variable, "").strip();
+        return installed.isPreset(variable, value) ? "" : value;
     }
 
     private static String text(Path file) {
@@ -225,7 +226,7 @@ public final class ClusterOptions {
     }
 
     private Optional<Path> file(@Nullable Path given, String variable) {
-        String environment = terminal.environment().getOrDefault(variable, "");
+        String environment = environment(variable);
         return given != null || environment.isBlank() ? Optional.ofNullable(given) : Optional.of(Path.of(environment));
     }
 
@@ -268,7 +269,7 @@ public final class ClusterOptions {
         if (endpoints != null) {
             return endpoints;
         }
-        String environment = terminal.environment().getOrDefault("METROON_ENDPOINTS", "");
+        String environment = environment("METROON_ENDPOINTS");
         if (data == null && !environment.isBlank()) {
             return environment;
         }

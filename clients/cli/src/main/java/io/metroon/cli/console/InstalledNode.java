@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -15,6 +16,8 @@ import java.util.stream.Stream;
  */
 final class InstalledNode {
     private static final Path SETTINGS = Path.of("/etc/metroon");
+    private static final Map<String, String> PRESET =
+            Map.of("METROON_ENDPOINTS", "https://localhost:8420", "METROON_CA", "/etc/metroon/ca.crt");
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -28,6 +31,11 @@ final class InstalledNode {
         String given = terminal.environment().getOrDefault("METROON_RUN_DIR", "");
         inImage = !given.isEmpty();
         directory = Path.of(inImage ? given : "/run/metroon");
+    }
+
+    /** Whether a variable has the value that the image gives it. That means this node, also with another port or authority. */
+    boolean isPreset(String variable, String value) {
+        return inImage && value.equals(PRESET.get(variable));
     }
 
     boolean exists() {

@@ -51,6 +51,8 @@ class ReleasedApiTest {
         }
         // Its module comes after this one: see CompareFlagsTest.
         lost.removeIf(name -> name.matches("(command|flag) metroon compare\\b.*"));
+        // The command of the health check, which no user names. DockerTest checks what the check reports.
+        lost.remove("image CMD [\"metroon\", \"status\"]");
         lost.removeAll(PublicNames.of(
                 Commands.ofThisBuild(temporary), getClass().getClassLoader(), Path.of("../.."), temporary));
         assertThat(lost).isEmpty();
