@@ -61,8 +61,8 @@ class DamageCommandsTest {
         machines = new Machines(directory, 3);
         for (int node = 1; node <= 3; node++) {
             machines.firstStart(node).init();
-            machines.start(node);
         }
+        machines.start(1, 2, 3);
         fs = machines.client(1).blocking();
         List<Path> doomed = new ArrayList<>();
         for (String path : List.of(LIVE, "/d/sub/old", "/deleted/sub/f", "/live/unlinked")) {

@@ -104,8 +104,8 @@ class GoingBackTest {
         try (Machines machines = new Machines(temporary, 3)) {
             for (int node = 1; node <= 3; node++) {
                 machines.firstStart(node).init();
-                machines.start(node);
             }
+            machines.start(1, 2, 3);
             try (MetroonClient client = machines.client(1)) {
                 client.blocking().putContent("/kept", "kept");
             }

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 
 /** Machines with one node each, which only share the network. Here the nodes run in this process. */
 final class Machines implements AutoCloseable {
@@ -84,12 +85,15 @@ final class Machines implements AutoCloseable {
         return members.get(node - 1).peer();
     }
 
+    /** The nodes of a new cluster wait for each other, so they must start in one call. */
     void start(int... nodes) throws Exception {
         Map<Integer, Future<String>> starting = new HashMap<>();
         for (int node : nodes) {
             starting.put(node, vertx.deployVerticle(new MetroonNode(NodeConfigFile.read(config(node)))));
         }
-        starting.forEach((node, deployment) -> running.put(node, deployment.await()));
+        for (int node : nodes) {
+            running.put(node, Objects.requireNonNull(starting.get(node)).await(3, TimeUnit.MINUTES));
+        }
     }
 
     void stop(int node) {
