@@ -60,4 +60,8 @@ final class FileLocks {
         changed = new CompletableFuture<>();
         waited.complete(null);
     }
+
+    boolean anyGranted() {
+        return !granted.isEmpty();
+    }
 }

@@ -262,6 +262,40 @@ final class LeaseKeeper {
         return current == null || current.fenced != null ? 0 : current.id.getNow(0L);
     }
 
+    long lastHandle() {
+        return current == null ? 0 : current.lastHandle;
+    }
+
+    /** Goes on with the lease of another process. */
+    Held inherit(long id, long lastHandle, int handles) {
+        Held lease = new Held();
+        lease.id.complete(id);
+        lease.lastHandle = lastHandle;
+        lease.handles = handles;
+        lease.usedNanos = nanoClock.getAsLong();
+        lease.renewedNanos = lease.usedNanos - RENEW_NANOS;
+        current = lease;
+        activated.run();
+        return lease;
+    }
+
+    /** Sends the closes that wait, and returns whether the cluster has at most so many handles. */
+    boolean closeDownTo(int handles) {
+        Held lease = current;
+        if (lease == null) {
+            return true;
+        }
+        for (int due = lease.unclosed.size(); due > 0; due -= CLOSES_MAX) {
+            sendCloses(lease, List.of());
+        }
+        return lease.handles <= handles;
+    }
+
+    /** Leaves the lease to another process. */
+    void abandon() {
+        current = null;
+    }
+
     /** Whether {@link #tick} has anything to look after. */
     boolean isActive() {
         return current != null;

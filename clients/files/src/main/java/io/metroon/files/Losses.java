@@ -3,6 +3,7 @@ package io.metroon.files;
 import io.metroon.client.MetroonException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The files that have lost writes which no flush has reported. A loss outlives the file's opens: a database syncs what others have closed. */
@@ -24,5 +25,9 @@ final class Losses {
 
     void forget(long inode) {
         byInode.remove(inode);
+    }
+
+    Set<Long> inodes() {
+        return byInode.keySet();
     }
 }

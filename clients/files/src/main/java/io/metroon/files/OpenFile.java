@@ -681,6 +681,63 @@ public final class OpenFile implements AutoCloseable {
         return lasting || closed ? Optional.empty() : Optional.ofNullable(handle);
     }
 
+    /** Whether it has no write that is buffered, on its way or lost. */
+    public boolean isStored() {
+        synchronized (calls.monitor) {
+            return lostWrite == null && !file.queue.holdsWrites();
+        }
+    }
+
+    /** Whether an owner in this client may hold a lock of the file, through whichever open. */
+    public boolean isLocked() {
+        synchronized (calls.monitor) {
+            return file.locks.anyGranted();
+        }
+    }
+
+    /** The lease of its handle; 0 without one. */
+    public long lease() {
+        OpenHandle held = handle;
+        return held == null ? 0 : held.id().lease();
+    }
+
+    boolean hasUntoldLoss() {
+        return untold != null;
+    }
+
+    /** Empty if another process can't go on with it. */
+    Optional<Handover.Open> describe(long key) {
+        List<Handover.LockOwner> owners = file.locks.ownersThrough(this).stream()
+                .map(owner -> new Handover.LockOwner(owner.id(), owner.flock(), file.locks.wasGranted(owner)))
+                .toList();
+        return liveHandle()
+                .filter(held -> lostWrite == null
+                        && !closed
+                        && !options.sole()
+                        && held.id().lease() == files.leases.id())
+                .map(held -> new Handover.Open(
+                        key,
+                        held.id().id(),
+                        held.path().encoded(),
+                        options.reads(),
+                        options.writes(),
+                        lasting,
+                        owners));
+    }
+
+    void inherit(OpenHandle held, Handover.Open open) {
+        handle = held;
+        lasting = open.lasting();
+        credit = new Credits.Credit(0, 0, files.credits.ask().askedNanos() - Credits.VALID_NANOS);
+        for (Handover.LockOwner one : open.owners()) {
+            FileLocks.Owner owner = new FileLocks.Owner(one.id(), one.flock());
+            OpenFile unused = file.locks.asks(owner, this);
+            if (one.granted()) {
+                file.locks.granted(owner);
+            }
+        }
+    }
+
     void writeFailed(LeaseKeeper.Held lease, MetroonException failure) {
         OpenHandle held = handle;
         if (options.writes()

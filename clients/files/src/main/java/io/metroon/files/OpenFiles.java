@@ -308,18 +308,23 @@ public final class OpenFiles implements AutoCloseable {
                     .toList();
             due.forEach(unheld::remove);
         }
+        List<CompletableFuture<?>> unused = hold(due);
+    }
+
+    /** Asks for the handles that these opens lack. Call it without the monitor. */
+    List<CompletableFuture<?>> hold(List<OpenFile> opens) {
         Map<OpenFile, MetroonPath> paths = new LinkedHashMap<>();
-        due.forEach(open -> paths.put(open, open.path()));
+        opens.forEach(open -> paths.put(open, open.path()));
+        List<CompletableFuture<?>> held = new ArrayList<>();
         synchronized (calls.monitor) {
-            paths.keySet().removeIf(open -> !open.lacksHandle());
+            paths.keySet().removeIf(open -> closed || !open.lacksHandle());
             if (!paths.isEmpty()) {
                 Iterator<CompletableFuture<LeaseKeeper.Opened>> answers =
                         leases.openAll(List.copyOf(paths.values())).iterator();
-                for (OpenFile open : paths.keySet()) {
-                    CompletableFuture<?> unused = answers.next().thenApply(open::adopt);
-                }
+                paths.keySet().forEach(open -> held.add(answers.next().thenApply(open::adopt)));
             }
         }
+        return held;
     }
 
     /** With the holes that buffered writes leave, which quotas count. */
@@ -702,6 +707,41 @@ public final class OpenFiles implements AutoCloseable {
         if (closed) {
             throw new UnavailableException("the open files are closed");
         }
+    }
+
+    /**
+     * Stores all writes, and leaves these opens and the lease to another process. Closes all other opens, those that have failed, and sole
+     * writers. No call may run meanwhile, or follow a success.
+     */
+    public Handover suspend(Map<Long, OpenFile> opens) {
+        Handovers handovers = new Handovers(this, calls);
+        handovers.prepare(opens.values());
+        Handover handover;
+        synchronized (calls.monitor) {
+            closed = true;
+            handover = handovers.describe(opens);
+            Set<OpenFile> others = new HashSet<>();
+            all().forEach(file -> others.addAll(file.opens));
+            handover.opens().forEach(kept -> others.remove(opens.get(kept.key())));
+            for (OpenFile open : others) {
+                CompletableFuture<?> unused = open.startClose();
+            }
+            byInode.clear();
+        }
+        handovers.abandon(handover);
+        ExitFlush.remove(this);
+        return handover;
+    }
+
+    /** Goes on with what another process has left, before any other call. Returns the opens by their keys; none if the lease has ended. */
+    public Map<Long, OpenFile> resume(Handover handover) {
+        return new Handovers(this, calls).resume(handover);
+    }
+
+    OpenFile inherit(Stat stat, OpenOptions options) {
+        SharedFile file = shared(stat.path(), stat);
+        file.changed(stat);
+        return add(file, stat.path(), options, null, invalidations);
     }
 
     /** Closes all files and ends the lease. Throws the first failure to store a write. Idempotent. */
