@@ -107,6 +107,12 @@ disasters() {
         systemctl poweroff"
     within 120 grep -q 'has been shut down' "$DIR/files-1/var/log/console.log"
     "$engines/debian.sh" boot "$DIR" 1
+    # An upgrade hands the mount over, a crash doesn't end it, and its processes stay in its unit.
+    # shellcheck disable=SC2016 # expanded on the server
+    on 1 'exec 7</mnt/m/state; pid=$(echo /root/.metroon/mounts/m-*/pid); old=$(cat $pid)
+        dpkg -i metroon_0_all.deb; test $(cat $pid) != $old
+        grep -q mnt-m.mount /proc/$(cat $pid)/cgroup; kill -9 $(cat $pid)
+        mkdir /mnt/m/after; grep saved <&7'
     on 1 'grep saved /mnt/m/state; systemctl stop mnt-m.mount'
     for n in 2 3; do
         page $n 'Continue after a lost quorum' 3

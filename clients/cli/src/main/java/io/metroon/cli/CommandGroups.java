@@ -25,7 +25,7 @@ final class CommandGroups implements IHelpSectionRenderer {
                 "More about files",
                 List.of("stat", "find", "du", "tree", "chmod", "chown", "xattr", "truncate", "mknod", "lock", "watch"));
         groups.put("Getting things back", List.of("undelete", "trash", "snapshot"));
-        groups.put("Whole directories", List.of("import", "export", "mount", "unmount", "clients"));
+        groups.put("Whole directories", List.of("import", "export", "mount", "remount", "unmount", "clients"));
         groups.put("Backups", List.of("backup", "verify", "restore", "drill", "fsck"));
         groups.put("Users", List.of("user", "group", "token", "s3", "quota", "certs"));
         groups.put("Clusters on several machines", List.of("members", "engine", "upgrade", "node", "config"));

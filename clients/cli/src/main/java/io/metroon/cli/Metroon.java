@@ -42,6 +42,7 @@ import io.metroon.cli.file.WatchVerb;
 import io.metroon.cli.file.XattrVerb;
 import io.metroon.cli.lock.LockVerb;
 import io.metroon.cli.mount.MountVerb;
+import io.metroon.cli.mount.RemountVerb;
 import io.metroon.cli.mount.UnmountVerb;
 import io.metroon.cli.snapshot.SnapshotVerb;
 import io.metroon.cli.snapshot.TrashVerb;
@@ -117,6 +118,7 @@ final class Metroon implements Runnable {
         commands.put("import", Import.class);
         commands.put("export", Export.class);
         commands.put("mount", MountVerb.class);
+        commands.put("remount", RemountVerb.class);
         commands.put("unmount", UnmountVerb.class);
         commands.put("snapshot", SnapshotVerb.class);
         commands.put("undelete", TrashVerb.Undelete.class);

@@ -2,33 +2,42 @@ package io.metroon.fuse;
 
 import io.metroon.client.ErrorCode;
 import io.metroon.client.MetroonClient;
+import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
+import io.metroon.client.ReadMode;
 import io.metroon.client.RefusedException;
 import io.metroon.client.UnavailableException;
 import io.metroon.files.DiskCache;
+import io.metroon.fuse.delegation.Delegations;
 import io.metroon.fuse.host.Clock;
 import io.metroon.fuse.host.Host;
 import io.metroon.fuse.kernel.Activity;
+import io.metroon.fuse.kernel.Connection;
+import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.KernelCache;
 import io.metroon.fuse.kernel.MountPoint;
 import io.metroon.fuse.kernel.MountPoint.Flag;
-import io.metroon.fuse.kernel.Operations;
 import io.metroon.fuse.kernel.Session;
+import io.metroon.fuse.kernel.SharedState;
 import io.metroon.fuse.linux.LocalIds;
 import io.metroon.fuse.plain.Inodes;
 import io.metroon.fuse.plain.Owners;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -41,6 +50,10 @@ public final class Mount {
     private static final int CONNECTIONS_MAX = 1_024;
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(15);
+    /** A pause for a handover that has not become quiet ends, and the next may take twice as long. */
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
+
+    private static final int PAUSES_MAX = 7;
     private static final String TOO_OLD =
             "the mount needs a cluster at feature level 11: upgrade all nodes, or use --webdav";
 
@@ -49,6 +62,10 @@ public final class Mount {
     private final Owners owners;
     private final Activity activity;
     private volatile @Nullable Volume volume;
+    private volatile @Nullable Session session;
+    private volatile @Nullable Connection connection;
+    private volatile boolean suspended;
+    private boolean closed;
     private CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
 
     /**
@@ -61,6 +78,7 @@ public final class Mount {
      * @param failures is told why a program has got EIO, and of other trouble
      * @param staleness how old the cache may be that answers opens for reading; zero if each asks the cluster
      * @param disk for copies of the files that are read, from {@link #diskCache}. The caller closes it
+     * @param numericOwners whether to store owners as numbers, except root
      */
     public record Settings(
             MetroonPath path,
@@ -71,7 +89,22 @@ public final class Mount {
             boolean delegates,
             BiConsumer<String, Throwable> failures,
             Duration staleness,
-            DiskCache disk) {
+            DiskCache disk,
+            boolean numericOwners) {
+        /** Of a mount that stores owners by their local names. */
+        public Settings(
+                MetroonPath path,
+                Path directory,
+                Set<Flag> flags,
+                String label,
+                long heapBytes,
+                boolean delegates,
+                BiConsumer<String, Throwable> failures,
+                Duration staleness,
+                DiskCache disk) {
+            this(path, directory, flags, label, heapBytes, delegates, failures, staleness, disk, false);
+        }
+
         /** Of a mount without a disk cache, whose opens ask the cluster. */
         public Settings(
                 MetroonPath path,
@@ -82,6 +115,10 @@ public final class Mount {
                 boolean delegates,
                 BiConsumer<String, Throwable> failures) {
             this(path, directory, flags, label, heapBytes, delegates, failures, Duration.ZERO, DiskCache.NONE);
+        }
+
+        public Settings withNumericOwners() {
+            return new Settings(path, directory, flags, label, heapBytes, delegates, failures, staleness, disk, true);
         }
     }
 
@@ -108,8 +145,12 @@ public final class Mount {
                 (node, name) -> Objects.requireNonNull(volume).show(node, name), log, traces, Clock.SYSTEM::nanos);
         this.client = client;
         this.settings = settings;
-        owners =
-                new Owners(client.blocking().accounts().caller(), LocalIds.geteuid(), LocalIds.getegid(), Clock.SYSTEM);
+        owners = new Owners(
+                client.blocking().accounts().caller(),
+                LocalIds.geteuid(),
+                LocalIds.getegid(),
+                Clock.SYSTEM,
+                settings.numericOwners());
     }
 
     /**
@@ -124,13 +165,129 @@ public final class Mount {
             throws IOException {
         Outcome.Done root = root(client, settings.path());
         Mount mount = new Mount(client, settings, log, traces);
-        mount.serve(root);
+        mount.serve(root, null);
         return mount;
     }
 
     /** The same without a log of requests. */
     public static Mount start(MetroonClient client, Settings settings) throws IOException {
         return start(client, settings, line -> {}, false);
+    }
+
+    /** The same for a mount that outlives this process, once a keeper has its {@link #connection}. The description is for the next one. */
+    public static Mount startKept(
+            MetroonClient client, Settings settings, Consumer<String> log, boolean traces, String description)
+            throws IOException {
+        Outcome.Done root = root(client, settings.path());
+        Mount mount = new Mount(client, settings, log, traces);
+        mount.serve(root, description);
+        return mount;
+    }
+
+    /**
+     * Goes on with the mount of a process that has suspended it or has crashed, with the same settings. After a {@link MetroonException} it can
+     * be called again.
+     *
+     * @throws IOException if no process can go on. The connection is ended
+     */
+    public static Mount resume(
+            MetroonClient client, Settings settings, Consumer<String> log, boolean traces, Connection connection)
+            throws IOException {
+        Mount mount = new Mount(client, settings, log, traces);
+        try {
+            mount.takeOver(connection, log);
+            return mount;
+        } catch (IOException | RuntimeException failed) {
+            Optional.ofNullable(mount.volume).ifPresent(Volume::abandon);
+            Optional.ofNullable(mount.session).ifPresent(Session::close);
+            if (failed instanceof IOException) {
+                connection.end();
+            }
+            throw failed;
+        }
+    }
+
+    private void takeOver(Connection kept, Consumer<String> log) throws IOException {
+        SharedState state = kept.state();
+        Delegations.endInherited(client, state);
+        Outcome.Done root =
+                sameRoot(state.first(SharedState.Kind.ROOT).orElseThrow().getLong());
+        Session inherited = kept.session();
+        session = inherited;
+        connection = kept;
+        Volume made = assemble(inherited, inherited.connect(false, state), root, state.attach());
+        Optional<List<byte[]>> requests = made.resume(log);
+        if (requests.isEmpty()) {
+            inherited.resend();
+        }
+        ended = inherited.serve(made.operations, activity, settings.failures(), requests.orElse(List.of()));
+    }
+
+    /** Linearizable, so that this client's later reads see all that the last process has written. */
+    private Outcome.Done sameRoot(long inode) throws IOException {
+        try {
+            Outcome.Done root = client.reading(ReadMode.LINEARIZABLE)
+                    .blocking()
+                    .execute(new Operation.GetStat(settings.path(), false));
+            if (root.entry().inode() == inode) {
+                return root;
+            }
+        } catch (RefusedException refused) {
+            if (!refused.isNotFound()) {
+                throw refused;
+            }
+        }
+        throw new IOException(settings.path() + " is no longer the directory that was mounted");
+    }
+
+    /** Of a mount that outlives this process. */
+    public Connection connection() {
+        return Objects.requireNonNull(connection);
+    }
+
+    /**
+     * Stores all changes, and leaves the mount to the next process. Programs wait until that has {@linkplain #resume resumed} it. Does nothing if
+     * the mount has ended.
+     *
+     * @throws IOException if requests or changes wait for the cluster. This process then goes on serving
+     */
+    public synchronized void suspend() throws IOException {
+        try {
+            for (int pauses = 0; !closed && !ended.isDone(); pauses++) {
+                if (pauses == PAUSES_MAX) {
+                    throw new IOException("can't hand " + settings.directory() + " over: requests are waiting");
+                }
+                suspendWithin(FIRST_PAUSE.multipliedBy(1L << pauses));
+            }
+        } catch (ErrnoException | MetroonException failed) {
+            throw new IOException("can't hand " + settings.directory() + " over: " + failed.getMessage(), failed);
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException();
+        }
+    }
+
+    private void suspendWithin(Duration timeout) throws IOException, InterruptedException {
+        Session serving = Objects.requireNonNull(session);
+        Volume parts = Objects.requireNonNull(volume);
+        parts.prepareToSuspend();
+        try {
+            suspended = serving.pause(timeout).filter(parts::suspend).isPresent();
+        } finally {
+            if (!suspended) {
+                serving.proceed();
+            }
+        }
+        if (suspended) {
+            serving.close();
+            connection().close();
+        } else {
+            TimeUnit.NANOSECONDS.sleep(FIRST_PAUSE.toNanos());
+        }
+    }
+
+    public boolean isSuspended() {
+        return suspended;
     }
 
     private static Outcome.Done root(MetroonClient client, MetroonPath path) throws IOException {
@@ -157,7 +314,7 @@ public final class Mount {
         throw new IOException(TOO_OLD);
     }
 
-    private void serve(Outcome.Done root) throws IOException {
+    private void serve(Outcome.Done root, @Nullable String description) throws IOException {
         Set<Flag> flags = EnumSet.noneOf(Flag.class);
         flags.addAll(settings.flags());
         if (owners.servesManyUsers()) {
@@ -167,24 +324,40 @@ public final class Mount {
             flags.add(Flag.DEFAULT_PERMISSIONS);
         }
         MountPoint point = new MountPoint(settings.directory());
-        Session session = point.mount("metroon:" + settings.path().encoded(), flags);
+        Session mounted = point.mount("metroon:" + settings.path().encoded(), flags);
+        session = mounted;
         try {
-            ended = session.start(
-                    flags.contains(Flag.DEFAULT_PERMISSIONS),
-                    kernel -> fileSystem(session, kernel, root),
-                    activity,
-                    settings.failures());
+            SharedState state = SharedState.NONE;
+            if (description != null) {
+                connection = Connection.of(mounted, settings.heapBytes(), description);
+                state = connection().state().attach();
+                state.add(
+                        SharedState.Kind.ROOT,
+                        SharedState.record("", root.entry().inode()));
+            }
+            Volume made =
+                    assemble(mounted, mounted.connect(flags.contains(Flag.DEFAULT_PERMISSIONS), state), root, state);
+            ended = mounted.serve(made.operations, activity, settings.failures(), List.of());
         } catch (IOException | RuntimeException failed) {
+            mounted.close();
+            Optional.ofNullable(connection).ifPresent(Connection::end);
             point.unmount(true);
             throw failed;
         }
     }
 
-    private Operations fileSystem(Session session, KernelCache kernel, Outcome.Done root) {
+    private Volume assemble(Session serving, KernelCache kernel, Outcome.Done root, SharedState state) {
         Volume made = new Volume(
-                client, settings, root, owners, kernel, new Host.Linux(settings.directory(), session), client::watch);
+                client,
+                settings,
+                root,
+                owners,
+                kernel,
+                new Host.Linux(settings.directory(), serving),
+                client::watch,
+                state);
         volume = made;
-        return made.operations;
+        return made;
     }
 
     /** The counters, in the text format of Prometheus. */
@@ -199,7 +372,7 @@ public final class Mount {
 
     /** Whether the kernel has ended the mount. */
     public boolean isUnmounted() {
-        return ended.isDone() && !ended.isCompletedExceptionally();
+        return ended.isDone() && !ended.isCompletedExceptionally() && !suspended;
     }
 
     /** Waits until the changes that delegations have answered so far are stored, however long the cluster is away. */
@@ -207,23 +380,29 @@ public final class Mount {
         Objects.requireNonNull(volume).awaitStored();
     }
 
-    /** Waits until the directory is unmounted. Then sends what is left, and ends the lease. */
+    /** Waits until the directory is unmounted, and then sends what is left and ends the lease; or until the mount is suspended. */
     public void awaitEnd() throws IOException {
         try {
             ended.join();
         } catch (CompletionException broken) {
             throw new IOException("the connection to the kernel has failed: " + broken.getCause(), broken);
         } finally {
-            close();
+            try {
+                close();
+            } finally {
+                Objects.requireNonNull(session).close();
+            }
         }
     }
 
     /**
-     * Sends what is buffered and ends the leases. Programs that still have files open get errors. Idempotent.
+     * Sends what is buffered and ends the leases. Programs that still have files open get errors. Idempotent, and does nothing after {@link #suspend}.
      *
      * @throws LostChangesException if the mount has ever lost changes
      */
-    public void close() throws LostChangesException {
+    public synchronized void close() throws LostChangesException {
+        closed = true;
+        Optional.ofNullable(connection).ifPresent(Connection::end);
         Objects.requireNonNull(volume).close();
     }
 }

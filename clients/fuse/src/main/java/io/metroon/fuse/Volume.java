@@ -28,6 +28,7 @@ import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.KernelCache;
 import io.metroon.fuse.kernel.MountPoint;
 import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.kernel.SharedState;
 import io.metroon.fuse.kernel.WriteCalls;
 import io.metroon.fuse.plain.BoundedReads;
 import io.metroon.fuse.plain.ClusterFeatures;
@@ -39,18 +40,26 @@ import io.metroon.fuse.plain.Inodes;
 import io.metroon.fuse.plain.OpenDirectories;
 import io.metroon.fuse.plain.Owners;
 import io.metroon.fuse.plain.Remote;
+import io.metroon.fuse.restart.Descriptors;
+import io.metroon.fuse.restart.InheritedNodes;
+import io.metroon.fuse.restart.Restartable;
+import java.io.IOException;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The parts of one mount, put together. It needs no kernel: {@link Mount} connects it to one.
  *
- * <p>A request passes the {@linkplain #guarded guards}, then the {@link DelegatedFileSystem} if the mount delegates, and ends in the
+ * <p>A request passes {@link Restartable} if the mount outlives its process, the {@linkplain #guarded guards}, then the {@link DelegatedFileSystem} if the mount delegates, and ends in the
  * {@linkplain #plain plain} file system, which asks the cache or the cluster.
  */
 final class Volume {
@@ -71,6 +80,7 @@ final class Volume {
 
     final Cache cache;
     final Operations operations;
+    private final SharedState state;
     private final OpenFiles files;
     private final DiskCache disk;
     private final BoundedReads bounded;
@@ -84,6 +94,8 @@ final class Volume {
             },
             new ThreadPoolExecutor.DiscardPolicy());
     private @Nullable LostChangesException loss;
+    private volatile @Nullable Restartable restartable;
+    private boolean abandoned;
 
     Volume(
             MetroonClient client,
@@ -92,7 +104,9 @@ final class Volume {
             Owners owners,
             KernelCache notified,
             Host host,
-            Feed.Source feed) {
+            Feed.Source feed,
+            SharedState state) {
+        this.state = state;
         BiConsumer<String, Throwable> failures = settings.failures();
         ClusterFeatures features = new ClusterFeatures(client.blocking()::features);
         ShortReads kernel = new ShortReads(notified, host.clock());
@@ -109,7 +123,8 @@ final class Volume {
                 share(settings, NODES_SHARE),
                 stat -> owners.allows(stat, 5),
                 invalidator,
-                host.clock());
+                host.clock(),
+                state);
         delegations = settings.delegates()
                 ? new Delegations(
                         client,
@@ -117,6 +132,7 @@ final class Volume {
                         cache,
                         owners,
                         share(settings, DELEGATED_SHARE),
+                        state,
                         lost -> failures.accept("storing changes", exception(lost)),
                         failures)
                 : null;
@@ -154,7 +170,7 @@ final class Volume {
                 remote,
                 inodes,
                 new FileHandles(cache, remote, inodes, kernel, invalidator, bounded),
-                new OpenDirectories(cache, remote, inodes, bounded, share(settings, LISTINGS_SHARE)),
+                new OpenDirectories(cache, remote, inodes, bounded, share(settings, LISTINGS_SHARE), state),
                 new ExtendedAttributes(cache, remote, inodes, inodes::update));
     }
 
@@ -172,14 +188,65 @@ final class Volume {
         KernelChecks checks = new KernelChecks(cache, plain.remote(), inodes.owners(), kernel, checksRights);
 
         GracePeriods periods = new GracePeriods(invalidator::namesDroppedUntil);
-        host.everyTick(threads, periods::tick);
+        host.everyTick(threads, () -> {
+            if (!isExpiring()) {
+                periods.tick();
+            }
+        });
 
         WholeAppends appends = new WholeAppends(inner.files(), WriteCalls::length);
         KernelPages pages = new KernelPages(inner, appends, cache, kernel, periods);
         SqliteWal databases = new SqliteWal(pages.files(), cache, plain.remote(), kernel, plain.files());
         EarlyOpens opens = new EarlyOpens(databases, pages, cache, threads);
         CurrentPaths paths = new CurrentPaths(pages, opens, inodes, checks, periods, bounded, host);
-        return new Exports(paths, inodes);
+        Exports exports = new Exports(paths, inodes);
+        if (!state.isAttached()) {
+            return exports;
+        }
+        Restartable outer = new Restartable(
+                state,
+                new InheritedNodes(cache, plain.remote(), exports, kernel),
+                plain,
+                new Descriptors.Guards(paths, pages, appends, databases));
+        var unused = threads.scheduleWithFixedDelay(outer::tick, 1, 1, TimeUnit.SECONDS);
+        restartable = outer;
+        return outer;
+    }
+
+    /** See {@link Restartable#isExpiring}. */
+    boolean isExpiring() {
+        Restartable outer = restartable;
+        return outer != null && outer.isExpiring();
+    }
+
+    /** See {@link Restartable#resume}. */
+    Optional<List<byte[]>> resume(Consumer<String> log) throws IOException {
+        Optional.ofNullable(delegations).ifPresent(Delegations::recover);
+        return Objects.requireNonNull(restartable).resume(threads, log);
+    }
+
+    /** See {@link Restartable#prepare}. */
+    void prepareToSuspend() {
+        Objects.requireNonNull(restartable).prepare();
+    }
+
+    /** See {@link Restartable#suspend}. If it returns false or fails, the mount must go on serving. */
+    synchronized boolean suspend(List<byte[]> requests) {
+        Restartable outer = Objects.requireNonNull(restartable);
+        if (!outer.canSuspend()) {
+            return false;
+        }
+        Optional.ofNullable(delegations).ifPresent(Delegations::giveBackAll);
+        outer.suspend(requests);
+        abandon();
+        return true;
+    }
+
+    /** Stops without a word to the cluster, as a crash does. */
+    synchronized void abandon() {
+        abandoned = true;
+        state.detach();
+        threads.shutdownNow();
     }
 
     private static LostChangesException exception(Loss loss) {
@@ -226,6 +293,9 @@ final class Volume {
 
     /** See {@link Mount#close}. */
     synchronized void close() throws LostChangesException {
+        if (abandoned) {
+            return;
+        }
         try {
             Optional.ofNullable(delegations).flatMap(Delegations::close).ifPresent(found -> loss = exception(found));
             files.close();

@@ -1,7 +1,7 @@
 /**
  * A directory of the namespace as a file system of Linux. {@link io.metroon.fuse.Mount} starts one, and {@code Volume} shows how its parts
  * fit together. Each package uses only those before it: {@code kernel}, {@code host}, {@code cache}, {@code plain}, {@code delegation},
- * {@code guard}, and this one.
+ * {@code guard}, {@code restart}, and this one. {@code keeper} uses only {@code kernel}.
  *
  * <h2>Rules</h2>
  *
@@ -24,7 +24,7 @@
  * <h2>The order of locks</h2>
  *
  * <ol>
- *   <li>an open directory
+ *   <li>an open directory, or the inherited opens of a node
  *   <li>{@code Delegation.turns}, then {@code Delegation.returning}
  *   <li>the lock of a local file that is handed over
  *   <li>the gate of a node, then that of renames ({@code Gates})

@@ -1,6 +1,8 @@
 package io.metroon.fuse;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.MetroonClient;
@@ -8,14 +10,18 @@ import io.metroon.client.MetroonPath;
 import io.metroon.client.Operation;
 import io.metroon.embedded.InMemoryNode;
 import io.metroon.files.DiskCache;
+import io.metroon.fuse.delegation.Delegations;
 import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.kernel.SharedState;
 import io.metroon.fuse.plain.Owners;
 import io.metroon.testing.Relay;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 
 /** Root's mount under a {@link ModelKernel}, with a network and a feed that a test can hold back. */
@@ -26,10 +32,14 @@ final class Machine implements AutoCloseable {
     final ModelKernel kernel = new ModelKernel(this::operations);
     final Relay network;
     final LateFeed feed;
-    final MetroonClient client;
-    final Volume volume;
     final MetroonPath path;
-    private final Operations operations;
+    private final Mount.Settings settings;
+    MetroonClient client;
+    Volume volume;
+    private Operations operations;
+    private final ByteBuffer memory = ByteBuffer.allocate(1 << 20);
+    private final Bug bug;
+    private final Duration timeout;
     private final DiskCache disk;
 
     Machine(InMemoryNode node, MetroonPath path, boolean delegates, Bug bug) {
@@ -54,29 +64,56 @@ final class Machine implements AutoCloseable {
         }
         this.path = path;
         network = new Relay(node.url());
+        this.bug = bug;
+        this.timeout = timeout;
+        feed = new LateFeed(node.client());
+        settings = new Mount.Settings(
+                path,
+                Path.of("/mnt"),
+                Set.of(),
+                "model",
+                64 << 20,
+                delegates,
+                (what, failure) -> System.out.println(what + ": " + failure),
+                staleness,
+                disk);
+        start(false);
+    }
+
+    private void start(boolean resumes) {
         client = Mount.client(MetroonClient.builder()
                 .endpoints(network.url())
                 .discovery(false)
                 .timeout(timeout));
-        feed = new LateFeed(node.client());
+        SharedState state = assertDoesNotThrow(() -> new SharedState(memory));
+        Delegations.endInherited(client, state);
         volume = new Volume(
                 client,
-                new Mount.Settings(
-                        path,
-                        Path.of("/mnt"),
-                        Set.of(),
-                        "model",
-                        64 << 20,
-                        delegates,
-                        (what, failure) -> System.out.println(what + ": " + failure),
-                        staleness,
-                        disk),
+                settings,
                 client.blocking().execute(new Operation.GetStat(path, false)),
                 new Owners(client.blocking().accounts().caller(), 0, 0, kernel.clock),
                 bug.plant(kernel),
                 kernel,
-                feed);
+                feed,
+                state.attach());
         operations = bug.plant(volume);
+        if (resumes) {
+            assertDoesNotThrow(() -> volume.resume(line -> {}));
+        }
+    }
+
+    /** Replaces the mount's process under the same kernel. Something else happens while there is none. */
+    void restart(boolean crashes, Runnable meanwhile) {
+        feed.release();
+        if (crashes) {
+            volume.abandon();
+        } else {
+            volume.prepareToSuspend();
+            assertThat(volume.suspend(List.of())).isTrue();
+        }
+        client.close();
+        meanwhile.run();
+        start(true);
     }
 
     /** The same user outside the mount's PID namespace. */
@@ -118,9 +155,10 @@ final class Machine implements AutoCloseable {
     @Override
     public void close() throws IOException {
         network.release();
+        MetroonClient last = client;
         try (disk;
                 network;
-                client) {
+                last) {
             volume.close();
         }
     }

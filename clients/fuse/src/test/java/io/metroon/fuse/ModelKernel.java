@@ -321,6 +321,17 @@ final class ModelKernel implements KernelCache, Host {
         });
     }
 
+    /** In a working directory. */
+    void mkdirIn(Caller caller, long directory, String last) {
+        Name name = new Name(directory, last);
+        call(Intent.CREATES, last, () -> {
+            if (find(caller, name, true) != null) {
+                throw refusal(Errno.EEXIST);
+            }
+            return added(name, walked().make(caller, new NewName(directory, name.bytes(), 0040777, 0), 0));
+        });
+    }
+
     void remove(Caller caller, String path, boolean isDirectory) {
         call(() -> {
             Name name = last(caller, path);

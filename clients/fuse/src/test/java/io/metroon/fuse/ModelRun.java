@@ -104,6 +104,11 @@ final class ModelRun implements AutoCloseable {
         add(1, InterruptedJob.ENDS, () -> job(bug).unmount());
         add(1, InterruptedJob.LOSSES, () -> job(bug).evict());
         add(1, WAITERS, this::manyWaiters);
+        // A delegation would lose changes of the model's tree in a crash.
+        add(
+                1,
+                RestartedProgram.RULE,
+                () -> new RestartedProgram(here, rest, random, stage()).play(!delegates && random.nextBoolean()));
         add(60, PATHS, this::call);
         add(1, PATHS, this::fullQuota);
         add(1, PATHS, this::snapshot);

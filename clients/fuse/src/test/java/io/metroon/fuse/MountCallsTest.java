@@ -27,6 +27,7 @@ import io.metroon.fuse.kernel.Operations.Created;
 import io.metroon.fuse.kernel.Operations.Lock;
 import io.metroon.fuse.kernel.Operations.LockType;
 import io.metroon.fuse.kernel.Operations.NewName;
+import io.metroon.fuse.kernel.SharedState;
 import io.metroon.fuse.plain.BoundedReads;
 import io.metroon.fuse.plain.ClusterFeatures;
 import io.metroon.fuse.plain.Inodes;
@@ -305,7 +306,8 @@ class MountCallsTest {
                             inodes,
                             new Freshness(cache, Duration.ZERO, after -> new CompletableFuture<>()),
                             DiskCache.NONE),
-                    0);
+                    0,
+                    SharedState.NONE);
             ModelKernel reader = new ModelKernel(() -> new Forwarding(here.operations()) {
                 @Override
                 public Directories directories() {

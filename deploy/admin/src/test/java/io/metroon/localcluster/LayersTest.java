@@ -82,7 +82,8 @@ class LayersTest {
 
     @Test
     void theMountsPackages_useOnlyThoseBelow_andOneClock() {
-        List<String> layers = Stream.of(".kernel", ".host", ".cache", ".plain", ".delegation", ".guard", "")
+        List<String> layers = Stream.of(
+                        ".kernel", ".keeper", ".host", ".cache", ".plain", ".delegation", ".guard", ".restart", "")
                 .map(layer -> "io.metroon.fuse" + layer)
                 .toList();
         for (int i = 1; i < layers.size(); i++) {
@@ -92,7 +93,7 @@ class LayersTest {
         }
         noClasses()
                 .that()
-                .resideInAnyPackage(layers.subList(2, layers.size()).toArray(String[]::new))
+                .resideInAnyPackage(layers.subList(3, layers.size()).toArray(String[]::new))
                 .should()
                 .callMethod(System.class, "nanoTime")
                 .check(PRODUCTION);

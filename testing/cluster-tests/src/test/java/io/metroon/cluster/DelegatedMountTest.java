@@ -218,7 +218,9 @@ class DelegatedMountTest {
         mounts.sh("""
         mkdir killed/k0 killed/k1
         for i in $(seq 700); do echo $i > killed/k$((i % 2))/$i; [ $i != 100 ] || sync killed/k0; done
-        kill -9 $(cat .metroon/mounts/killed-*/pid)
+        pid=$(cat .metroon/mounts/killed-*/pid)
+        # With its supervisor, as when the machine dies.
+        kill -9 $(cut -d ' ' -f 4 /proc/$pid/stat) $pid
         """);
         evict("killed");
 
@@ -250,7 +252,8 @@ class DelegatedMountTest {
                 mkdir -p left
                 "$1" mount --delegate --data "$2" / left
                 pid=$(cat .metroon/mounts/left-*/pid)
-                trap 'kill -9 $pid 2>/dev/null || true' EXIT
+                supervisor=$(cut -d ' ' -f 4 /proc/$pid/stat)
+                trap 'kill -9 $supervisor $pid 2>/dev/null || true' EXIT
                 mkdir left/$3
                 head -c 5000000 /dev/urandom | split -b 100000 - left/$3/
                 """ + end);

@@ -3,6 +3,7 @@ package io.metroon.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.metroon.testing.Effort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,12 +56,13 @@ class MountProcessTest {
     }
 
     @Test
-    void afterAKill_mountingAgainWorks_andUnmountLeavesNothing() throws Exception {
+    void afterAKillOfBothProcesses_mountingAgainWorks_andUnmountLeavesNothing() throws Exception {
         cluster.run("mkdir", "/killed");
         assertThat(failure(mounts.start("/nothing", "m"))).contains("/nothing");
         Path mounted = mounts.mount("/killed", "m");
         mounts.sh("echo closed > m/file");
         ProcessHandle killed = mounts.process("m");
+        killed.parent().orElseThrow().destroyForcibly();
         killed.destroyForcibly();
         Awaitility.await()
                 .atMost(Duration.ofMinutes(1))
@@ -82,6 +84,47 @@ class MountProcessTest {
         assertThat(mounts.unmount(mounted)).contains("is unmounted");
         assertThat(mounts.user.mounts()).isEmpty();
         assertThat(mounts.user.work().resolve(".metroon/mounts")).isEmptyDirectory();
+    }
+
+    /** The script says what it checks. */
+    @Test
+    void programsGoOn_throughHandoversAndCrashes() throws Exception {
+        Program.require("python3");
+        cluster.run("mkdir", "/restarted");
+        Path mounted = mounts.mount("/restarted", "m");
+        String said = mounts.sh(String.join(
+                " ",
+                Program.script("mount/restarts.py"),
+                Launcher.home().resolve("bin/metroon").toString(),
+                mounted.toString(),
+                "" + Effort.of(1, 10)));
+
+        Report.line("mount, the longest pause of a writer: %s", said.strip());
+        assertThat(mounts.logs()).contains("goes on after a crash").doesNotContain("failed");
+        ProcessHandle supervisor = mounts.process("m").parent().orElseThrow();
+        mounts.unmount(mounted);
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> supervisor.info().command().isEmpty());
+    }
+
+    @Test
+    @Tag("soak")
+    void aProcessThatCannotStart_takesNothingOver() throws Exception {
+        Path token = Files.writeString(
+                mounts.user.work().resolve("token"),
+                cluster.run("token", "create").out());
+        mounts.mount("/", "m", "--token-file", "token");
+        ProcessHandle first = mounts.process("m");
+        Files.writeString(token, "wrong");
+
+        assertThat(failure(mounts.metroon(List.of("remount", "m")))).contains("has ended: see ");
+        mounts.sh("mkdir m/still");
+        assertThat(mounts.process("m")).isEqualTo(first);
+
+        first.destroyForcibly();
+        assertThat(mounts.sh("mkdir m/never 2>&1 || LC_ALL=C stat -f m 2>&1 || true"))
+                .contains("not connected");
     }
 
     @Test
@@ -162,6 +205,7 @@ class MountProcessTest {
                 exec 3< m/ada/file
                 chmod 0 m/ada/file
                 ! cat m/ada/file
+                dist/bin/metroon remount m
                 cat <&3
                 exec 3<&-
                 dist/bin/metroon unmount m

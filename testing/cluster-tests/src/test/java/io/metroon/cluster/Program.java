@@ -112,7 +112,7 @@ final class Program implements AutoCloseable {
     public void close() throws IOException {
         List<ProcessHandle> left = ProcessHandle.allProcesses()
                 .filter(this::isOurs)
-                .flatMap(process -> Stream.concat(process.descendants(), Stream.of(process)))
+                .flatMap(process -> Stream.concat(Stream.of(process), process.descendants()))
                 .toList();
         left.forEach(ProcessHandle::destroyForcibly);
         for (String mounted : mounts()) {

@@ -1,9 +1,12 @@
 package io.metroon.cli.mount;
 
 import io.metroon.cli.console.ExitCode;
+import io.metroon.cli.console.LocalTrees;
 import io.metroon.cli.console.Terminal;
+import io.metroon.client.UnavailableException;
 import io.metroon.fuse.LostChangesException;
 import io.metroon.fuse.Mount;
+import io.metroon.fuse.keeper.Keepers;
 import io.metroon.fuse.kernel.MountPoint;
 import java.io.File;
 import java.io.IOException;
@@ -14,12 +17,15 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /**
  * The process that serves a mount. Its state directory has the file {@code pid}, which it writes when the mount is ready
@@ -33,6 +39,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 record MountProcess(MountPoint point, Path state) {
     private static final long POLL_MILLIS = 20;
+    private static final Duration RESTART_TIMEOUT = Duration.ofMinutes(3);
 
     Path log() {
         return state.resolve("log");
@@ -51,22 +58,20 @@ record MountProcess(MountPoint point, Path state) {
     }
 
     /**
-     * Runs this command again in the foreground of another process, and waits until that has mounted or ended.
+     * Runs this command again in the foreground of another process, under a supervisor, and waits until that has mounted or ended.
      *
      * @return its exit code, after its output was shown; 0 if it has mounted
      */
     int startInBackground(Terminal terminal, MountSupport machine, List<String> arguments)
             throws IOException, InterruptedException {
-        String launcher = System.getProperty("metroon.launcher", "");
-        if (launcher.isEmpty()) {
-            throw new IOException("can't find the launcher: run \"metroon mount\", or add --foreground");
-        }
+        String launcher = launcher().toString();
         List<String> command = new ArrayList<>();
         // Out of reach of the terminal's signals. A child of Java leads no group, so setsid doesn't fork.
         machine.program("setsid").ifPresent(setsid -> command.add(setsid.toString()));
-        command.addAll(List.of(launcher, "mount", "--foreground"));
-        command.addAll(arguments.subList(1, arguments.size()));
         Files.createDirectories(state);
+        Path keepers = new KeeperDirectories(state).create().directory();
+        command.addAll(List.of(launcher, "--keep", keepers.toString(), "mount", "--foreground"));
+        command.addAll(arguments.subList(1, arguments.size()));
         Files.deleteIfExists(pid());
         Files.deleteIfExists(log());
         Process process = new ProcessBuilder(command)
@@ -78,6 +83,9 @@ record MountProcess(MountPoint point, Path state) {
             if (process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
                 terminal.err().writeBytes(Files.exists(log()) ? Files.readAllBytes(log()) : new byte[0]);
                 Files.deleteIfExists(log());
+                if (Files.exists(keepers)) {
+                    LocalTrees.delete(keepers);
+                }
                 tidy();
                 return process.exitValue() == 0 ? ExitCode.REFUSED : process.exitValue();
             }
@@ -85,8 +93,55 @@ record MountProcess(MountPoint point, Path state) {
         return ExitCode.DONE;
     }
 
-    /** Serves a mount in this process until it is unmounted, or the process is told to end. */
-    void serve(Mount mount, Terminal terminal, Runnable ready) throws IOException {
+    /** That of the distribution which runs now. The launcher of a checkout might build first. */
+    private static Path launcher() throws IOException {
+        String home = System.getProperty("metroon.home", "");
+        if (home.isEmpty()) {
+            throw new IOException("can't find the launcher: run \"metroon mount\", or add --foreground");
+        }
+        return Path.of(home, "bin", "metroon");
+    }
+
+    /** Has a new process of this release take over, and waits for that. */
+    void restart() throws IOException, InterruptedException {
+        Optional<Keepers> keepers = new KeeperDirectories(state).newest();
+        Optional<Long> next =
+                keepers.isEmpty() ? Optional.empty() : keepers.get().restart(launcher());
+        if (next.isEmpty()) {
+            throw new IOException(
+                    point.directory()
+                            + " can't be handed over: it was mounted by another user, with --foreground or by version 0.1.0. Unmount it, and mount again");
+        }
+        for (long began = System.nanoTime(); !isServedBy(next.get()); TimeUnit.MILLISECONDS.sleep(POLL_MILLIS)) {
+            if (ProcessHandle.of(next.get()).isEmpty()) {
+                throw new IOException("the new process for " + point.directory() + " has ended: see " + log());
+            } else if (System.nanoTime() - began > RESTART_TIMEOUT.toNanos()) {
+                throw new UnavailableException(
+                        "the new process for " + point.directory() + " still waits to take over: see " + log());
+            }
+        }
+    }
+
+    private boolean isServedBy(long process) throws IOException {
+        try {
+            return Files.readString(pid()).startsWith(process + "\n");
+        } catch (NoSuchFileException inBetween) {
+            return false;
+        }
+    }
+
+    private static void yieldIfWanted(Mount mount, BooleanSupplier wanted, Terminal terminal) {
+        try {
+            if (wanted.getAsBoolean()) {
+                mount.suspend();
+            }
+        } catch (IOException notNow) {
+            terminal.err().println("metroon: " + notNow.getMessage());
+        }
+    }
+
+    /** Serves a mount in this process until it is unmounted, the process is told to end, or another has {@code wanted} it. */
+    void serve(Mount mount, BooleanSupplier wanted, Terminal terminal, Runnable ready) throws IOException {
         AtomicBoolean ended = new AtomicBoolean();
         CounterFile counters = new CounterFile(counters(), mount::counters);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
@@ -107,6 +162,8 @@ record MountProcess(MountPoint point, Path state) {
                 counters.start();
                 var unusedTask =
                         timer.scheduleWithFixedDelay(() -> answerSync(mount, file, terminal), 1, 1, TimeUnit.SECONDS);
+                unusedTask = timer.scheduleWithFixedDelay(
+                        () -> yieldIfWanted(mount, wanted, terminal), 1, 1, TimeUnit.SECONDS);
                 mount.awaitEnd();
             } catch (LostChangesException lost) {
                 ended.set(true);
@@ -143,7 +200,9 @@ record MountProcess(MountPoint point, Path state) {
             try {
                 mount.close();
             } finally {
-                if (!mount.isUnmounted() && MountTable.typeAt(point.directory()).isPresent()) {
+                if (!mount.isUnmounted()
+                        && !mount.isSuspended()
+                        && MountTable.typeAt(point.directory()).isPresent()) {
                     point.unmount(true);
                 }
             }
@@ -165,6 +224,7 @@ record MountProcess(MountPoint point, Path state) {
     /** Leaves a log that has something to say. */
     private void tidy() throws IOException {
         Files.deleteIfExists(counters());
+        new KeeperDirectories(state).tidy();
         if (log().toFile().length() == 0) {
             Files.deleteIfExists(log());
             // It stays if a WebDAV mount has left files in it.

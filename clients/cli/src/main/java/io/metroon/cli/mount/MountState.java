@@ -17,9 +17,11 @@ final class MountState {
     static Path of(Path home, Path mounted) {
         byte[] hash = sha256(mounted.toString());
         String name = Octets.of(String.valueOf(mounted.getFileName())).encoded();
-        return home.resolve(".metroon")
-                .resolve("mounts")
-                .resolve(name + "-" + HexFormat.of().formatHex(hash, 0, 6));
+        return parent(home).resolve(name + "-" + HexFormat.of().formatHex(hash, 0, 6));
+    }
+
+    static Path parent(Path home) {
+        return home.resolve(".metroon").resolve("mounts");
     }
 
     private static byte[] sha256(String text) {

@@ -8,6 +8,10 @@ import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.files.DiskCache;
 import io.metroon.fuse.Mount;
+import io.metroon.fuse.keeper.Keepers;
+import io.metroon.fuse.keeper.ServerLock;
+import io.metroon.fuse.keeper.Supervisor;
+import io.metroon.fuse.kernel.Connection;
 import io.metroon.fuse.kernel.MountPoint;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +19,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -115,6 +120,19 @@ public final class MountVerb implements Callable<Integer> {
         if (MountPoint.missing().isPresent()) {
             throw new IOException(MountPoint.missing().get());
         }
+        Keepers keepers = Optional.ofNullable(terminal.environment().get(Supervisor.VARIABLE))
+                .map(Path::of)
+                .map(Keepers::new)
+                .orElse(null);
+        if (keepers != null) {
+            List<Connection> kept = keepers.fetch();
+            if (!kept.isEmpty()) {
+                return resume(keepers, kept.get(0));
+            } else if (!keepers.isNew()) {
+                // It was unmounted while this process started.
+                return 0;
+            }
+        }
         MountPoint former = new MountPoint(MountTable.place(directory));
         // A dead mount stays until the new one is ready: its errors are better than the local directory.
         boolean replaces =
@@ -133,27 +151,65 @@ public final class MountVerb implements Callable<Integer> {
         String node = fuse.isAtBoot() ? cluster.awaitListener(WAIT_SECONDS) : cluster.listener();
         MountLog log = new MountLog(terminal.err(), process.log());
         try (DiskCache disk = fuse.diskCache(log::line);
-                MetroonClient client =
-                        Mount.client(cluster.builder(WAIT_SECONDS).readMode(fuse.readMode()))) {
-            Mount.Settings settings = new Mount.Settings(
-                    path,
-                    target,
-                    fuse.flags(),
-                    label(target),
-                    Runtime.getRuntime().maxMemory(),
-                    fuse.delegates(),
-                    log,
-                    fuse.staleness(),
-                    disk);
+                MetroonClient client = client()) {
             if (fuse.delegates() && machine.root()) {
                 MountTable.register("metroon:" + path.encoded(), target);
             }
-            process.serve(
-                    Mount.start(client, settings, log::line, fuse.traces()),
-                    terminal,
-                    () -> tell(target, "fuse", node, ""));
+            Mount.Settings settings = settings(target, log, disk);
+            Runnable ready = () -> tell(target, "fuse", node, "");
+            if (keepers == null) {
+                process.serve(Mount.start(client, settings, log::line, fuse.traces()), () -> false, terminal, ready);
+                return 0;
+            }
+            Mount mount = Mount.startKept(client, settings, log::line, fuse.traces(), target.toString());
+            keepers.deposit(mount.connection());
+            try (ServerLock lock = keepers.lock()) {
+                process.serve(mount, lock::isWanted, terminal, ready);
+            }
         }
         return 0;
+    }
+
+    /** Takes over from the last process. It must not touch the mount point, which nobody may be serving. */
+    private int resume(Keepers keepers, Connection kept) throws IOException, InterruptedException {
+        Path target = Path.of(kept.description());
+        Path state = Objects.requireNonNull(keepers.directory().getParent());
+        boolean isNewest = new KeeperDirectories(state).newest().equals(Optional.of(keepers));
+        MountProcess process = new MountProcess(new MountPoint(target), isNewest ? state : keepers.directory());
+        MountLog log = new MountLog(terminal.err(), process.log());
+        String unused = cluster.awaitListener(WAIT_SECONDS);
+        try (DiskCache disk = fuse.diskCache(log::line);
+                MetroonClient client = client()) {
+            // A running process yields only to one that the cluster accepts.
+            var unusedCaller = client.blocking().accounts().caller();
+            try (ServerLock lock = keepers.lock()) {
+                if (!kept.hasEnded()) {
+                    process.serve(
+                            Mount.resume(client, settings(target, log, disk), log::line, fuse.traces(), kept),
+                            lock::isWanted,
+                            terminal,
+                            () -> {});
+                }
+            }
+        }
+        return 0;
+    }
+
+    private MetroonClient client() {
+        return Mount.client(cluster.builder(WAIT_SECONDS).readMode(fuse.readMode()));
+    }
+
+    private Mount.Settings settings(Path target, MountLog log, DiskCache disk) throws IOException {
+        return new Mount.Settings(
+                path,
+                target,
+                fuse.flags(),
+                label(target),
+                Runtime.getRuntime().maxMemory(),
+                fuse.delegates(),
+                log,
+                fuse.staleness(),
+                disk);
     }
 
     /** The machine, the directory, the process and the version. */

@@ -10,6 +10,8 @@ import io.metroon.fuse.cache.Node.Fate;
 import io.metroon.fuse.cache.Node.Link;
 import io.metroon.fuse.host.Clock;
 import io.metroon.fuse.kernel.Errno;
+import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.kernel.SharedState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -107,9 +109,10 @@ public final class Cache {
             long bytesMax,
             Predicate<Stat> watchable,
             Outdated outdated,
-            Clock clock) {
+            Clock clock,
+            SharedState state) {
         this.clock = clock;
-        table = new NodeTable(path, root);
+        table = new NodeTable(path, root, state);
         feedRevision = revision;
         this.bytesMax = bytesMax;
         this.watchable = watchable;
@@ -263,6 +266,7 @@ public final class Cache {
 
     private Found handOut(Node node, boolean trusted) {
         node.lookups++;
+        table.records.counted(node);
         node.evicted = false;
         Node unused = table.byId(node.id);
         return new Found(node, node.stat, trusted, node.fresh);
@@ -364,6 +368,7 @@ public final class Cache {
     }
 
     private Link place(Node directory, Octets name, Stat stat, Ticket ticket) {
+        NodeRecords.Inherited before = table.records.inherited(Operations.ROOT + stat.inode());
         Node node = table.nodeOf(directory, name, stat);
         boolean current = isCurrent(node, ticket);
         Link old = directory.child(name);
@@ -375,6 +380,15 @@ public final class Cache {
             node.lookedUp = clock.now();
         }
         Link link = link(directory, name, node);
+        if (before != null
+                && node.isLive()
+                && !before.names().equals(List.of(new NodeRecords.Name(directory.id, name)))) {
+            // No feed has watched the names by which the kernel knows it.
+            noteTaken(link);
+            if (stat.isDirectory()) {
+                outdated.moved(node);
+            }
+        }
         link.seen = Math.max(link.seen, ticket.time());
         link.trusted |= current && watchable.test(directory.stat);
         directory.complete &= link.trusted || !node.isLive();
@@ -515,9 +529,10 @@ public final class Cache {
 
     /** Takes a new file without a name, and hands it out. */
     public synchronized Found nameless(Node directory, Stat stat) {
-        Node node = table.add(0, stat);
+        Node node = table.addLive(stat);
         table.setStray(node, table.path(directory), Fate.REMOVED_HERE);
         node.lookups++;
+        table.records.counted(node);
         return new Found(node, node.stat, false, false);
     }
 
@@ -838,13 +853,45 @@ public final class Cache {
         return (links.isEmpty() ? node : links.get(links.size() - 1).directory).fate != Fate.EXISTS;
     }
 
+    // Nodes of earlier processes
+
+    /** Null unless the kernel has this node from an earlier process, and the cache has not found it yet. */
+    public synchronized NodeRecords.@Nullable Inherited inherited(long id) {
+        return table.records.inherited(id);
+    }
+
+    public synchronized List<NodeRecords.Inherited> inherited() {
+        return table.records.inherited();
+    }
+
+    /** Notes that a search has not found one. */
+    public synchronized void loseInherited(long id) {
+        table.records.lose(id);
+    }
+
+    /** The node of an open file, which gets no name if it has none yet. */
+    public synchronized Node inheritOpen(Stat stat) {
+        Node node = table.live(stat.inode());
+        if (node == null) {
+            NodeRecords.Inherited before = table.records.inherited(Operations.ROOT + stat.inode());
+            // Only then can the kernel have no name for it.
+            boolean nameless = stat.nlink() == 0 && before != null && before.gone();
+            node = table.addLive(stat);
+            table.setStray(node, table.rootPath, nameless ? Fate.REMOVED_HERE : Fate.GONE);
+        }
+        return node;
+    }
+
     // The bound
 
     public synchronized void forget(long id, long count) {
         Node node = table.byId(id);
         if (node != null && node != table.root) {
             node.lookups = Math.max(0, node.lookups - count);
+            table.records.counted(node);
             table.dropIfUnused(node);
+        } else {
+            table.records.forget(id, count);
         }
     }
 

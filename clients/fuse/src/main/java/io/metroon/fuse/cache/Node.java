@@ -44,6 +44,9 @@ public final class Node {
     /** How often the kernel has got it, less what it has forgotten. */
     long lookups;
 
+    /** Of its record in {@link NodeRecords}; 0 for none. */
+    int slot;
+
     /** How many open files it has. Guarded by the node. */
     public volatile int opens;
 

@@ -7,6 +7,7 @@ import io.metroon.fuse.cache.Node.Fate;
 import io.metroon.fuse.cache.Node.Link;
 import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.kernel.SharedState;
 import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -40,6 +41,7 @@ public final class NodeTable {
 
     final Node root;
     final MetroonPath rootPath;
+    final NodeRecords records;
 
     /** The least recently used first. */
     private final Map<Long, Node> byId = new LinkedHashMap<>();
@@ -49,7 +51,8 @@ public final class NodeTable {
     private long nextPastId = FIRST_PAST_ID + new SecureRandom().nextLong(FIRST_PAST_ID / 2);
     private long bytes;
 
-    NodeTable(MetroonPath path, Stat stat) {
+    NodeTable(MetroonPath path, Stat stat, SharedState state) {
+        records = new NodeRecords(state);
         rootPath = path;
         root = add(Operations.ROOT, path.isInSnapshot() ? mark(0, SNAPSHOTS) : 0, stat);
         root.lookups = 1;
@@ -92,13 +95,14 @@ public final class NodeTable {
     Node nodeOf(Node directory, Octets name, Stat stat) {
         if (directory.isLive() && !name.equals(SNAPSHOTS)) {
             Node known = live(stat.inode());
-            return known != null ? known : add(0, stat);
+            return known != null ? known : addLive(stat);
         }
         Link link = directory.child(name);
         if (link != null && link.node.is(stat)) {
             return link.node;
         }
-        return add(snapshotOf(directory, name), stat);
+        Long inherited = records.pastId(directory, name, stat);
+        return add(inherited != null ? inherited : nextPastId++, snapshotOf(directory, name), stat);
     }
 
     /** {@link Node#snapshot} of an entry of a directory. */
@@ -121,13 +125,14 @@ public final class NodeTable {
         return ((hash >>> 42) | (1L << 22)) << 40;
     }
 
-    Node add(long snapshot, Stat stat) {
-        return add(snapshot == 0 ? Operations.ROOT + stat.inode() : nextPastId++, snapshot, stat);
+    Node addLive(Stat stat) {
+        return add(Operations.ROOT + stat.inode(), 0, stat);
     }
 
     private Node add(long id, long snapshot, Stat stat) {
         Node node = new Node(id, snapshot, Stats.compact(stat));
         byId.put(node.id, node);
+        records.adopt(node);
 
         bytes += NODE_BYTES + Stats.extraBytes(stat);
         return node;
@@ -178,6 +183,7 @@ public final class NodeTable {
 
     private void detach(Link link) {
         link.node.links.remove(link);
+        records.named(link.node);
         bytes -= LINK_BYTES + link.name.length();
         Map<Octets, Link> siblings = link.directory.children;
         if (siblings != null && siblings.remove(link.name, link) && siblings.isEmpty()) {
@@ -188,6 +194,7 @@ public final class NodeTable {
     void setStray(Node node, @Nullable MetroonPath path, Fate fate) {
         node.stray = path;
         node.fate = fate;
+        records.named(node);
         if (path != null && fate == Fate.EXISTS) {
             strays.add(node);
         } else {

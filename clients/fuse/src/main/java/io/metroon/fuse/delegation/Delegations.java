@@ -8,6 +8,7 @@ import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
+import io.metroon.client.OutcomeUnknownException;
 import io.metroon.client.ReadMode;
 import io.metroon.client.RefusedException;
 import io.metroon.fuse.cache.Cache;
@@ -16,6 +17,8 @@ import io.metroon.fuse.cache.Node.Link;
 import io.metroon.fuse.host.Moment;
 import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
+import io.metroon.fuse.kernel.Forwarding;
+import io.metroon.fuse.kernel.SharedState;
 import io.metroon.fuse.plain.ClusterFeatures;
 import io.metroon.fuse.plain.ClusterFeatures.Feature;
 import io.metroon.fuse.plain.FileSystem;
@@ -84,6 +87,7 @@ public final class Delegations {
     final LostTrees lostTrees;
     final WriteGate writes;
 
+    private final DelegationRecords records;
     private final ClusterFeatures features;
 
     private final Semaphore checksWanted = new Semaphore(0);
@@ -110,10 +114,12 @@ public final class Delegations {
             Cache cache,
             Owners owners,
             long bytesMax,
+            SharedState state,
             Consumer<Loss> onLoss,
             BiConsumer<String, Throwable> failures) {
         this.client = client.reading(ReadMode.LINEARIZABLE);
-        lostTrees = new LostTrees(cache);
+        lostTrees = new LostTrees(cache, state);
+        records = new DelegationRecords(state);
         this.cache = cache;
         this.onLoss = onLoss;
         demand = new Demand(cache, owners, cache.clock);
@@ -190,6 +196,43 @@ public final class Delegations {
 
     private void remove(Delegation held) {
         byInode.remove(held.inode, held);
+        records.remove(held);
+    }
+
+    private void recordIfStored() {
+        files.atomically(Forwarding.returning(() -> {
+            if (journal.isEmpty()) {
+                records.allStored();
+            }
+        }));
+    }
+
+    /** Ends those of a process that has crashed. Until then, even a read of the mounted directory may wait for their recall. */
+    public static void endInherited(MetroonClient client, SharedState state) {
+        List<Operation> ends = state.index(SharedState.Kind.DELEGATION).keySet().stream()
+                .<Operation>map(LeaseOperation.End::new)
+                .toList();
+        if (!ends.isEmpty()) {
+            List<Outcome> unused = client.blocking().batch(ends);
+        }
+    }
+
+    /** Takes the losses of earlier processes, before the first request. */
+    public void recover() {
+        boolean lostNow = records.recover(lostTrees);
+        if (!lostTrees.isEmpty()) {
+            Loss loss = new Loss(
+                    "an earlier process of the mount may have lost changes in " + lostTrees.paths(),
+                    new OutcomeUnknownException("", "the process has ended"));
+            journal.inherit(loss, lostNow);
+            onLoss.accept(loss);
+        }
+    }
+
+    /** Stores all changes, and makes all opens ordinary ones. No request may run. */
+    public void giveBackAll() {
+        pending.awaitEnd();
+        all().forEach(this::giveBack);
     }
 
     private void delayed(MetroonException failure) {
@@ -205,7 +248,7 @@ public final class Delegations {
         onLoss.accept(files.atomically(() -> {
             Set<Long> inodes = journal.changedInodes();
             Set<Long> leases = journal.leases(failure);
-            held(held -> leases.contains(held.lease)).forEach(lostTrees::add);
+            held(held -> leases.contains(held.lease)).forEach(held -> lostTrees.add(held.path, held.inode));
             stopAnswering(node -> inodes.contains(node.inode));
             cache.nodes().forEach(node -> node.pagesVersion = -1);
             cache.dropAll();
@@ -310,9 +353,17 @@ public final class Delegations {
             held.usedNanos = cache.clock.nanos();
             return files.atomically(() -> held.ifKept(() ->
                     cache.atomically(() -> isUsable(held) && !(use == Use.CREATES && held.lacksNumbers())
-                            ? call.apply(held)
+                            ? answer(held, use, call)
                             : Optional.empty())));
         });
+    }
+
+    private <T> Optional<T> answer(Delegation held, Use use, Function<Delegation, Optional<T>> call) {
+        Optional<T> answer = call.apply(held);
+        if (use != Use.READS && answer.isPresent()) {
+            records.changed(held);
+        }
+        return answer;
     }
 
     /** Precedes a read that restores the cache's trust in a local file. It may have lost that to other clients' changes, after an eviction. */
@@ -446,6 +497,7 @@ public final class Delegations {
         if (journal.sync().isPresent() || lostTrees.contain(node)) {
             throw Errno.EIO.exception();
         }
+        recordIfStored();
     }
 
     // Grants
@@ -469,6 +521,7 @@ public final class Delegations {
             held.countChanges(inner.work().changes());
             files.move(inner, held);
         }
+        records.add(held);
         byInode.put(held.inode, held);
         replaced.forEach(Delegation::giveUp);
         replaced.forEach(this::remove);
@@ -504,6 +557,7 @@ public final class Delegations {
                 boolean unused =
                         checksWanted.tryAcquire(byInode.isEmpty() ? Long.MAX_VALUE : pause, TimeUnit.NANOSECONDS);
                 checksWanted.drainPermits();
+                recordIfStored();
                 try {
                     ask(held(one -> one.isKept() && cache.clock.nanos() - one.renewedNanos > RENEW_NANOS), true);
                     ask(held(one -> one.isKept()), false);

@@ -368,4 +368,10 @@ final class Journal implements Runnable {
         outdated.clear();
         return lastLoss;
     }
+
+    /** Takes a loss of an earlier process. */
+    synchronized void inherit(Loss loss, boolean unreported) {
+        lastLoss = loss;
+        losses += unreported ? 1 : 0;
+    }
 }

@@ -55,6 +55,13 @@ final class PendingGrant {
         }
     }
 
+    /** Waits for the answer, however long the cluster takes. */
+    synchronized void awaitEnd() {
+        while (directory != null) {
+            waitUntil(cache.clock.nanos() + WAIT_NANOS);
+        }
+    }
+
     /** Runs a request that takes no delegation's turn. */
     <T> T outside(Node node, Supplier<T> request) {
         if (!enter(node)) {

@@ -134,6 +134,11 @@ public final class CurrentPaths extends Forwarding {
         walks = new SecondWalks(cache, periods);
     }
 
+    /** Takes a descriptor of an earlier process. */
+    public void inherit(long handle, long node, boolean isDirectory) {
+        (isDirectory ? openDirectories : openFiles).add(handle, node);
+    }
+
     @Override
     public Entry lookup(Caller caller, long directory, byte[] bytes) {
         Node parent = cache.node(directory);

@@ -44,7 +44,7 @@ public final class KernelPages extends Forwarding {
     private final Cache cache;
     private final ShortReads kernel;
     private final GracePeriods periods;
-    private final Files files;
+    private final PagedFiles files;
     private final Files nextFiles;
     private final Map<Long, Paged> byNode = new ConcurrentHashMap<>();
     private final Map<Long, Open> byHandle = new ConcurrentHashMap<>();
@@ -61,6 +61,11 @@ public final class KernelPages extends Forwarding {
         this.kernel = kernel;
         this.periods = periods;
         files = new PagedFiles(nextFiles);
+    }
+
+    /** Takes an open file of an earlier process. The kernel's size is not known. */
+    public void inherit(long handle, long node, int flags) {
+        files.add(node, FileHandles.opened(handle, flags, false), flags, 0);
     }
 
     private boolean outgrows(long node, long size) {

@@ -41,7 +41,7 @@ public final class SqliteWal extends Forwarding.OfFiles {
     private final Remote remote;
     private final KernelCache kernel;
     private final FileHandles handles;
-    private final long ownByte = new SecureRandom().nextLong(GATE_BYTE + 2, LAST_BYTE);
+    private volatile long ownByte = new SecureRandom().nextLong(GATE_BYTE + 2, LAST_BYTE);
     /** The owner who has made a claim through each handle. */
     private final Map<Long, Long> claims = new ConcurrentHashMap<>();
 
@@ -51,6 +51,18 @@ public final class SqliteWal extends Forwarding.OfFiles {
         this.remote = remote;
         this.kernel = kernel;
         this.handles = handles;
+    }
+
+    /** What the next process needs, so that it doesn't take this one's claims for another mount's. */
+    public record Claims(long ownByte, Map<Long, Long> owners) {}
+
+    public Claims claims() {
+        return new Claims(ownByte, Map.copyOf(claims));
+    }
+
+    public void inherit(Claims inherited) {
+        ownByte = inherited.ownByte;
+        claims.putAll(inherited.owners);
     }
 
     @Override

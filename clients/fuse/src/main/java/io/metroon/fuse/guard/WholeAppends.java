@@ -84,6 +84,17 @@ public final class WholeAppends extends Forwarding.OfFiles {
         requireNoLoss(handle);
     }
 
+    /** Whether an open has pieces that are kept here, or lost. */
+    public boolean hasUnstored(long handle) {
+        return begun.containsKey(handle) || failed.containsKey(handle);
+    }
+
+    /** Sends the pieces of calls that have ended, and returns whether no others are left. */
+    public boolean settle() {
+        begun.keySet().forEach(this::sendAbandoned);
+        return begun.isEmpty();
+    }
+
     private void requireNoLoss(long handle) {
         Errno errno = failed.get(handle);
         if (errno != null) {

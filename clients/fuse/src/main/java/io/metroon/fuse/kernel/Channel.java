@@ -10,7 +10,7 @@ interface Channel {
     interface Slot extends AutoCloseable {
         ByteBuffer bytes();
 
-        /** Waits for a request, and leaves it between position 0 and the limit. False if the file system is unmounted. */
+        /** Waits for a request, and leaves it between position 0 and the limit. False if the file system is unmounted. See also {@link #stopReceiving}. */
         boolean receive() throws IOException;
 
         /** Sends the bytes before the position. False if the kernel no longer has the request or entry that they name. */
@@ -24,4 +24,12 @@ interface Channel {
 
     /** Makes the kernel walk paths that lead into this file system. Each ends with a NUL. */
     default void walk(List<byte[]> paths) {}
+
+    /** Makes each receive throw {@link java.io.InterruptedIOException}, also those that wait. Requests stay in the kernel. */
+    default void stopReceiving() throws IOException {}
+
+    default void startReceiving() throws IOException {}
+
+    /** Nothing is sent from now on. */
+    default void close() {}
 }

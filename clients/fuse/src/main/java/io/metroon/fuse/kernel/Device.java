@@ -1,24 +1,88 @@
 package io.metroon.fuse.kernel;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.sun.jna.Memory;
 import com.sun.jna.Native;
 import com.sun.jna.Pointer;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * A descriptor of {@code /dev/fuse}. Not a {@code FileChannel}: that would let one thread at a time read or write, and an
  * interrupt would close it.
  */
-record Device(int descriptor) implements Channel {
-    private static final int CLONE_FILES = 0x400;
+final class Device implements Channel {
+    private static final int F_SETFL = 4;
+    private static final int O_NONBLOCK = 04000;
+    /** The JVM handles it, and does nothing. */
+    private static final int SIGPIPE = 13;
+
+    final int descriptor;
+
+    /** The threads that receive, as pthread_t. */
+    @GuardedBy("this") private final Set<Long> receivers = new HashSet<>();
+
+    /** The descriptor is closed after the last slot, since another mount could get its number. */
+    @GuardedBy("this") private int slots;
+
+    private volatile boolean stopped;
+    private volatile boolean closed;
+
+    Device(int descriptor) {
+        this.descriptor = descriptor;
+    }
 
     @Override
     public Slot slot(int bytes) {
-        return new NativeSlot(descriptor, new Memory(bytes));
+        return new NativeSlot(new Memory(bytes));
+    }
+
+    /** A signal makes the kernel begin a read again, which then finds that it must not wait. */
+    @Override
+    public synchronized void stopReceiving() throws IOException {
+        stopped = true;
+        Syscalls.call("fcntl", descriptor, F_SETFL, O_NONBLOCK);
+        for (long thread : receivers) {
+            Syscalls.call("pthread_kill", thread, SIGPIPE);
+        }
+    }
+
+    @Override
+    public void startReceiving() throws IOException {
+        Syscalls.call("fcntl", descriptor, F_SETFL, 0);
+        stopped = false;
+    }
+
+    @Override
+    public synchronized void close() {
+        if (!closed && slots == 0) {
+            Syscalls.close(descriptor);
+        }
+        closed = true;
+    }
+
+    private synchronized boolean retain() {
+        slots += closed ? 0 : 1;
+        return !closed;
+    }
+
+    private synchronized long addReceiver() {
+        long thread = Syscalls.function("pthread_self").invokeLong(new Object[0]);
+        receivers.add(thread);
+        return thread;
+    }
+
+    private synchronized void release(long receiver) {
+        receivers.remove(receiver);
+        if (--slots == 0 && closed) {
+            Syscalls.close(descriptor);
+        }
     }
 
     /**
@@ -29,11 +93,10 @@ record Device(int descriptor) implements Channel {
     public void walk(List<byte[]> paths) {
         CompletableFuture.runAsync(
                         () -> {
-                            if (Syscalls.unshare(CLONE_FILES) != 0) {
+                            if (!Syscalls.keepOnly(-1)) {
                                 throw new IllegalStateException(
                                         "unshare(2): " + Syscalls.strerror(Native.getLastError()));
                             }
-                            Syscalls.close(descriptor);
                             for (byte[] path : paths) {
                                 Syscalls.access(path, 0);
                             }
@@ -42,13 +105,13 @@ record Device(int descriptor) implements Channel {
                 .join();
     }
 
-    private static final class NativeSlot implements Slot {
-        private final int descriptor;
+    private final class NativeSlot implements Slot {
+        private final boolean retained = retain();
         private final Memory memory;
         private final ByteBuffer bytes;
+        private long receiver;
 
-        NativeSlot(int descriptor, Memory memory) {
-            this.descriptor = descriptor;
+        NativeSlot(Memory memory) {
             this.memory = memory;
             bytes = memory.getByteBuffer(0, memory.size()).order(ByteOrder.nativeOrder());
         }
@@ -60,7 +123,13 @@ record Device(int descriptor) implements Channel {
 
         @Override
         public boolean receive() throws IOException {
-            while (true) {
+            if (receiver == 0 && retained) {
+                receiver = addReceiver();
+            }
+            while (!closed) {
+                if (stopped) {
+                    throw new InterruptedIOException();
+                }
                 long length = Syscalls.read(descriptor, Pointer.nativeValue(memory), bytes.capacity());
                 if (length >= 0) {
                     bytes.clear().limit((int) length);
@@ -75,10 +144,14 @@ record Device(int descriptor) implements Channel {
                     throw new IOException("can't read from /dev/fuse: " + Syscalls.strerror(error));
                 }
             }
+            return false;
         }
 
         @Override
         public boolean send() throws IOException {
+            if (closed) {
+                return false;
+            }
             if (Syscalls.write(descriptor, Pointer.nativeValue(memory), bytes.position()) >= 0) {
                 return true;
             }
@@ -92,6 +165,9 @@ record Device(int descriptor) implements Channel {
         @Override
         public void close() {
             memory.close();
+            if (retained) {
+                release(receiver);
+            }
         }
     }
 }

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 record Dispatcher(Operations operations, Handshake agreed) {
     private static final int BODY = Header.BYTES;
     private static final int S_IFDIR = 0040000;
+    private static final int O_TRUNC = 01000;
 
     private static final int FATTR_MODE = 1;
     private static final int FATTR_UID = 1 << 1;
@@ -60,6 +61,10 @@ record Dispatcher(Operations operations, Handshake agreed) {
      * @return false if it must wait for a lock: it is then unchanged, and has no reply
      */
     boolean serve(Interrupts.Call call, ByteBuffer bytes) {
+        if (call.header.isResent() && isChange(call.header, bytes)) {
+            // It may have taken effect.
+            throw Errno.EIO.exception();
+        }
         if (call.header.opcode() != Opcode.SETLKW) {
             answer(call.header, bytes);
         } else if (takeLock(call, bytes.getLong(), lock(bytes))) {
@@ -69,6 +74,29 @@ record Dispatcher(Operations operations, Handshake agreed) {
         }
         Replies.end(bytes, call.header.unique(), 0);
         return true;
+    }
+
+    private static boolean isChange(Header header, ByteBuffer in) {
+        return switch (header.opcode()) {
+            case SETATTR,
+                    SYMLINK,
+                    MKNOD,
+                    MKDIR,
+                    UNLINK,
+                    RMDIR,
+                    RENAME,
+                    RENAME2,
+                    LINK,
+                    CREATE,
+                    WRITE,
+                    SETXATTR,
+                    REMOVEXATTR,
+                    FALLOCATE,
+                    COPY_FILE_RANGE,
+                    COPY_FILE_RANGE_64 -> true;
+            case OPEN -> (in.getInt(BODY) & O_TRUNC) != 0;
+            default -> false;
+        };
     }
 
     /** A signal ends only the wait between two tries, so a program always knows whether it has the lock. */

@@ -41,6 +41,7 @@ record Handshake(int minor, int readAhead, long flags) {
     private static final long INIT_EXT = 1L << 30;
     private static final long HAS_EXPIRE_ONLY = 1L << 35;
     private static final long DIRECT_IO_ALLOW_MMAP = 1L << 36;
+    private static final long HAS_RESEND = 1L << 39;
     /** Offered from FUSE 7.47 on, and only honoured for root. */
     private static final long HAS_SYNCFS = 1L << 44;
 
@@ -60,6 +61,7 @@ record Handshake(int minor, int readAhead, long flags) {
             | INIT_EXT
             | HAS_EXPIRE_ONLY
             | DIRECT_IO_ALLOW_MMAP
+            | HAS_RESEND
             | HAS_SYNCFS;
 
     /**
@@ -102,5 +104,18 @@ record Handshake(int minor, int readAhead, long flags) {
     /** Whether the kernel can be asked to forget unused nodes: Linux 6.18. */
     boolean canPrune() {
         return minor >= 45;
+    }
+
+    /** Whether the kernel can send the unanswered requests again: Linux 6.9. */
+    boolean canResend() {
+        return (flags & HAS_RESEND) != 0;
+    }
+
+    ByteBuffer encode() {
+        return ByteBuffer.allocate(16).putInt(minor).putInt(readAhead).putLong(flags);
+    }
+
+    static Handshake decode(ByteBuffer in) {
+        return new Handshake(in.getInt(), in.getInt(), in.getLong());
     }
 }

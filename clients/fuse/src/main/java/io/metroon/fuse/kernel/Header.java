@@ -19,4 +19,9 @@ record Header(Opcode opcode, long unique, long node, Caller caller) {
                 request.getLong(16),
                 new Caller(request.getInt(24), request.getInt(28), request.getInt(32)));
     }
+
+    /** Whether a process that has crashed had read this request. The kernel then sets the highest bit. */
+    boolean isResent() {
+        return unique < 0;
+    }
 }

@@ -57,6 +57,10 @@ final class Interrupts {
             }
         }
 
+        synchronized boolean isSignalled() {
+            return signalled;
+        }
+
         synchronized boolean mayWait() {
             return mayWait;
         }

@@ -37,4 +37,8 @@ final class LockWaiters {
     void rotate() {
         waiting.stream().limit(threads.getQueue().size()).toList().forEach(call -> call.allowWait(false));
     }
+
+    void endAllTurns() {
+        waiting.forEach(call -> call.allowWait(false));
+    }
 }

@@ -5,7 +5,6 @@ import com.sun.jna.NativeLibrary;
 import com.sun.jna.Platform;
 import io.metroon.fuse.linux.LocalIds;
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -149,9 +148,7 @@ public record MountPoint(Path directory) {
 
     /** C libraries before glibc 2.36 have no functions for these. */
     private static int systemCall(Object... numberAndArguments) {
-        return (int) NativeLibrary.getInstance(Platform.C_LIBRARY_NAME)
-                .getFunction("syscall")
-                .invokeLong(numberAndArguments);
+        return (int) Syscalls.function("syscall").invokeLong(numberAndArguments);
     }
 
     private int asUser(String source, Set<Flag> flags) throws IOException {
@@ -224,7 +221,7 @@ public record MountPoint(Path directory) {
     }
 
     private byte[] path() {
-        return (directory.toString() + '\0').getBytes(Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8")));
+        return Syscalls.path(directory);
     }
 
     private static byte[] text(String text) {

@@ -4,19 +4,21 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** The messages that the kernel gets without having asked. Each has its own memory, since another may block. */
-record Notifications(Channel channel, Handshake agreed) implements KernelCache {
+/** The messages that the kernel gets without having asked. Each has its own memory, since another may block. Those that may block pass {@code gate}. */
+record Notifications(Channel channel, Handshake agreed, Executor gate) implements KernelCache {
     private static final int INVAL_INODE = 2;
     private static final int INVAL_ENTRY = 3;
     private static final int STORE = 4;
+    private static final int RESEND = 7;
     private static final int PRUNE = 9;
     private static final int EXPIRE_ONLY = 1;
 
     @Override
     public void dropAttributes(long node) {
-        send(INVAL_INODE, 24, out -> out.putLong(node).putLong(-1).putLong(0));
+        write(INVAL_INODE, 24, out -> out.putLong(node).putLong(-1).putLong(0));
     }
 
     @Override
@@ -63,7 +65,15 @@ record Notifications(Channel channel, Handshake agreed) implements KernelCache {
         return agreed.canPrune();
     }
 
+    void resend() {
+        write(RESEND, 0, out -> {});
+    }
+
     private void send(int code, int bytes, Consumer<ByteBuffer> body) {
+        gate.execute(() -> write(code, bytes, body));
+    }
+
+    private void write(int code, int bytes, Consumer<ByteBuffer> body) {
         try (Channel.Slot slot = channel.slot(Replies.HEADER_BYTES + bytes)) {
             body.accept(Replies.begin(slot.bytes()));
             Replies.end(slot.bytes(), 0, code);

@@ -2,9 +2,16 @@ package io.metroon.fuse.kernel;
 
 import io.metroon.fuse.kernel.Interrupts.Call;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -41,11 +48,7 @@ public final class Session {
     private static final int SLOT_BYTES = Handshake.WRITE_BYTES_MAX + 4096;
 
     private final Channel channel;
-    private final ThreadFactory threads = task -> {
-        Thread thread = new Thread(task, "fuse");
-        thread.setDaemon(true);
-        return thread;
-    };
+    private final ThreadFactory threads = Pause.Worker::new;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(threads);
     private final Interrupts interrupts = new Interrupts(timer, Caller::isDying);
     private final ExecutorService transfers = Executors.newFixedThreadPool(TRANSFERS_MAX, threads);
@@ -61,10 +64,19 @@ public final class Session {
     private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
 
     private final Semaphore queuedBytes = new Semaphore(QUEUED_BYTES_MAX);
+    private final Pause pause = new Pause();
+
+    /** The requests for locks that a pause has taken from their threads. */
+    private final Queue<Parked> parked = new ConcurrentLinkedQueue<>();
+
+    private @Nullable Notifications notifications;
+    private @Nullable Reader reader;
     private int readers;
     private int reading;
     /** When a request last found only one thread reading. */
     private long scarceNanos;
+
+    private record Parked(Queued queued, Activity.Request request) {}
 
     private record Queued(Call call, byte[] request) {
         static Queued of(Call call, ByteBuffer bytes) {
@@ -90,22 +102,40 @@ public final class Session {
 
     /** Makes the kernel walk absolute paths, each with a NUL at its end, and waits for that. */
     public void walk(List<byte[]> paths) {
-        channel.walk(paths);
+        pause.outside(() -> channel.walk(paths));
     }
 
-    /**
-     * Agrees on the protocol, and begins to serve.
-     *
-     * @param acls whether the kernel is to check permissions, with access control lists
-     * @param failures is told of each request that failed for another reason than an {@link ErrnoException}
-     * @return completes when the file system is unmounted and no program uses it any longer
-     */
+    int descriptor() {
+        return ((Device) channel).descriptor;
+    }
+
+    /** {@link #connect} and {@link #serve} for a new mount that ends with this process. */
     public CompletableFuture<@Nullable Void> start(
             boolean acls,
             Function<KernelCache, Operations> fileSystem,
             Activity activity,
             BiConsumer<String, Throwable> failures)
             throws IOException {
+        return serve(fileSystem.apply(connect(acls, SharedState.NONE)), activity, failures, List.of());
+    }
+
+    /**
+     * Agrees on the protocol, unless an earlier process has.
+     *
+     * @param acls whether the kernel is to check permissions, with access control lists
+     */
+    public KernelCache connect(boolean acls, SharedState state) throws IOException {
+        Handshake agreed =
+                state.first(SharedState.Kind.HANDSHAKE).map(Handshake::decode).orElse(null);
+        if (agreed == null) {
+            agreed = shakeHands(acls);
+            state.add(SharedState.Kind.HANDSHAKE, agreed.encode());
+        }
+        notifications = new Notifications(channel, agreed, pause::outside);
+        return notifications;
+    }
+
+    private Handshake shakeHands(boolean acls) throws IOException {
         try (Channel.Slot slot = channel.slot(SLOT_BYTES)) {
             if (!slot.receive()) {
                 throw new IOException("the directory was unmounted at once");
@@ -115,12 +145,81 @@ public final class Session {
             agreed.answer(Replies.begin(slot.bytes()));
             Replies.end(slot.bytes(), header.unique(), 0);
             slot.send();
-            Dispatcher dispatcher = new Dispatcher(fileSystem.apply(new Notifications(channel, agreed)), agreed);
-            new Reader(dispatcher, activity, failures).startThread();
-            var unused = timer.scheduleWithFixedDelay(activity::logWaiting, 1, 1, TimeUnit.SECONDS);
-            unused = timer.scheduleWithFixedDelay(lockWaiters::rotate, 1, 1, TimeUnit.SECONDS);
+            return agreed;
         }
+    }
+
+    /** Has the kernel send again what a crashed process has read and not answered. Changes among these requests get EIO. */
+    public void resend() throws IOException {
+        Notifications kernel = Objects.requireNonNull(notifications);
+        if (!kernel.agreed().canResend()) {
+            throw new IOException(
+                    "the mount's process has crashed, and only Linux 6.9 or newer lets another go on: mount again");
+        }
+        kernel.resend();
+    }
+
+    /**
+     * Begins to serve.
+     *
+     * @param failures is told of each request that failed for another reason than an {@link ErrnoException}
+     * @param inherited what {@link #pause} has returned in the last process
+     * @return completes when the file system is unmounted and no program uses it any longer, or the session is closed
+     */
+    public CompletableFuture<@Nullable Void> serve(
+            Operations operations, Activity activity, BiConsumer<String, Throwable> failures, List<byte[]> inherited)
+            throws IOException {
+        reader = new Reader(
+                new Dispatcher(operations, Objects.requireNonNull(notifications).agreed()), activity, failures);
+        for (byte[] request : inherited) {
+            Header header = Header.of(ByteBuffer.wrap(request).order(ByteOrder.nativeOrder()));
+            reader.handOver(new Queued(interrupts.add(header), request));
+        }
+        channel.startReceiving();
+        reader.startThread();
+        var unused = timer.scheduleWithFixedDelay(activity::logWaiting, 1, 1, TimeUnit.SECONDS);
+        unused = timer.scheduleWithFixedDelay(lockWaiters::rotate, 1, 1, TimeUnit.SECONDS);
         return ended;
+    }
+
+    /**
+     * Stops reading, and waits for the answers to all requests but those that wait for locks. Call {@link #proceed} or {@link #close} next.
+     *
+     * @return these requests; empty if the others have not ended in time, as when one waits for a request that is not read yet
+     */
+    public Optional<List<byte[]>> pause(Duration timeout) throws IOException, InterruptedException {
+        if (!pause.begin(timeout)) {
+            return Optional.empty();
+        }
+        channel.stopReceiving();
+        for (long began = System.nanoTime(); !pause.isIdle(); TimeUnit.MILLISECONDS.sleep(1)) {
+            if (System.nanoTime() - began > timeout.toNanos()) {
+                return Optional.empty();
+            }
+            lockWaiters.endAllTurns();
+        }
+        // The kernel tells of a signal only once, so this process must answer for it.
+        return parked.stream().anyMatch(one -> one.queued.call.isSignalled())
+                ? Optional.empty()
+                : Optional.of(parked.stream().map(one -> one.queued.request).toList());
+    }
+
+    /** Ends a pause. */
+    public void proceed() throws IOException {
+        channel.startReceiving();
+        pause.end();
+        for (Parked next = parked.poll(); next != null; next = parked.poll()) {
+            Objects.requireNonNull(reader).waitForLock(next.queued, next.request);
+        }
+    }
+
+    /** Frees the threads and the descriptor of a session that has ended, is paused or has never served. */
+    public void close() {
+        channel.close();
+        pause.end();
+        timer.shutdownNow();
+        transfers.shutdown();
+        ended.complete(null);
     }
 
     private final class Reader implements Runnable {
@@ -139,20 +238,33 @@ public final class Session {
                 readers++;
                 reading++;
             }
+            pause.enter();
             threads.newThread(this).start();
         }
 
         @Override
         public void run() {
             try (Channel.Slot slot = channel.slot(SLOT_BYTES)) {
-                while (slot.receive()) {
+                while (receive(slot)) {
                     if (!take(Header.of(slot.bytes()), slot)) {
                         return;
                     }
                 }
                 ended.complete(null);
-            } catch (IOException | RuntimeException | Error broken) {
+            } catch (IOException | InterruptedException | RuntimeException | Error broken) {
                 ended.completeExceptionally(broken);
+            } finally {
+                pause.leave();
+            }
+        }
+
+        private boolean receive(Channel.Slot slot) throws IOException, InterruptedException {
+            while (true) {
+                try {
+                    return slot.receive();
+                } catch (InterruptedIOException stopped) {
+                    pause.park();
+                }
             }
         }
 
@@ -205,21 +317,29 @@ public final class Session {
         private void handOver(Queued queued) {
             Opcode opcode = queued.call.header.opcode();
             queuedBytes.acquireUninterruptibly(queued.request.length);
+            pause.enter();
             (opcode == Opcode.READ || opcode == Opcode.WRITE ? transfers : others).execute(() -> {
                 // Only the pages of a slot that are used take memory.
                 try (Channel.Slot own = channel.slot(SLOT_BYTES)) {
                     serve(queued.into(own), own);
                 } finally {
                     queuedBytes.release(queued.request.length);
+                    pause.leave();
                 }
             });
         }
 
         private void waitForLock(Queued queued, Activity.Request request) {
             queued.call.leave();
+            if (pause.during(() -> parked.add(new Parked(queued, request)))) {
+                return;
+            }
+            pause.enter();
             lockWaiters.add(queued.call, () -> {
                 try (Channel.Slot own = channel.slot(queued.request.length)) {
                     serve(queued.into(own), request, own);
+                } finally {
+                    pause.leave();
                 }
             });
         }

@@ -1,7 +1,14 @@
 package io.metroon.fuse.kernel;
 
+import com.sun.jna.Function;
 import com.sun.jna.Native;
+import com.sun.jna.NativeLibrary;
 import com.sun.jna.Platform;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Path;
+import java.util.Objects;
 
 /** The calls of the C library that mounting needs. Addresses and sizes are {@code long}: for 64-bit processors only. */
 final class Syscalls {
@@ -9,7 +16,65 @@ final class Syscalls {
         Native.register(Syscalls.class, Platform.C_LIBRARY_NAME);
     }
 
+    private static final int CLONE_FILES = 0x400;
+    private static final int F_DUPFD_CLOEXEC = 1030;
+    private static final int STANDARD_STREAMS = 3;
+
     private Syscalls() {}
+
+    /** For the rare calls, some of which an old C library lacks. */
+    static Function function(String name) {
+        return NativeLibrary.getInstance(Platform.C_LIBRARY_NAME).getFunction(name);
+    }
+
+    /** Calls one of them, again after a signal. */
+    static int call(String name, Object... arguments) throws IOException {
+        while (true) {
+            int result = function(name).invokeInt(arguments);
+            int error = Native.getLastError();
+            if (result >= 0) {
+                return result;
+            }
+            if (error != Errno.EINTR.number) {
+                throw new Failure(name, error);
+            }
+        }
+    }
+
+    /** A call has failed with an errno. */
+    static final class Failure extends IOException {
+        final int error;
+
+        private Failure(String call, int error) {
+            super(call + "(2): " + strerror(error));
+            this.error = error;
+        }
+    }
+
+    static int duplicate(int descriptor) throws IOException {
+        return call("fcntl", descriptor, F_DUPFD_CLOEXEC, STANDARD_STREAMS);
+    }
+
+    static byte[] path(Path path) {
+        return (path.toString() + '\0').getBytes(Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8")));
+    }
+
+    /**
+     * Gives this thread a table of descriptors of its own, with only the standard streams and one more. It can't load classes from jars
+     * afterwards. False if the kernel refuses.
+     */
+    static boolean keepOnly(int kept) {
+        if (unshare(CLONE_FILES) != 0) {
+            return false;
+        }
+        for (String name : Objects.requireNonNull(new File("/proc/thread-self/fd").list())) {
+            int descriptor = Integer.parseInt(name);
+            if (descriptor >= STANDARD_STREAMS && descriptor != kept) {
+                close(descriptor);
+            }
+        }
+        return true;
+    }
 
     static native int open(byte[] path, int flags);
 

@@ -88,7 +88,8 @@ public final class Exports extends Forwarding {
         }
     }
 
-    private Found search(long id) {
+    /** Hands out a live node after a search of the mounted directory: ESTALE if it is not there. */
+    public Found search(long id) {
         long inode = NodeTable.inodeOf(id).orElseThrow(Errno.ESTALE::exception);
         MetroonPath top = cache.path(cache.node(ROOT)).anchored(null);
         for (int searches = 0; searches < SEARCHES_MAX && remote.features.has(Feature.FIND_INODE); searches++) {

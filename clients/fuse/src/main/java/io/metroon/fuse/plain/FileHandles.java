@@ -35,6 +35,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * The kernel's open files, each an {@link OpenFile} of the library, which buffers and reads ahead.
@@ -71,7 +72,7 @@ public final class FileHandles implements Operations.Files {
 
     private final AtomicLong unlocked = new AtomicLong();
 
-    private record Owner(long id, boolean flock) {}
+    public record Owner(long id, boolean flock) {}
 
     /** An open file, with those who have taken locks through it. */
     private record Handle(Node node, OpenFile file, boolean writes, Set<Owner> owners) {}
@@ -178,6 +179,44 @@ public final class FileHandles implements Operations.Files {
 
     public long nextHandle() {
         return handles.incrementAndGet();
+    }
+
+    /** Leaves the lower numbers to earlier processes. */
+    public void countFrom(long first) {
+        handles.set(first);
+    }
+
+    /** Empty for an open that a delegation answers, or that is closed. */
+    public Optional<OpenFile> file(long handle) {
+        return Optional.ofNullable(open.get(handle)).map(Handle::file);
+    }
+
+    /** Takes an open that the last process has handed over. */
+    public void inherit(long number, Node node, OpenFile file, int flags, Set<Owner> owners) {
+        Opened unused = add(number, node, file, flags);
+        handle(number).owners.addAll(owners);
+    }
+
+    /** Opens a file again that the kernel has open from an earlier process. */
+    public void reopen(long number, Node node, int flags) {
+        OpenOptions options = options(flags & O_ACCMODE);
+        OpenFile file = remote.at(
+                node,
+                path -> options.writes()
+                        ? remote.files.open(path, options)
+                        : remote.files.openLasting(path, node.stat, true));
+        if (!node.is(file.stat())) {
+            file.close();
+            throw Errno.ESTALE.exception();
+        }
+        inherit(number, node, file, flags, Set.of());
+    }
+
+    /** Those who have taken locks, by handle. */
+    public Map<Long, Set<Owner>> lockOwners() {
+        return open.entrySet().stream()
+                .filter(one -> !one.getValue().owners.isEmpty())
+                .collect(Collectors.toMap(Map.Entry::getKey, one -> one.getValue().owners));
     }
 
     public Node node(long handle) {

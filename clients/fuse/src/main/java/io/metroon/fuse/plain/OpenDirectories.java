@@ -17,6 +17,8 @@ import io.metroon.fuse.host.Moment;
 import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.kernel.SharedState;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +29,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +39,12 @@ import org.jspecify.annotations.Nullable;
  * <p>An offset counts names from the beginning. An open directory keeps the pages that it has read, so an offset stays with its name while
  * others are removed. If all kept pages together pass a bound, it keeps only its last two. A seek before those lists again, and fails with
  * ESTALE if the names before them are no longer the same.
+ *
+ * <p>For the next process, it records the names of its last reply. That one goes on as if it had dropped all names before them.
+ *
+ * <pre>
+ * directory = handle(8) node(8) (offset(8) hashBefore(8) (inode(8) type(1) length(1) name)...)?
+ * </pre>
  */
 public final class OpenDirectories implements Operations.Directories {
     /** Set by opendir(3). */
@@ -44,6 +53,7 @@ public final class OpenDirectories implements Operations.Directories {
     private static final int READ = 4;
     static final int READ_AND_SEARCH = 5;
     private static final int ITEM_BYTES = 88;
+    private static final int TYPE_SHIFT = 12;
     static final long WALK_NANOS = TimeUnit.SECONDS.toNanos(5);
     /** A listing that begins within this time after its open needs no second confirmation. */
     private static final long CONFIRMED_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -56,8 +66,16 @@ public final class OpenDirectories implements Operations.Directories {
     private final AtomicLong handles = new AtomicLong();
 
     private final AtomicLong freeBytes;
+    private final SharedState state;
 
-    public OpenDirectories(Cache cache, Remote remote, Inodes inodes, BoundedReads bounded, long bytesMax) {
+    /** The slots of those that earlier processes have opened, until they are used. */
+    private final Map<Long, Integer> inherited;
+
+    public OpenDirectories(
+            Cache cache, Remote remote, Inodes inodes, BoundedReads bounded, long bytesMax, SharedState state) {
+        this.state = state;
+        inherited = new ConcurrentHashMap<>(state.index(SharedState.Kind.DIRECTORY));
+        handles.set(state.firstHandle());
         this.bounded = bounded;
         freeBytes = new AtomicLong(bytesMax);
         this.cache = cache;
@@ -83,13 +101,30 @@ public final class OpenDirectories implements Operations.Directories {
             throw Errno.EACCES.exception();
         }
         long handle = handles.incrementAndGet();
+        reading.slot = state.add(SharedState.Kind.DIRECTORY, SharedState.record("", handle, id));
         open.put(handle, reading);
         return handle;
     }
 
     @Override
     public void read(long handle, long offset, Operations.Listing into) {
-        reading(handle).read(offset, into);
+        reading(handle).read(handle, offset, into);
+    }
+
+    /** The nodes of the inherited handles, by handle. The cache must have one before its handle is used. */
+    public Map<Long, Long> inherited() {
+        return inherited.entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, one -> state.get(one.getValue()).getLong(Long.BYTES)));
+    }
+
+    private Reading inherit(long handle) {
+        int slot = Optional.ofNullable(inherited.get(handle)).orElseThrow(Errno.EBADF::exception);
+        ByteBuffer record = state.get(slot).position(Long.BYTES);
+        Reading reading = new Reading(cache.node(record.getLong()));
+        reading.restore(slot, record);
+        inherited.remove(handle);
+        return reading;
     }
 
     public Node node(long handle) {
@@ -97,7 +132,7 @@ public final class OpenDirectories implements Operations.Directories {
     }
 
     private Reading reading(long handle) {
-        return Optional.ofNullable(open.get(handle)).orElseThrow(Errno.EBADF::exception);
+        return open.computeIfAbsent(handle, this::inherit);
     }
 
     @Override
@@ -107,7 +142,8 @@ public final class OpenDirectories implements Operations.Directories {
 
     @Override
     public void release(long handle) {
-        Optional.ofNullable(open.remove(handle)).ifPresent(Reading::clear);
+        Optional.ofNullable(open.remove(handle)).ifPresent(Reading::close);
+        Optional.ofNullable(inherited.remove(handle)).ifPresent(state::remove);
     }
 
     /** Other programs may open a directory only to sync it or to work in it, and a listing would recall the delegations there. */
@@ -147,6 +183,16 @@ public final class OpenDirectories implements Operations.Directories {
         private @Nullable String cursor;
         private @Nullable Octets lastName;
 
+        /** Whether names may follow those that an earlier process has recorded. */
+        private boolean interrupted;
+
+        private int slot;
+
+        /** The offset of the last record, and the hash of the names before it. */
+        private long recorded;
+
+        private long recordedHash;
+
         Reading(Node directory) {
             this.directory = directory;
         }
@@ -162,7 +208,7 @@ public final class OpenDirectories implements Operations.Directories {
             return confirmed.isAfter(cache.clock.nanos() - CONFIRMED_NANOS);
         }
 
-        synchronized void read(long offset, Operations.Listing into) {
+        synchronized void read(long handle, long offset, Operations.Listing into) {
             if (offset < 0) {
                 throw Errno.EINVAL.exception();
             }
@@ -176,8 +222,9 @@ public final class OpenDirectories implements Operations.Directories {
             }
             confirmed = Moment.NEVER;
             // Not after names were added: a failure would lose the kernel's count of them.
-            while (offset >= end && cursor != null) {
+            while (offset >= end && (cursor != null || interrupted)) {
                 add(next());
+                interrupted = false;
             }
             if (offset >= end) {
                 // Programs keep the directories above them open.
@@ -186,7 +233,8 @@ public final class OpenDirectories implements Operations.Directories {
             }
             long first = pages.floorKey(offset);
             List<Item> page = Objects.requireNonNull(pages.get(first));
-            for (long at = offset; at < first + page.size(); at++) {
+            long at = offset;
+            for (; at < first + page.size(); at++) {
                 Item item = page.get((int) (at - first));
                 if (!into.fits(item.name().length())) {
                     break;
@@ -200,6 +248,56 @@ public final class OpenDirectories implements Operations.Directories {
                         at + 1,
                         found == null ? null : inodes.entry(found));
             }
+            if (state.isAttached() && at > offset) {
+                record(handle, offset, page.subList((int) (offset - first), (int) (at - first)));
+            }
+        }
+
+        private void record(long handle, long offset, List<Item> items) {
+            if (recorded > offset || recorded <= dropped) {
+                recorded = dropped;
+                recordedHash = droppedHash;
+            }
+            while (recorded < offset) {
+                Map.Entry<Long, List<Item>> page = Objects.requireNonNull(pages.floorEntry(recorded));
+                int upTo = (int) Math.min(page.getValue().size(), offset - page.getKey());
+                recordedHash = hash(recordedHash, page.getValue().subList((int) (recorded - page.getKey()), upTo));
+                recorded = page.getKey() + upTo;
+            }
+            ByteBuffer out = ByteBuffer.allocate((int) bytes(items));
+            out.putLong(handle).putLong(directory.id).putLong(offset).putLong(recordedHash);
+            for (Item item : items) {
+                out.putLong(item.shownInode()).put((byte) (Stats.typeBits(item.type()) >> TYPE_SHIFT));
+                out.put((byte) item.name().length()).put(item.name().toBytes());
+            }
+            slot = state.replace(slot, SharedState.Kind.DIRECTORY, out);
+        }
+
+        synchronized void restore(int inheritedSlot, ByteBuffer in) {
+            slot = inheritedSlot;
+            if (!in.hasRemaining()) {
+                return;
+            }
+            dropped = in.getLong();
+            droppedHash = in.getLong();
+            end = dropped;
+            List<Item> items = new ArrayList<>();
+            while (in.hasRemaining()) {
+                long inode = in.getLong();
+                EntryType type = Stats.type(in.get() << TYPE_SHIFT);
+                byte[] name = new byte[Byte.toUnsignedInt(in.get())];
+                in.get(name);
+                items.add(new Item(Octets.of(name), inode, type));
+            }
+            add(items);
+            // The first two are the dots.
+            lastName = end > 2 ? items.get(items.size() - 1).name() : null;
+            interrupted = true;
+        }
+
+        synchronized void close() {
+            clear();
+            state.remove(slot);
         }
 
         private void add(List<Item> page) {
@@ -226,6 +324,8 @@ public final class OpenDirectories implements Operations.Directories {
             end = 0;
             dropped = 0;
             droppedHash = 0;
+            recorded = 0;
+            interrupted = false;
         }
 
         private void requireSameBeginning() {

@@ -34,6 +34,7 @@ public final class Owners {
 
     private final boolean superuser;
     private final boolean many;
+    private final boolean numeric;
     /** Empty unless the mount is that of one user. */
     private final String userName;
 
@@ -51,6 +52,12 @@ public final class Owners {
     private volatile long clearedNanos;
 
     public Owners(Accounts.Caller caller, int uid, int gid, Clock clock) {
+        this(caller, uid, gid, clock, false);
+    }
+
+    /** With {@code numeric}, the only local name is root: in a container, the others are those of its image. */
+    public Owners(Accounts.Caller caller, int uid, int gid, Clock clock, boolean numeric) {
+        this.numeric = numeric;
         this.clock = clock;
         clearedNanos = clock.nanos();
         this.uid = uid;
@@ -76,7 +83,9 @@ public final class Owners {
             return OptionalInt.of(user ? uid : gid);
         }
         expire();
-        return ids.computeIfAbsent(new Named(user, name), unknown -> LocalIds.id(user, name));
+        return ids.computeIfAbsent(
+                new Named(user, name),
+                unknown -> numeric && !name.matches("root|[0-9]+") ? OptionalInt.empty() : LocalIds.id(user, name));
     }
 
     public int idOrUnknown(boolean user, String name) {
@@ -88,7 +97,9 @@ public final class Owners {
             return own(user);
         }
         expire();
-        return names.computeIfAbsent(new Numbered(user, id), unknown -> LocalIds.name(user, id));
+        return names.computeIfAbsent(
+                new Numbered(user, id),
+                unknown -> numeric && id != 0 ? Integer.toUnsignedString(id) : LocalIds.name(user, id));
     }
 
     /** The user or first group of a mount of one user. */

@@ -14,6 +14,7 @@ import io.metroon.fuse.cache.Cache.Listed;
 import io.metroon.fuse.cache.Cache.Ticket;
 import io.metroon.fuse.host.Clock;
 import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.kernel.SharedState;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +65,8 @@ class CacheTest {
                 @Override
                 public void crowded() {}
             },
-            Clock.SYSTEM);
+            Clock.SYSTEM,
+            SharedState.NONE);
     private final Node root = cache.node(Operations.ROOT);
     private long revision = 10;
 

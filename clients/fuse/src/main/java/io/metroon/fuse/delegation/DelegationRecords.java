@@ -1,0 +1,57 @@
+package io.metroon.fuse.delegation;
+
+import io.metroon.client.MetroonPath;
+import io.metroon.fuse.kernel.SharedState;
+import io.metroon.fuse.kernel.SharedState.Kind;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Records the delegations, so that after a crash the next process can end them, and knows which trees may have lost changes. Thread-safe.
+ *
+ * <pre>
+ * delegation = lease(8) unstored(8) inode(8) path
+ * </pre>
+ */
+final class DelegationRecords {
+    private final SharedState state;
+    private final Map<Delegation, Integer> slots = new HashMap<>();
+
+    DelegationRecords(SharedState state) {
+        this.state = state;
+    }
+
+    synchronized void add(Delegation held) {
+        slots.put(held, state.add(Kind.DELEGATION, SharedState.record(held.path.encoded(), held.lease, 0, held.inode)));
+    }
+
+    synchronized void remove(Delegation held) {
+        Optional.ofNullable(slots.remove(held)).ifPresent(state::remove);
+    }
+
+    /** Precedes the answer to a local change. */
+    synchronized void changed(Delegation held) {
+        state.set(slots.getOrDefault(held, 0), 1, 1);
+    }
+
+    synchronized void allStored() {
+        slots.values().forEach(slot -> state.set(slot, 1, 0));
+    }
+
+    /** Takes the delegations of earlier processes, whose leases have been ended. Returns whether one may have lost changes. */
+    boolean recover(LostTrees lostTrees) {
+        boolean lost = false;
+        for (int slot : state.slots(Kind.DELEGATION)) {
+            ByteBuffer record = state.get(slot).position(Long.BYTES);
+            if (record.getLong() != 0) {
+                long inode = record.getLong();
+                lostTrees.add(MetroonPath.ofEncoded(SharedState.text(record)), inode);
+                lost = true;
+            }
+            state.remove(slot);
+        }
+        return lost;
+    }
+}

@@ -1,0 +1,117 @@
+package io.metroon.fuse.keeper;
+
+import io.metroon.fuse.kernel.Connection;
+import io.metroon.fuse.kernel.ProcessLock;
+import io.metroon.fuse.kernel.UnixSocket;
+import io.metroon.fuse.kernel.UnixSocket.Message;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/** Holds copies of the mounts' connections until they end, and gives them to who asks. It never reads a request. Thread-safe. */
+public final class Keeper {
+    private static final long POLL_MILLIS = 200;
+
+    private final Keepers others;
+    private final Path file;
+    private final Restarter restarter;
+    private final Map<Long, Connection> held = new HashMap<>();
+
+    /** Starts a process by a launcher, and returns the answer for who has asked. */
+    interface Restarter {
+        String restart(String launcher) throws IOException;
+    }
+
+    Keeper(Path directory, Restarter restarter) {
+        others = new Keepers(directory);
+        file = directory.resolve(
+                Keepers.PREFIX + Long.toHexString(ThreadLocalRandom.current().nextLong()));
+        this.restarter = restarter;
+    }
+
+    /** Makes this process a keeper, with all that the others in the directory have. */
+    public static Keeper listen(Path directory) throws IOException {
+        Keeper keeper = new Keeper(directory, launcher -> Keepers.DONE);
+        keeper.start();
+        return keeper;
+    }
+
+    void start() throws IOException {
+        Files.createDirectories(
+                others.directory(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        UnixSocket listener = UnixSocket.listen(file);
+        Thread thread = new Thread(() -> serve(listener), "fuse-keeper");
+        thread.setDaemon(true);
+        thread.start();
+        add(others.fetch());
+    }
+
+    private void serve(UnixSocket listener) {
+        while (true) {
+            try (UnixSocket peer = listener.accept().orElse(null)) {
+                List<Connection> live = connections();
+                if (peer != null) {
+                    peer.send(answer(peer.receive(), live));
+                }
+            } catch (IOException failed) {
+                System.err.println("metroon: a request to the mount's keeper failed: " + failed.getMessage());
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+            }
+        }
+    }
+
+    private Message answer(Message request, List<Connection> live) throws IOException {
+        add(request.connections());
+        String text = request.text();
+        return new Message(
+                text.startsWith(Keepers.RESTART)
+                        ? restarter.restart(text.substring(Keepers.RESTART.length()))
+                        : Keepers.DONE,
+                text.equals(Keepers.FETCH) ? live : List.of());
+    }
+
+    private synchronized void add(List<Connection> received) throws IOException {
+        Keepers.merge(received, held);
+    }
+
+    /** Closes those that have ended, and returns the others. */
+    synchronized List<Connection> connections() throws IOException {
+        for (Connection connection : List.copyOf(held.values())) {
+            if (connection.hasEnded()) {
+                held.values().remove(connection);
+                connection.close();
+            }
+        }
+        return List.copyOf(held.values());
+    }
+
+    /** Waits until this process may end: another keeper has all connections, or there are none. Of two that leave at once, one stays. */
+    @SuppressWarnings("try") // the lock works by being open
+    public void leave() throws IOException, InterruptedException {
+        for (; ; TimeUnit.MILLISECONDS.sleep(POLL_MILLIS)) {
+            try (ProcessLock turn = new ProcessLock(file.resolveSibling("leaving"))) {
+                List<Connection> all = connections();
+                if (all.isEmpty() || passOn(all)) {
+                    Files.deleteIfExists(file);
+                    return;
+                }
+            }
+        }
+    }
+
+    private boolean passOn(List<Connection> all) {
+        try {
+            return !others.ask(new Message(Keepers.DEPOSIT, all), Set.of(file)).isEmpty();
+        } catch (IOException unanswered) {
+            return false;
+        }
+    }
+}

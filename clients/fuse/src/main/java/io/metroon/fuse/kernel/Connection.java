@@ -1,0 +1,100 @@
+package io.metroon.fuse.kernel;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.channels.FileChannel;
+
+/** This process's copies of the two descriptors that make a mount: the FUSE device, and a memfd with the {@link SharedState}. Thread-safe. */
+public final class Connection implements AutoCloseable {
+    private static final int MFD_CLOEXEC = 1;
+
+    /** Only the pages that are used take memory. */
+    private static final long STATE_BYTES_MIN = 16 << 20;
+
+    private static final long STATE_BYTES_MAX = 1 << 30;
+
+    final int device;
+    final int memory;
+    private boolean closed;
+
+    Connection(int device, int memory) {
+        this.device = device;
+        this.memory = memory;
+    }
+
+    /** For a new mount, with about so much room for its state. */
+    public static Connection of(Session session, long bytes, String description) throws IOException {
+        int memory = Syscalls.call("memfd_create", "metroon-mount", MFD_CLOEXEC);
+        Connection made = new Connection(Syscalls.duplicate(session.descriptor()), memory);
+        try {
+            Syscalls.call("ftruncate", memory, Math.max(STATE_BYTES_MIN, Math.min(STATE_BYTES_MAX, bytes)));
+            made.state().attach().add(SharedState.Kind.DESCRIPTION, SharedState.record(description));
+            return made;
+        } catch (IOException failed) {
+            made.close();
+            throw failed;
+        }
+    }
+
+    public Session session() throws IOException {
+        return new Session(new Device(Syscalls.duplicate(device)));
+    }
+
+    /** Fails if this release can't read it. */
+    public SharedState state() throws IOException {
+        try (RandomAccessFile file = open()) {
+            return new SharedState(file.getChannel().map(FileChannel.MapMode.READ_WRITE, 0, file.length()));
+        }
+    }
+
+    /** The text that the mount was started with. */
+    public String description() throws IOException {
+        return SharedState.text(state().first(SharedState.Kind.DESCRIPTION).orElseThrow());
+    }
+
+    /** The same for all copies. */
+    public long id() throws IOException {
+        try (RandomAccessFile file = open()) {
+            file.seek(SharedState.ID_AT);
+            return file.readLong();
+        }
+    }
+
+    /** Whether the file system is unmounted, or {@link #end} was called on any copy. */
+    public synchronized boolean hasEnded() throws IOException {
+        try (RandomAccessFile file = open()) {
+            file.seek(SharedState.ENDED_AT);
+            // A struct pollfd without events, which still tells of POLLERR.
+            return file.readInt() != 0 || Syscalls.call("poll", new int[] {device, 0}, 1L, 0) > 0;
+        }
+    }
+
+    /** Has the keepers close their copies, and closes this one. Programs that still use the mount then get ENOTCONN. */
+    public synchronized void end() {
+        if (!closed) {
+            Syscalls.function("pwrite")
+                    .invokeLong(new Object[] {memory, new byte[] {1}, 1L, (long) SharedState.ENDED_AT});
+            close();
+        }
+    }
+
+    private synchronized RandomAccessFile open() throws IOException {
+        if (closed) {
+            throw new IOException("the mount's connection is closed");
+        }
+        return new RandomAccessFile("/proc/self/fd/" + memory, "rw");
+    }
+
+    synchronized boolean isClosed() {
+        return closed;
+    }
+
+    @Override
+    public synchronized void close() {
+        if (!closed) {
+            closed = true;
+            Syscalls.close(device);
+            Syscalls.close(memory);
+        }
+    }
+}

@@ -1,0 +1,234 @@
+package io.metroon.fuse.restart;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.metroon.client.Listing;
+import io.metroon.fuse.kernel.Caller;
+import io.metroon.fuse.kernel.ErrnoException;
+import io.metroon.fuse.kernel.Forwarding;
+import io.metroon.fuse.kernel.Operations.Changes;
+import io.metroon.fuse.kernel.Operations.Entry;
+import io.metroon.fuse.kernel.Operations.NewName;
+import io.metroon.fuse.kernel.Operations.Space;
+import io.metroon.fuse.kernel.Operations.Status;
+import io.metroon.fuse.kernel.SharedState;
+import io.metroon.fuse.kernel.SharedState.Kind;
+import io.metroon.fuse.plain.FileSystem;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/** The outermost layer of a mount that outlives its process. The layers below get only nodes and handles that they know. */
+public final class Restartable extends Forwarding {
+    private final SharedState state;
+    private final InheritedNodes nodes;
+    private final Descriptors files;
+    private final Descriptors.Guards guards;
+
+    /** The nodes of the inherited open directories, by handle. */
+    private final Map<Long, Long> directories;
+
+    private volatile CompletableFuture<?> expiry = CompletableFuture.completedFuture(true);
+
+    /** The record of a planned restart, in JSON. Its presence tells that from a crash. */
+    record Saved(Descriptors.Saved files, List<byte[]> requests) {
+        static final ObjectMapper JSON = new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    }
+
+    public Restartable(SharedState state, InheritedNodes nodes, FileSystem plain, Descriptors.Guards guards) {
+        super(nodes.exports());
+        this.state = state;
+        this.nodes = nodes;
+        this.guards = guards;
+        files = new Descriptors(state, nodes, plain.files(), guards);
+        directories = plain.directories().inherited();
+        directories.forEach((handle, node) -> guards.paths().inherit(handle, node, true));
+    }
+
+    /** The part of a handover that can be done while requests are served. */
+    public void prepare() {
+        files.openNodes().forEach(files::ready);
+        // Jackson's first use of a type is slow.
+        var unused = Saved.JSON.writerFor(Saved.class);
+    }
+
+    /** False while a program is between two pieces of an append. */
+    public boolean canSuspend() {
+        return guards.appends().settle();
+    }
+
+    /** Leaves everything to the next process, with the requests that are read and not answered. No other may run. */
+    public void suspend(List<byte[]> requests) {
+        try {
+            state.add(
+                    Kind.HANDOVER,
+                    SharedState.record(Saved.JSON.writeValueAsString(new Saved(files.suspend(), requests))));
+        } catch (JsonProcessingException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    /**
+     * Takes over, before the first request.
+     *
+     * @return the requests that the last process has left; empty if it has crashed
+     */
+    public Optional<List<byte[]>> resume(Executor threads, Consumer<String> log) throws IOException {
+        Optional<String> text = state.first(Kind.HANDOVER).map(SharedState::text);
+        Saved saved = text.isEmpty() ? null : Saved.JSON.readValue(text.get(), Saved.class);
+        if (saved == null) {
+            log.accept("the mount goes on after a crash; " + files.recover()
+                    + " open files may have lost data or locks, and get EIO");
+        } else {
+            files.resume(saved.files);
+            state.slots(Kind.HANDOVER).forEach(state::remove);
+        }
+        List<Long> open = files.openNodes();
+        expiry = CompletableFuture.runAsync(nodes.expire(), threads);
+        threads.execute(() -> open.forEach(this::follow));
+        return Optional.ofNullable(saved).map(Saved::requests);
+    }
+
+    /** A program that reads only cached pages sends no request, and the feed tells only of nodes in the cache. */
+    private void follow(long node) {
+        try {
+            files.ready(node);
+        } catch (ErrnoException unavailable) {
+            // The next read tries again.
+        }
+        nodes.kernel().dropPages(node);
+    }
+
+    /** Whether the kernel may still trust names that no feed watches. */
+    public boolean isExpiring() {
+        return !expiry.isDone();
+    }
+
+    /** To be called every second. */
+    public void tick() {
+        files.updateAll();
+    }
+
+    @Override
+    public Entry lookup(Caller caller, long directory, byte[] name) {
+        return super.lookup(caller, files.ready(directory), name);
+    }
+
+    @Override
+    public Status status(Caller caller, long node) {
+        return super.status(caller, files.ready(node));
+    }
+
+    @Override
+    public Status statusForSize(Caller caller, long node) {
+        return super.statusForSize(caller, files.ready(node));
+    }
+
+    @Override
+    public Status change(Caller caller, long node, Changes changes) {
+        if (changes.handle() != 0) {
+            files.usable(changes.handle());
+        }
+        return super.change(caller, files.ready(node), changes);
+    }
+
+    @Override
+    public void access(long node, int rights) {
+        super.access(files.ready(node), rights);
+    }
+
+    @Override
+    public byte[] readLink(long node) {
+        return super.readLink(files.ready(node));
+    }
+
+    @Override
+    public Entry make(Caller caller, NewName name, int device) {
+        files.ready(name.directory());
+        return super.make(caller, name, device);
+    }
+
+    @Override
+    public Entry symlink(Caller caller, long directory, byte[] name, byte[] target) {
+        return super.symlink(caller, files.ready(directory), name, target);
+    }
+
+    @Override
+    public Entry link(Caller caller, long node, long directory, byte[] name) {
+        return super.link(caller, files.ready(node), files.ready(directory), name);
+    }
+
+    @Override
+    public void remove(Caller caller, long directory, byte[] name, boolean isDirectory) {
+        super.remove(caller, files.ready(directory), name, isDirectory);
+    }
+
+    @Override
+    public void rename(Caller caller, long directory, byte[] name, long toDirectory, byte[] toName, int flags) {
+        super.rename(caller, files.ready(directory), name, files.ready(toDirectory), toName, flags);
+    }
+
+    @Override
+    public Space space(long node) {
+        return super.space(files.ready(node));
+    }
+
+    @Override
+    public Files files() {
+        return files;
+    }
+
+    @Override
+    public Directories directories() {
+        return new OfDirectories(super.directories()) {
+            @Override
+            public long open(Caller caller, long node, int flags) {
+                return super.open(caller, files.ready(node), flags);
+            }
+
+            @Override
+            public void read(long handle, long offset, Listing into) {
+                files.ready(directories.getOrDefault(handle, ROOT));
+                super.read(handle, offset, into);
+            }
+
+            @Override
+            public void sync(long handle) {
+                files.ready(directories.getOrDefault(handle, ROOT));
+                super.sync(handle);
+            }
+        };
+    }
+
+    @Override
+    public Xattrs xattrs() {
+        Xattrs next = super.xattrs();
+        return new Xattrs() {
+            @Override
+            public byte[] get(Caller caller, long node, byte[] name) {
+                return next.get(caller, files.ready(node), name);
+            }
+
+            @Override
+            public byte[] names(Caller caller, long node) {
+                return next.names(caller, files.ready(node));
+            }
+
+            @Override
+            public void set(Caller caller, long node, byte[] name, byte[] value, int flags, boolean clearsSetGroupId) {
+                next.set(caller, files.ready(node), name, value, flags, clearsSetGroupId);
+            }
+
+            @Override
+            public void remove(Caller caller, long node, byte[] name) {
+                next.remove(caller, files.ready(node), name);
+            }
+        };
+    }
+}

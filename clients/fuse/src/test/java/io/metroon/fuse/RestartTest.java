@@ -1,0 +1,114 @@
+package io.metroon.fuse;
+
+import static io.metroon.fuse.Machine.ROOT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.MetroonPath;
+import io.metroon.embedded.InMemoryNode;
+import io.metroon.testing.Effort;
+import io.metroon.testing.Seeds;
+import java.io.IOException;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A mount goes on in another process, without a kernel. {@link ModelRun} mixes that with all other features. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "owners come from the C library of Linux")
+class RestartTest {
+    private final InMemoryNode node = InMemoryNode.start();
+    private final BlockingMetroonClient rest = Machine.direct(node);
+
+    @AfterEach
+    void stop() {
+        node.close();
+    }
+
+    private Machine mount(boolean delegates) {
+        return new Machine(node, MetroonPath.ROOT, delegates, Bug.NONE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false"})
+    void programsGoOn(boolean delegates, boolean crashes) throws IOException {
+        Random random = new Random(Seeds.one("restart"));
+        try (Machine here = mount(delegates)) {
+            for (int round = 0; round < Effort.of(6, 100); round++) {
+                here.kernel.mkdir(ROOT, "round-" + round);
+                new RestartedProgram(here, rest, random, "round-" + round).play(crashes);
+            }
+            here.kernel.forget();
+            assertThat(here.volume.cache.inherited()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWriterThatWasEvicted_staysSo(boolean crashes) throws IOException {
+        try (Machine here = mount(false)) {
+            var file = here.kernel.open(ROOT, "f", ModelKernel.O_RDWR | ModelKernel.O_CREAT);
+            here.restart(
+                    crashes,
+                    () -> rest.leases().list().forEach(lease -> rest.leases().evict(lease.id())));
+
+            assertThatThrownBy(() -> here.kernel.write(file, 0, "late")).hasMessageContaining("EIO");
+            here.kernel.writeFile(ROOT, "f", "new");
+        }
+    }
+
+    @Test
+    void aCrash_endsDelegations_andOnlyATreeWithUnstoredChangesIsReadOnly() {
+        Machine here = mount(true);
+        here.kernel.mkdir(ROOT, "synced");
+        here.kernel.writeFile(ROOT, "synced/f", "stored");
+        here.sync();
+        here.kernel.clock.standingStill(() -> {
+            here.kernel.mkdir(ROOT, "unsynced");
+            here.kernel.writeFile(ROOT, "unsynced/f", "answered");
+            here.restart(true, () -> {});
+        });
+
+        assertThat(rest.leases().list()).noneMatch(lease -> lease.delegation().isPresent());
+        assertThatThrownBy(here::sync).hasMessageContaining("EIO");
+        here.restart(false, () -> {});
+        assertThatThrownBy(() -> here.kernel.writeFile(ROOT, "unsynced/done", ""))
+                .hasMessageContaining("EROFS");
+        here.kernel.writeFile(ROOT, "synced/g", here.kernel.readFile(ROOT, "synced/f"));
+        assertThatThrownBy(here::close).isInstanceOf(LostChangesException.class).hasMessageContaining("[/unsynced]");
+        assertThat(rest.readString("/synced/g")).isEqualTo("stored");
+    }
+
+    @Test
+    void aRestart_costsNoRequestForANodeThatIsNotUsed() throws IOException {
+        try (Machine here = mount(false)) {
+            for (int i = 0; i < 100; i++) {
+                here.kernel.mkdir(ROOT, "d" + i);
+            }
+            here.restart(true, () -> {});
+            here.kernel.mkdir(ROOT, "d7/below");
+
+            assertThat(here.client.requestsSent()).isLessThan(15);
+        }
+    }
+
+    @Test
+    void aSeekBeforeTheLastReply_isRightOrFails() throws IOException {
+        List.of("/a", "/b", "/c", "/d").forEach(rest::createFile);
+        try (Machine here = mount(false)) {
+            long handle = here.kernel.openDirectory(ROOT, "");
+            assertThat(here.kernel.readDirectory(handle, 4, 1).values()).containsExactly("c");
+            here.restart(false, () -> {});
+            assertThat(here.kernel.readDirectory(handle, 3, 1).values()).containsExactly("b");
+            here.restart(false, () -> rest.delete("/a", false));
+            assertThat(here.kernel.readDirectory(handle, 4, 9).values()).containsExactly("c", "d");
+            assertThatThrownBy(() -> here.kernel.readDirectory(handle, 2, 1)).hasMessageContaining("ESTALE");
+        }
+    }
+}
