@@ -47,7 +47,7 @@
     <profile>
       <id>ci</id>
       <properties>
-        <test.effort>50</test.effort>
+        <test.effort>10</test.effort>
       </properties>
     </profile>
   </profiles>

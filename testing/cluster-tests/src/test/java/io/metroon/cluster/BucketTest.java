@@ -118,6 +118,7 @@ class BucketTest {
     }
 
     @Test
+    @Tag("soak")
     void eachChunkTravelsOnce_andBackupAndRestoreCostOnlyMetadata() throws Exception {
         byte[] large = Contents.bytes(1, 6 * Contents.CHUNK_BYTES);
         byte[] later = Contents.bytes(2, 2 * MIB);

@@ -43,6 +43,7 @@ class MountTest {
     }
 
     @Test
+    @Tag("soak")
     void workOnASourceTree_givesTheSameResultAsInALocalDirectory_whileLeadersAreKilled() throws Exception {
         workOnASourceTree("while leaders are killed");
     }

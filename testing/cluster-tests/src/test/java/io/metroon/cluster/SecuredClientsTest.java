@@ -89,6 +89,7 @@ class SecuredClientsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"rclone", "davfs2"})
+    @Tag("soak")
     void aWebDavClient_completesItsRound(String client) throws Exception {
         Program.require(client.equals("davfs2") ? "mount.davfs" : client);
         if (client.equals("davfs2")) {

@@ -72,6 +72,7 @@ class NamespaceSimulationTest {
 
     @Test
     @Tag("full")
+    @Tag("soak")
     void aHundredNestedSnapshots_showThePlainTreeOfTheirMoment_onAllReplicas() {
         int wanted = Integer.getInteger("simulation.nested", NESTED_SEEDS);
         long base = Long.getLong("simulation.seed", FreshSeeds.base());

@@ -146,6 +146,7 @@ class ManyLinksTest {
 
     @Test
     @Tag("full")
+    @Tag("soak")
     void namesOnSeparateDeepPaths_areFreedWithAGapInTheFeed_andTheirSumsAreBounded() {
         tester.must(directory("/d"), file("/d/f"));
         List<String> directories = IntStream.range(0, 150)
