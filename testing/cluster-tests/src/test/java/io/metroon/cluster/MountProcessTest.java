@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.metroon.testing.Effort;
+import io.metroon.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How a mount begins and ends, and what it does without a majority. The cluster has TLS and users. */
 @Tag("full")
@@ -125,6 +128,31 @@ class MountProcessTest {
         first.destroyForcibly();
         assertThat(mounts.sh("mkdir m/never 2>&1 || LC_ALL=C stat -f m 2>&1 || true"))
                 .contains("not connected");
+    }
+
+    /** JuiceFS 4739: busy programs got errors at an upgrade. */
+    @ParameterizedTest
+    @CsvSource({"calls, --timeout=120", "calls, --delegate", "content, --timeout=120", "content, --delegate"})
+    @Tag("soak")
+    void randomCalls_giveTheResultsOfALocalDirectory_throughHandovers(String script, String option) throws Exception {
+        String path = "/" + script + option.length();
+        cluster.run("mkdir", path);
+        Path end = mounts.user.work().resolve("end");
+        Program.Started calls = mounts.user.start(
+                Map.of(),
+                Program.script("mount/" + script + ".py"),
+                "" + Seeds.one("mount"),
+                "100",
+                Files.createDirectory(mounts.mount(path, "m", option).resolve("d"))
+                        .toString(),
+                mounts.directory("local").toString(),
+                mounts.mount(path, "other").resolve("d").toString(),
+                end.toString());
+        for (int i = 0; i < Effort.of(1, 10); i++) {
+            mounts.user.ended(mounts.metroon(List.of("remount", "m")), Mounts.MINUTES_MAX);
+        }
+        Files.createFile(end);
+        assertThat(mounts.user.ended(calls, Mounts.MINUTES_MAX)).contains("equal");
     }
 
     @Test
