@@ -7,6 +7,7 @@ import com.sun.jna.Platform;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 
@@ -60,8 +61,8 @@ final class Syscalls {
     }
 
     /**
-     * Gives this thread a table of descriptors of its own, with only the standard streams and one more. It can't load classes from jars
-     * afterwards. False if the kernel refuses.
+     * Gives this thread a table of descriptors of its own, with only the standard streams, the files of classes, and one more.
+     * False if the kernel refuses.
      */
     static boolean keepOnly(int kept) {
         if (unshare(CLONE_FILES) != 0) {
@@ -69,11 +70,21 @@ final class Syscalls {
         }
         for (String name : Objects.requireNonNull(new File("/proc/thread-self/fd").list())) {
             int descriptor = Integer.parseInt(name);
-            if (descriptor >= STANDARD_STREAMS && descriptor != kept) {
+            if (descriptor >= STANDARD_STREAMS && descriptor != kept && !hasClasses(name)) {
                 close(descriptor);
             }
         }
         return true;
+    }
+
+    /** A JVM that reads its runtime image through a closed descriptor dies of SIGSEGV, without a message. */
+    private static boolean hasClasses(String descriptor) {
+        try {
+            Path file = Files.readSymbolicLink(Path.of("/proc/thread-self/fd", descriptor));
+            return file.toString().matches(".*(/lib/modules|\\.jar)( \\(deleted\\))?");
+        } catch (IOException closed) {
+            return false;
+        }
     }
 
     static native int open(byte[] path, int flags);
