@@ -120,6 +120,11 @@ final class UnreplicatedNamespace implements NamespaceService, AutoCloseable {
     }
 
     @Override
+    public boolean mayHaveQuotas() {
+        return namespace.mayHaveQuotas();
+    }
+
+    @Override
     public boolean hasUsers() {
         return namespace.hasUsers();
     }

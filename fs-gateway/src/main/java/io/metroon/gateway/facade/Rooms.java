@@ -89,6 +89,9 @@ public record Rooms(NodeInfo node) {
         return Future.succeededFuture()
                 .compose(begun -> {
                     Future<Long> disk = call.here(node.diskFree());
+                    if (call.service().revision() >= revision && !call.service().mayHaveQuotas()) {
+                        return disk;
+                    }
                     return call.query(new Query.GetRoom(handle), new ReadMode.AtLeast(revision), call.timeout())
                             .map(answer -> answer.reply() instanceof Reply.Counted left
                                     ? left.usage().bytes()

@@ -41,6 +41,9 @@ final class ChangeStream {
      */
     private static final long PAUSE_MILLIS = 10;
 
+    /** Each pause that has changes makes the next a millisecond longer, up to this. So only a long series of changes is told later. */
+    private static final long PAUSE_MILLIS_MAX = 40;
+
     private final ChangeStreams streams;
     private final NamespaceService service;
     private final FilePath path;
@@ -52,6 +55,7 @@ final class ChangeStream {
     /** The client has been told everything up to this revision. */
     private long told;
 
+    private long pauseMillis = PAUSE_MILLIS;
     private boolean upToDate;
     private boolean busy;
     private boolean changedMeanwhile;
@@ -166,9 +170,14 @@ final class ChangeStream {
             } else if (more || !live || held == 0 || text.length() == 0) {
                 goOn(more);
             } else {
-                long unused = context.owner().setTimer(PAUSE_MILLIS, timer -> goOn(false));
+                long unused = context.owner().setTimer(pauseMillis, timer -> endPause());
             }
         });
+    }
+
+    private void endPause() {
+        pauseMillis = changedMeanwhile ? Math.min(PAUSE_MILLIS_MAX, pauseMillis + 1) : PAUSE_MILLIS;
+        goOn(false);
     }
 
     private void goOn(boolean more) {

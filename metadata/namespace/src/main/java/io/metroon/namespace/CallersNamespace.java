@@ -59,6 +59,11 @@ record CallersNamespace(NamespaceService service, Caller caller) implements Name
     }
 
     @Override
+    public boolean mayHaveQuotas() {
+        return service.mayHaveQuotas();
+    }
+
+    @Override
     public boolean hasUsers() {
         return service.hasUsers();
     }

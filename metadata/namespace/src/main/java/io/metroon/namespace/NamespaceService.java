@@ -65,6 +65,11 @@ public interface NamespaceService {
      */
     boolean hasUsers();
 
+    /** False only if the state of {@link #revision} or a later one has no quota. */
+    default boolean mayHaveQuotas() {
+        return true;
+    }
+
     /**
      * This service with the rights of a user: every command and query through it is checked against the permissions of the
      * tree. While there are no users, other requests are the system's and may do everything.

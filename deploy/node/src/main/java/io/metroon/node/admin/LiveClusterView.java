@@ -47,6 +47,11 @@ public final class LiveClusterView implements ClusterView, NodeInfo {
     private static final int CONTENT_POLLS = 10;
     private static final long CONTENT_POLL_MILLIS = 20;
 
+    /** Each open for writing asks for the free space. While there is so much, an answer serves for so long. */
+    private static final long PLENTY_BYTES = 1L << 30;
+
+    private static final long PLENTY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private final NodeConfig config;
     private final NodeIdentity identity;
     private final ClusterStatus.Release release;
@@ -58,6 +63,9 @@ public final class LiveClusterView implements ClusterView, NodeInfo {
     private final Executor readers;
     private volatile @Nullable Replica<RevisionedReply> replica;
     private volatile @Nullable Supplier<ArchiveStatus> archive;
+    private volatile Usable usable = new Usable(0, 0);
+
+    private record Usable(long bytes, long nanos) {}
 
     /**
      * A view of the cluster of this node.
@@ -274,7 +282,19 @@ public final class LiveClusterView implements ClusterView, NodeInfo {
 
     @Override
     public CompletionStage<Long> diskFree() {
-        return CompletableFuture.completedFuture(0L).thenApplyAsync(unknown -> bytesUsable(), readers);
+        long now = System.nanoTime();
+        Usable last = usable;
+        if (last.bytes >= PLENTY_BYTES && now - last.nanos < PLENTY_NANOS) {
+            return CompletableFuture.completedFuture(last.bytes);
+        }
+        return CompletableFuture.completedFuture(0L)
+                .thenApplyAsync(
+                        unknown -> {
+                            long bytes = bytesUsable();
+                            usable = new Usable(bytes, now);
+                            return bytes;
+                        },
+                        readers);
     }
 
     /** Writes are refused once the headroom is all that is left. */

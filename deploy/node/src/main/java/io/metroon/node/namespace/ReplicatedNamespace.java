@@ -334,6 +334,11 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
     }
 
     @Override
+    public boolean mayHaveQuotas() {
+        return namespace.mayHaveQuotas();
+    }
+
+    @Override
     public boolean hasUsers() {
         return namespace.hasUsers();
     }

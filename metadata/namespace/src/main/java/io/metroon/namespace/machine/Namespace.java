@@ -331,6 +331,11 @@ public final class Namespace implements AutoCloseable {
         return commands.accounts().any();
     }
 
+    /** False only if the current state has no quota. Reads no row. */
+    public boolean mayHaveQuotas() {
+        return sums.mayHaveQuotas();
+    }
+
     /** The newest changes, and who waits for more. */
     public ChangeFeed changes() {
         return changes;

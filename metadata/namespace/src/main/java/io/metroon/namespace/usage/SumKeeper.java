@@ -56,6 +56,7 @@ public final class SumKeeper implements TreeObserver {
     private Optional<byte[]> counted = Optional.empty();
 
     private boolean countedIsRead;
+    private volatile boolean mayHaveQuotas = true;
 
     /** A sum during one log entry. */
     private static final class Line {
@@ -95,7 +96,14 @@ public final class SumKeeper implements TreeObserver {
         countedIsRead &= step == Step.SAVEPOINT;
         if (step == Step.BEGIN || step == Step.RESET) {
             lines.clear();
+            mayHaveQuotas =
+                    step == Step.RESET || (mayHaveQuotas && rows.uncounted().contains(new UsageKey.Quotas()));
         }
+    }
+
+    /** False only if the newest state has no quota. Thread-safe. */
+    public boolean mayHaveQuotas() {
+        return mayHaveQuotas;
     }
 
     /** Writes the sums, at the end of a log entry. */
@@ -371,6 +379,7 @@ public final class SumKeeper implements TreeObserver {
             new Shares(tree).take(Pool.QUOTAS, key);
             rows.mark(new UsageKey.Limited(key));
             rows.add(new UsageKey.Quotas(), 1);
+            mayHaveQuotas = true;
         } else if (before && !line.now.isLimited()) {
             new Shares(tree).release(Pool.QUOTAS, key);
             rows.remove(new UsageKey.Limited(key));
