@@ -108,6 +108,10 @@ class DelegatedWorkTest {
 
     @Test
     void removingATree_isDelegatedEarly_thoughItsDirectoriesGoAtOnce() {
+        kernel.clock.standingStill(this::removeADeepTree);
+    }
+
+    private void removeADeepTree() {
         String path = "d";
         rest.createDirectory("/m/d");
         for (int i = 0; i < 40; i++) {
@@ -370,10 +374,10 @@ class DelegatedWorkTest {
         while (clock.addAndGet(10_000_000) < Duration.ofSeconds(200).toNanos()) {
             if (demand.note(directory, true, List.of()) != null) {
                 seconds.add(Duration.ofNanos(clock.get()).toSeconds());
-                demand.recalled(new Demand.Work(directory, 1, clock.get()));
+                demand.recalled(new Demand.Work(directory, 1, clock.get()), true);
             }
         }
 
-        assertThat(seconds).containsExactly(0L, 2L, 6L, 14L, 30L, 62L, 126L, 190L);
+        assertThat(seconds).containsExactly(0L, 0L, 0L, 2L, 6L, 14L, 30L, 62L, 126L, 190L);
     }
 }

@@ -623,7 +623,7 @@ public final class Delegations {
             checkSoon();
             recalls.incrementAndGet();
             if (!(takesTurns && demand.resumes(work))) {
-                demand.recalled(work);
+                demand.recalled(work, takesTurns);
             }
         }
     }

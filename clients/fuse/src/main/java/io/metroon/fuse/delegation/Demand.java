@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * the lowest above both. It never climbs to a directory of another owner, or to the mounted one: a mount that dies would hold up people
  * who have nothing to do with its work. For the same reason, reads count only below the directory that the changes have chosen.
  *
- * <p>A directory that is refused, or recalled before it has saved anything, is left alone for a time that doubles. So are those above it.
+ * <p>A directory that is refused, or recalled before it has saved anything, is left alone for a time that doubles. So are those above it. The
+ * first setbacks cost no time: on a busy machine a single reader can end a turn before it has begun.
  */
 public final class Demand {
     static final int CHANGES_MIN = 4;
@@ -37,6 +38,7 @@ public final class Demand {
 
     private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final int DOUBLINGS_MAX = 5;
+    private static final int SETBACKS_FREE = 2;
     private static final int SETBACKS_OF_SHARED = 4;
     private static final int SETBACKS_KEPT = 1_024;
 
@@ -54,6 +56,7 @@ public final class Demand {
     /** Changes at or below a directory, and the time of the last; none for a read. */
     public record Work(Node directory, long changes, long nanos) {}
 
+    /** The count leaves out the free ones, so it begins below 1. */
     private record Setbacks(int count, long nanos) {}
 
     public Demand(Cache cache, Owners owners, Clock clock) {
@@ -146,7 +149,9 @@ public final class Demand {
                         : above == directory
                                 && above.id == Operations.ROOT
                                 && !cache.path(above).names().isEmpty())
-                && (known == null || age(known) > RECENT_NANOS << Math.min(known.count - 1, DOUBLINGS_MAX));
+                && (known == null
+                        || known.count < 1
+                        || age(known) > RECENT_NANOS << Math.min(known.count - 1, DOUBLINGS_MAX));
     }
 
     private long age(Setbacks known) {
@@ -165,7 +170,7 @@ public final class Demand {
 
     synchronized void refused(Node directory) {
         changesNeeded = Math.min(CHANGES_MAX, 2 * changesNeeded);
-        avoid(directory);
+        avoid(directory, SETBACKS_FREE);
     }
 
     /** If a recalled delegation has paid, lets the next change there ask for it again. */
@@ -178,26 +183,28 @@ public final class Demand {
         return true;
     }
 
-    /** For a delegation that another client has needed. The cluster grants none there for a moment in any case. */
-    public synchronized void recalled(Work done) {
+    /** For a delegation that another client has needed. Unless the cluster lets mounts take turns, it grants none there for seconds. */
+    public synchronized void recalled(Work done, boolean takesTurns) {
         for (Node above : cache.way(done.directory)) {
             if (done.changes >= CHANGES_THAT_PAY) {
                 setbacks.remove(above.inode);
             }
-            avoid(above);
+            avoid(above, takesTurns ? SETBACKS_FREE : 0);
         }
     }
 
     /** For one that was in the way of this mount. */
     void returned(Work done) {
         if (done.changes < CHANGES_THAT_PAY) {
-            avoid(done.directory);
+            avoid(done.directory, 0);
         }
     }
 
-    private synchronized void avoid(Node directory) {
+    private synchronized void avoid(Node directory, int free) {
         Setbacks known = setbacks.remove(directory.inode);
-        int before = known == null || age(known) > 2 * (RECENT_NANOS << DOUBLINGS_MAX) ? 0 : known.count;
+        int before = known == null || age(known) > 2 * (RECENT_NANOS << DOUBLINGS_MAX)
+                ? -free
+                : Math.max(-free, known.count);
         setbacks.put(directory.inode, new Setbacks(before + 1, clock.nanos()));
         if (setbacks.size() > SETBACKS_KEPT) {
             setbacks.remove(setbacks.keySet().iterator().next());

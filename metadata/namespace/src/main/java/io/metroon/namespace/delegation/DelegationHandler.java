@@ -285,7 +285,7 @@ public final class DelegationHandler implements TreeObserver {
                 tellHolder(held);
             }
         }
-        new Pauses(rows, tree.clockMillis()).add(recall);
+        new Pauses(rows, tree.clockMillis()).add(recall, concerned.isEmpty() && tree.has(Feature.SHORT_PAUSES));
         return concerned;
     }
 

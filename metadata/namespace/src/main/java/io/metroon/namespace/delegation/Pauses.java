@@ -38,10 +38,14 @@ record Pauses(Rows rows, long clockMillis) {
         return ends;
     }
 
-    /** If there are too many, one for the whole tree takes their place. */
-    void add(LeaseChange.Recall recall) {
+    /**
+     * If there are too many, one for the whole tree takes their place.
+     *
+     * @param brief for a recall that has come after the end of its delegations, so that nothing would shorten it
+     */
+    void add(LeaseChange.Recall recall, boolean brief) {
         Map<LeaseChange.Recall, Long> ends = current();
-        ends.put(recall, clockMillis + MILLIS);
+        ends.put(recall, clockMillis + (brief ? TURN_MILLIS : MILLIS));
         if (ends.size() > PAUSES_MAX) {
             ends = Map.of(new LeaseChange.Recall(TreeView.ROOT, LeaseChange.Recall.ALL), clockMillis + MILLIS);
         }

@@ -191,6 +191,15 @@ class DelegationTest {
     }
 
     @Test
+    void thePauseOfARecall_thatComesAfterItsLastDelegation_isAsShort() {
+        end();
+        tester.must(new Command.Lease(new LeaseChange.Recall(TreeView.ROOT, LeaseChange.Recall.ALL)));
+        assertThat(tester.refused(delegate("/a/b/d")).code()).isEqualTo(ErrorCode.EBUSY);
+        tester.pass(100);
+        assertThat(tester.run(delegate("/a/b/d"))).isInstanceOf(Reply.Leases.class);
+    }
+
+    @Test
     void aRecalledLease_isRenewedOnlyByStoredChanges() {
         tester.must(new Command.Lease(((Reply.Delegated) tester.run(file("/a/b/d/f"))).recall()));
         for (int batch = 0; batch < 3; batch++) {
