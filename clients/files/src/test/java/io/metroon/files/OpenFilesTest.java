@@ -38,7 +38,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The tests move the clock and tick by hand, so nothing is sent that they don't cause. */
 class OpenFilesTest {
@@ -107,9 +107,10 @@ class OpenFilesTest {
         return new RangeLock(owner, false, type, 0, 9, 1);
     }
 
+    /** The plugins for Hadoop and NIO pass a program's small reads on, each stream through an open of its own. */
     @ParameterizedTest
-    @ValueSource(ints = {4, 8})
-    void sequentialReaders_divideTheCache_andFetchEachByteOnce(int readers) {
+    @CsvSource({"4, 65536", "8, 65536", "8, 4096"})
+    void sequentialReaders_divideTheCache_andFetchEachByteOnce(int readers, int readBytes) {
         int size = 3 * MIB;
         List<OpenFile> opens = IntStream.range(0, readers)
                 .mapToObj(i -> files.open(
@@ -117,7 +118,7 @@ class OpenFilesTest {
                                 .path(),
                         OpenOptions.READ))
                 .toList();
-        ByteBuffer into = ByteBuffer.allocate(64 << 10);
+        ByteBuffer into = ByteBuffer.allocate(readBytes);
         for (int offset = 0; offset < size; offset += into.capacity()) {
             for (OpenFile open : opens) {
                 assertThat(open.read(offset, into.clear())).isEqualTo(into.capacity());

@@ -50,7 +50,7 @@ class DelegatedMountTest {
 
     @AfterEach
     void noProgramGotAnError() throws Exception {
-        assertThat(mounts.sh("cat .metroon/mounts/fast-*/log .metroon/mounts/plain-*/log"))
+        assertThat(mounts.logs(".metroon/mounts/fast-* .metroon/mounts/plain-*"))
                 .isEmpty();
     }
 

@@ -26,6 +26,12 @@ class MountCostTest {
     private static final int MIB = 1 << 20;
     private static final String PACKAGES = "/usr/lib/python3/dist-packages";
 
+    /** Requests a second, whatever the program does: a batch of handles or of changes, closes or a log's lines, and renewals. */
+    private static final int TIMERS = 3;
+
+    /** Beside a reader there are up to three turns a second. Each has a grant, a recall, a batch, an open file's handle and an end. */
+    private static final int TURNS = 3 * 5;
+
     private static TestCluster cluster;
     private static Mounts mounts;
     private static MountCosts costs;
@@ -71,16 +77,13 @@ class MountCostTest {
                 .strip());
         String script = "cd %s/env; /usr/bin/python3 -B -c 'import numpy, pandas; assert \"/env/\" in pandas.__file__'";
 
-        assertThat(costs.of("bounded", "grep -rc --exclude '*.so' import bounded/env")
-                        .roundTrips())
-                .isLessThanOrEqualTo(files / 10);
+        MountCosts.Cost search = costs.of("bounded", "grep -rc --exclude '*.so' import bounded/env");
+        assertThat(search.roundTrips()).isLessThanOrEqualTo(files / 10 + search.ofTimers(TIMERS, 5));
         for (String mount : List.of("plain", "bounded")) {
             mounts.sh(script.replace("%s", mount));
             MountCosts.Cost warm = costs.of(mount, script.replace("%s", mount));
             assertThat(warm.bytes()).isLessThanOrEqualTo(MIB);
-            // The import takes about a second. On a busy machine, each further one can have a batch of handles and a
-            // renewal.
-            long delays = 2 * Math.max(0, warm.seconds() - 1);
+            long delays = warm.ofTimers(TIMERS, 2);
             assertThat(warm.entries()).isLessThanOrEqualTo(10 + delays);
             if (mount.equals("bounded")) {
                 assertThat(warm.roundTrips()).isLessThanOrEqualTo(20 + delays);
@@ -98,22 +101,27 @@ class MountCostTest {
                 "python3 -c \"import shutil; shutil.copytree('source', '$to/source')\""
             })
     void aCopyOf500Files_besideALog_belowADefaultList_isBatched(String copy) throws Exception {
-        assertThat(costs.entries("exec 7>fast/log; to=$(mktemp -dp fast/team); " + copy + "; sync $to"))
-                .isLessThanOrEqualTo(100);
+        requireBatched(TIMERS, "exec 7>fast/log; to=$(mktemp -dp fast/team); " + copy + "; sync $to");
     }
 
     @Test
     void aCopyOf500FilesWithChunks_isBatched() throws Exception {
         mounts.sh("mkdir photos; head -c 50000000 /dev/urandom | split -b 100000 - photos/");
-        assertThat(costs.entries("cp -r photos fast/; sync fast")).isLessThanOrEqualTo(100);
+        requireBatched(TIMERS, "cp -r photos fast/; sync fast");
         mounts.sh("diff -r photos plain/photos");
     }
 
     @Test
     void aCopyOf500Files_besideAPoller_isBatched() throws Exception {
         mounts.sh("git init -q plain/polled");
-        assertThat(costs.entries("""
+        requireBatched(TIMERS + TURNS, """
         for i in $(seq 60); do [ -e copied ] && break; git -C plain/polled --no-optional-locks status -uall >/dev/null; sleep 1; done &
-        tar -C fast/polled -xf source.tar; sync fast; touch copied; wait $!""")).isLessThanOrEqualTo(100);
+        tar -C fast/polled -xf source.tar; sync fast; touch copied; wait $!""");
+    }
+
+    /** Without batches, 500 files take 1,000 entries and more. */
+    private static void requireBatched(int entriesASecond, String script) throws Exception {
+        MountCosts.Cost cost = costs.entries(script);
+        assertThat(cost.entries()).isLessThanOrEqualTo(100 + cost.ofTimers(entriesASecond, 3));
     }
 }

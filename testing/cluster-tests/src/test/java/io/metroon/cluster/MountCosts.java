@@ -10,7 +10,12 @@ import org.awaitility.Awaitility;
 
 /** Counts what a script costs one mount. */
 record MountCosts(TestCluster cluster, Mounts mounts) {
-    record Cost(long roundTrips, long entries, long bytes, long seconds) {}
+    record Cost(long roundTrips, long entries, long bytes, long seconds) {
+        /** What timers may have added, at so many a second, if a busy machine has taken longer than usual. */
+        long ofTimers(int aSecond, int usualSeconds) {
+            return aSecond * Math.max(0, seconds + 1 - usualSeconds);
+        }
+    }
 
     Cost of(String mount, String script) throws Exception {
         long roundTrips = roundTrips(mount);
@@ -27,13 +32,15 @@ record MountCosts(TestCluster cluster, Mounts mounts) {
         return cost;
     }
 
-    /** Only the log entries, which needs no wait for the counters. */
-    long entries(String script) throws Exception {
+    /** Only the log entries and the time, which need no wait for the counters. */
+    Cost entries(String script) throws Exception {
         long before = revision();
+        long began = System.nanoTime();
         mounts.sh(script);
+        long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began);
         long entries = revision() - before;
-        Report.line("%s: %d log entries", script, entries);
-        return entries;
+        Report.line("%s: %d log entries in %d s", script, entries, seconds);
+        return new Cost(0, entries, 0, seconds);
     }
 
     private long revision() {
@@ -45,11 +52,16 @@ record MountCosts(TestCluster cluster, Mounts mounts) {
                 .revision();
     }
 
-    /** Waits until the mount has written its counters again. */
+    /** Waits until the mount has written its counters twice. A name that is too long changes them without a round trip. */
     private long roundTrips(String mount) throws Exception {
-        return Long.parseLong(mounts.sh("cd .metroon/mounts/" + mount
-                        + "-*; sleep 2; sed -n 's/^metroon_mount_round_trips_total //p' counters")
-                .strip());
+        return Long.parseLong(mounts.sh("mount=" + mount + "\n" + """
+        counters() { cat .metroon/mounts/$mount-*/counters 2>/dev/null || true; }
+        for time in 1 2; do
+            before=$(counters)
+            while [ "$(counters)" = "$before" ]; do [ -e $mount/$(printf %0256d 0) ] || sleep 0.2; done
+        done
+        counters | sed -n 's/^metroon_mount_round_trips_total //p'
+        """).strip());
     }
 
     /** By the local address of each connection. */

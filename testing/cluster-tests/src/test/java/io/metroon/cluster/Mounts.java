@@ -98,9 +98,14 @@ final class Mounts implements AutoCloseable {
         return ProcessHandle.of(pid).orElseThrow();
     }
 
-    /** What the mounts have logged. */
+    /** The failures that the mounts have logged. */
     String logs() throws Exception {
-        return sh("find .metroon -name log -exec cat {} +");
+        return logs(".metroon");
+    }
+
+    /** The same in some directories. A slow request is no failure: a busy machine has them. */
+    String logs(String directories) throws Exception {
+        return sh("find " + directories + " -name log -exec sed '/\\bslow: [A-Z]/d' {} +");
     }
 
     @Override
