@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What Linux does between a system call and {@link Operations}, after fs/namei.c and fs/fuse/dir.c: it caches names and attributes, checks
- * rights by them, and walks a path once more after ESTALE. Paths are relative to the mounted directory. For one thread at a time: concurrent
+ * rights by them, and walks a path once more after ESTALE. Paths are relative to the working directory, at first the mounted one. For one thread at a time: concurrent
  * calls run {@linkplain #meanwhile inside each other}, so that a seed fixes their order.
  */
 final class ModelKernel implements KernelCache, Host {
@@ -76,6 +76,7 @@ final class ModelKernel implements KernelCache, Host {
     private boolean revalidates;
     private boolean usedCache;
     private int calls;
+    private long workingDirectory = Operations.ROOT;
     /** What the current call does with the last name of these paths. */
     private Intent intent = Intent.USES;
 
@@ -170,6 +171,11 @@ final class ModelKernel implements KernelCache, Host {
         }
     }
 
+    /** Lets the cached names reach the end of their lifetime. Their nodes stay. */
+    void expireNames() {
+        names.replaceAll((name, entry) -> new Entry(entry.node(), entry.status(), 0));
+    }
+
     /** Forgets all nodes that are not open, as under memory pressure. */
     void forget() {
         names.clear();
@@ -204,6 +210,10 @@ final class ModelKernel implements KernelCache, Host {
     }
 
     // System calls
+
+    void chdir(Caller caller, String path) {
+        workingDirectory = call(() -> directory(caller, path));
+    }
 
     Status stat(Caller caller, String path) {
         return call(Intent.EXAMINES, path, () -> status(caller, walk(caller, path)));
@@ -483,7 +493,7 @@ final class ModelKernel implements KernelCache, Host {
 
     private long directory(Caller caller, String path) {
         if (path.isEmpty()) {
-            return Operations.ROOT;
+            return workingDirectory;
         }
         Entry entry = existing(caller, last(caller, path));
         if (Stats.type(entry.status().mode()) == EntryType.SYMLINK) {
@@ -517,9 +527,8 @@ final class ModelKernel implements KernelCache, Host {
         names.remove(name);
         try {
             Entry found = mount.get().lookup(caller, name.directory, name.bytes());
-            // For a reader, the mount renews the name of a file from its own cache.
-            usedCache |=
-                    intent == Intent.READS && !revalidates && !isDirectory(found) && lookups.containsKey(found.node());
+            // For a reader, the mount renews a name from its own cache.
+            usedCache |= intent == Intent.READS && !revalidates && lookups.containsKey(found.node());
             return keep(name, found);
         } catch (ErrnoException failed) {
             if (cached != null) {

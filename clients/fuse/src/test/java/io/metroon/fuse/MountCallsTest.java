@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.metroon.client.Attributes;
 import io.metroon.client.BlockingMetroonClient;
@@ -222,6 +223,50 @@ class MountCallsTest {
 
         assertThat(periods.serving(muchLater)).isZero();
         assertThat(muchLater.get()).isPositive();
+    }
+
+    @Test
+    void ownChanges_whoseEventsOvertakeTheirAnswers_areNotTakenForAnotherClients() {
+        kernel.traceable = false;
+        kernel.mkdir(ROOT, "here");
+        kernel.mkdir(ROOT, "here/made");
+        here.catchUp();
+        answeredLate("/here/made", () -> kernel.remove(ROOT, "here/made", true));
+        answeredLate("/here", () -> kernel.rename(ROOT, "here", "there"));
+        kernel.chdir(ROOT, "there");
+
+        kernel.mkdir(ROOT, "made");
+
+        assertThat(rest.exists("/there/made")).isTrue();
+    }
+
+    /** Runs a call that takes a name away. The feed gets a head start on its answer. */
+    private void answeredLate(String path, Runnable call) {
+        kernel.clock.standingStill(() -> {
+            kernel.meanwhile(ModelKernel.Point.AFTER_WALK, here.network::holdReplies);
+            CompletableFuture<Void> answered = CompletableFuture.runAsync(call, task -> new Thread(task).start());
+            await().atMost(Duration.ofMinutes(1)).during(Duration.ofMillis(200)).until(() -> !rest.exists(path));
+            here.network.release();
+            answered.join();
+        });
+        here.catchUp();
+    }
+
+    @Test
+    void aWorkingDirectory_thatAnotherClientHasEmptiedAndMoved_takesItsOldNamesAgain() {
+        kernel.mkdir(ROOT, "here");
+        kernel.chdir(ROOT, "here");
+        kernel.mkdir(ROOT, "directory");
+        kernel.writeFile(ROOT, "file", "old");
+        List.of("/here/directory", "/here/file").forEach(rest::delete);
+        rest.rename("/here", "/there");
+        here.catchUp();
+
+        kernel.mkdir(ROOT, "directory");
+        kernel.writeFile(ROOT, "file", "new");
+
+        assertThat(rest.exists("/there/directory")).isTrue();
+        assertThat(rest.readString("/there/file")).isEqualTo("new");
     }
 
     @Test

@@ -100,6 +100,27 @@ class ReadCostTest {
     }
 
     @Test
+    void anOpen_whoseNamesHaveExpiredInTheKernel_takesOneRequest_whichConfirmsThem() throws IOException {
+        String file = plant(1, 1).get(0);
+        try (Machine here = mount(false)) {
+            here.kernel.readFile(ROOT, file);
+            here.kernel.expireNames();
+            long before = here.client.requestsSent();
+            ModelKernel.Descriptor open = here.kernel.open(ROOT, file, ModelKernel.O_RDONLY);
+            assertThat(here.client.requestsSent() - before).isEqualTo(1);
+            here.kernel.close(open);
+
+            here.feed.hold();
+            here.kernel.expireNames();
+            rest.rename("/m/d0/d000", "/m/old");
+            rest.createDirectory("/m/d0/d000");
+            rest.putContent("/m/" + file, "new");
+            here.kernel.meanwhile(ModelKernel.Point.AFTER_WALK, here.feed::release);
+            assertThat(here.kernel.readFile(ROOT, file)).isEqualTo("new");
+        }
+    }
+
+    @Test
     void statsOfATree_takeTwoRequestsADirectory_andOneForEachFurtherPage() throws IOException {
         List<String> files = plant(3, 1_100);
         try (Machine here = mount(false)) {

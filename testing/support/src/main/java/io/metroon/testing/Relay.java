@@ -14,7 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Passes bytes between a client and a node, counts those of replies, and can hold requests back or lose a reply. */
+/** Passes bytes between a client and a node, counts those of replies, and can hold requests or replies back, or lose a reply. */
 public final class Relay implements AutoCloseable {
 
     public final AtomicLong replyBytes = new AtomicLong();
@@ -23,6 +23,7 @@ public final class Relay implements AutoCloseable {
     private final ServerSocket listener;
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private volatile CompletableFuture<Void> gate = CompletableFuture.completedFuture(null);
+    private volatile CompletableFuture<Void> replyGate = CompletableFuture.completedFuture(null);
 
     public Relay(String node) {
         try {
@@ -54,7 +55,12 @@ public final class Relay implements AutoCloseable {
         gate = new CompletableFuture<>();
     }
 
+    public void holdReplies() {
+        replyGate = new CompletableFuture<>();
+    }
+
     public void release() {
+        replyGate.complete(null);
         gate.complete(null);
     }
 
@@ -66,9 +72,8 @@ public final class Relay implements AutoCloseable {
             byte[] bytes = new byte[64 << 10];
             for (int length = in.read(bytes); length > 0; length = in.read(bytes)) {
                 replyBytes.addAndGet(requests ? 0 : length);
-                if (requests) {
-                    gate.join();
-                } else if (loseNextReply.getAndSet(false)) {
+                (requests ? gate : replyGate).join();
+                if (!requests && loseNextReply.getAndSet(false)) {
                     return;
                 }
                 to.getOutputStream().write(bytes, 0, length);

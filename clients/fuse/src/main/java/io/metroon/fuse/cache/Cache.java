@@ -226,10 +226,12 @@ public final class Cache {
         return link == null ? null : link.node;
     }
 
-    /** Whether a name is the only one of a regular file that the kernel knows. */
-    public synchronized boolean isFileOfKernel(Node directory, Octets name) {
+    /** Whether a name is the only one of a regular file or directory that the kernel knows. */
+    public synchronized boolean isOnlyNameInKernel(Node directory, Octets name) {
         Node node = child(directory, name);
-        return node != null && node.lookups > 0 && node.stat.type() == EntryType.FILE && node.stat.nlink() == 1;
+        return node != null
+                && node.lookups > 0
+                && (node.stat.isDirectory() || (node.stat.type() == EntryType.FILE && node.stat.nlink() == 1));
     }
 
     public synchronized long shownParent(Node directory) {

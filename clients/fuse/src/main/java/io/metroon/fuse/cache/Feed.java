@@ -1,5 +1,6 @@
 package io.metroon.fuse.cache;
 
+import io.metroon.client.Change;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.WatchEvent;
@@ -21,7 +22,7 @@ public final class Feed implements Runnable {
     static final Duration GRACE = Duration.ofSeconds(1);
     private static final Duration RETRY = Duration.ofSeconds(5);
 
-    /** How long an event waits for the answer to a change of this mount, whose echo it may be. */
+    /** How long an event waits for the answer to a change of this mount, whose echo it may be. For the same name it waits up to {@link #GRACE}. */
     private static final Duration HOLD = Duration.ofMillis(20);
 
     /** The stream pauses while so many changes wait. */
@@ -43,6 +44,9 @@ public final class Feed implements Runnable {
     public interface OwnChanges {
         /** Whether the feed may tell of one that the cache doesn't know yet. */
         boolean mayBeChanging();
+
+        /** Waits, at most until a time, for the requests that were changing the names in an event when it was told. */
+        void awaitAnswers(List<Change> changes, long toldNanos, long untilNanos) throws InterruptedException;
 
         /** Whether a revision has only changes that the cache knows, and expects no event for. */
         default boolean areCached(long revision) throws InterruptedException {
@@ -136,6 +140,7 @@ public final class Feed implements Runnable {
             }
             if (own.mayBeChanging()) {
                 TimeUnit.NANOSECONDS.sleep(next.nanos + HOLD.toNanos() - cache.clock.nanos());
+                own.awaitAnswers(changes.changes(), next.nanos, next.nanos + GRACE.toNanos());
             }
             cache.told(revision, changes.changes());
             return;

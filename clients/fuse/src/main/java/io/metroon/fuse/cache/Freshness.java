@@ -50,8 +50,8 @@ public final class Freshness {
             return true;
         }
         try {
-            long patience = Math.min(boundNanos, Feed.GRACE.toNanos()) - age(question);
-            return Interrupts.await(question.answer, TimeUnit.NANOSECONDS.toMillis(patience)) && isConfirmed();
+            long timeout = Math.min(boundNanos, Feed.GRACE.toNanos()) - age(question);
+            return Interrupts.await(question.answer, TimeUnit.NANOSECONDS.toMillis(timeout)) && isConfirmed();
         } catch (InterruptedException gaveUp) {
             throw Errno.EINTR.exception();
         }

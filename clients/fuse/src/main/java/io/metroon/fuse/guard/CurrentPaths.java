@@ -154,8 +154,10 @@ public final class CurrentPaths extends Forwarding {
         } catch (ErrnoException failed) {
             files.cancel(caller);
             walks.lookedUp(caller, parent, name, null);
-            boolean maybeElsewhere =
-                    failed.errno() == Errno.ENOENT && !walk.straight() && hasMoved(parent, walk, since);
+            boolean maybeElsewhere = failed.errno() == Errno.ENOENT
+                    && !walk.straight()
+                    && hasMoved(parent, walk, since)
+                    && !isLeftToCreate(caller, parent, name);
             if (!maybeElsewhere && failed.errno() != Errno.ESTALE) {
                 throw failed;
             }
@@ -166,6 +168,15 @@ public final class CurrentPaths extends Forwarding {
                     walk);
             throw Errno.ESTALE.exception();
         }
+    }
+
+    /**
+     * The kernel ignores an ESTALE for a name that it still has, so the create behind the lookup must get one too. If the kernel no longer had
+     * the name, that would be the second, and fail the program. So only the create gets it.
+     */
+    private boolean isLeftToCreate(Caller caller, Node parent, Octets name) {
+        Intent intent = parent.mayHaveLost(name) ? host.intent(caller, name.toBytes()) : Intent.USES;
+        return intent == Intent.CREATES || intent == Intent.REPLACES;
     }
 
     private Entry find(Caller caller, Node parent, byte[] name, boolean retry) {
@@ -213,7 +224,7 @@ public final class CurrentPaths extends Forwarding {
             // The kernel would refuse by the type of an outdated entry.
             case CREATES, REPLACES -> lacks;
             // The name has expired in the kernel, which would otherwise still use it. The open confirms it.
-            case READS -> cache.isFileOfKernel(parent, name);
+            case READS -> cache.isOnlyNameInKernel(parent, name);
             case USES -> false;
         };
         if (suffices && lacks) {

@@ -16,7 +16,11 @@ import java.util.concurrent.locks.LockSupport;
  */
 public record SystemCall(int pid, List<String> words) {
     private static final int WORDS = 9;
-    private static final int LOOKS_MAX = 2;
+
+    /** With pauses that double, these take 10 ms. A caller that waits so long for a processor could not use an answer sooner. */
+    private static final int LOOKS_MAX = 10;
+
+    private static final long FIRST_PAUSE_NANOS = 10_000;
     private static final int O_CREAT = 0100;
 
     /** O_WRONLY, O_RDWR, O_CREAT and O_TRUNC. */
@@ -87,7 +91,7 @@ public record SystemCall(int pid, List<String> words) {
         String text = caller.proc("syscall").orElse("");
         // It may not have fallen asleep yet, above all if this thread has taken its processor.
         for (int i = 0; i < LOOKS_MAX && text.startsWith("running"); i++) {
-            LockSupport.parkNanos(1);
+            LockSupport.parkNanos(FIRST_PAUSE_NANOS << i);
             text = caller.proc("syscall").orElse("");
         }
         List<String> words = List.of(text.split(" ", -1));

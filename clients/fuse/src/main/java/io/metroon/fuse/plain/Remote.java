@@ -2,6 +2,7 @@ package io.metroon.fuse.plain;
 
 import io.metroon.client.Anchor;
 import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.Change;
 import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
@@ -53,6 +54,7 @@ public class Remote implements Feed.OwnChanges {
     private final BiConsumer<String, Throwable> failures;
     private final ThreadLocal<Guard> guard = ThreadLocal.withInitial(() -> UNGUARDED);
     private final AtomicInteger changing = new AtomicInteger();
+    private final ChangingNames names;
 
     public Remote(
             BlockingMetroonClient client,
@@ -65,6 +67,7 @@ public class Remote implements Feed.OwnChanges {
         this.files = files;
         this.cache = cache;
         this.failures = failures;
+        names = new ChangingNames(cache.clock);
     }
 
     /** Sees each path that a request is about to send. It may add to the anchor, or end the request by throwing. */
@@ -136,7 +139,8 @@ public class Remote implements Feed.OwnChanges {
                 }
                 // The feed is silent about a snapshot that was replaced.
                 long revision = nodes.get(0).isLive() ? refused.revision() : Math.max(0, refused.revision());
-                if (moves == MOVES_MAX || !cache.awaitMove(nodes, paths, ticket, revision, FEED_WAIT)) {
+                if (moves == MOVES_MAX
+                        || !names.awaitingFeed(() -> cache.awaitMove(nodes, paths, ticket, revision, FEED_WAIT))) {
                     nodes.stream().filter(node -> !cache.isRemoved(node)).forEach(cache::doubt);
                     throw error;
                 }
@@ -182,7 +186,7 @@ public class Remote implements Feed.OwnChanges {
     /** The same for a change of a name. If the name turns out to be other than the kernel thought, it is doubted. */
     public <T> T changingName(Node directory, Octets name, Supplier<T> change) {
         try {
-            return changing(change);
+            return names.changing(name, () -> changing(change));
         } catch (ErrnoException failed) {
             if (failed.errno() == Errno.EEXIST || failed.errno() == Errno.ENOENT || failed.errno() == Errno.EIO) {
                 cache.doubtNames(directory, name);
@@ -202,6 +206,11 @@ public class Remote implements Feed.OwnChanges {
     @Override
     public boolean mayBeChanging() {
         return changing.get() > 0;
+    }
+
+    @Override
+    public void awaitAnswers(List<Change> changes, long toldNanos, long untilNanos) throws InterruptedException {
+        names.await(changes, toldNanos, untilNanos);
     }
 
     /** The attributes of a node, from the cache if possible, with what this mount has written and not yet sent. */
