@@ -162,9 +162,9 @@ def start(machine: mounts.Machine, port: int) -> list[System]:
 
 
 def table(times: Times) -> str:
-    rows = [f"| {job} | {mount} | {seconds:.2f} | {of[MOOSEFS]:.2f} | {seconds / of[MOOSEFS]:.2f} |"
+    rows = [f"| {job}, {mount} | {seconds:.2f} | {of[MOOSEFS]:.2f} | {seconds / of[MOOSEFS]:.2f} |"
             for job, of in times.items() for mount, seconds in of.items() if mount != MOOSEFS]
-    return "\n".join(["| | Mount | Seconds | MooseFS | ÷ MooseFS |", "|---|---|---|---|---|", *rows])
+    return "\n".join(["| | Seconds | MooseFS | ÷ MooseFS |", "|---|---|---|---|", *rows])
 
 
 def options() -> argparse.Namespace:
