@@ -93,6 +93,12 @@ public final class LocalCluster {
         membership.requireQuorum();
         new SharedSecret(directory).share(prepared);
         new LocalCertificates(directory).share(prepared);
+        for (ClusterFile.Node node : membership.members()) {
+            if (node.running().isPresent() && probe.runsAnotherBuild(node.http())) {
+                progress.accept("Node " + node.id()
+                        + " keeps running another build: to use this one, run metroon down, then metroon up");
+            }
+        }
         ClusterFile cluster = startAll(prepared, membership.members());
         // The nodes have read their logs, and with them the last epoch: start those that joined in it.
         LocalMembership now = LocalMembership.of(directory, cluster);

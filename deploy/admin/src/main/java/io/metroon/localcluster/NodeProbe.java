@@ -3,6 +3,7 @@ package io.metroon.localcluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.metroon.cli.console.LocalToken;
+import io.metroon.cli.console.ProductVersion;
 import io.metroon.node.config.Address;
 import io.metroon.node.status.ClusterStatus;
 import io.metroon.node.status.PeerStatusClient;
@@ -77,6 +78,15 @@ final class NodeProbe {
     Optional<JsonNode> self(Address http) {
         return document(http, "/v1/cluster?self")
                 .map(status -> status.path("nodes").path(0));
+    }
+
+    /** Whether the node answers, and runs another build than this command. */
+    boolean runsAnotherBuild(Address http) {
+        return self(http)
+                .map(node -> node.path("release"))
+                .filter(release -> !release.path("version").asText().equals(ProductVersion.current())
+                        || !release.path("commit").asText("").equals(ProductVersion.commit()))
+                .isPresent();
     }
 
     /** The node's alarms; none when it doesn't answer. */
