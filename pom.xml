@@ -36,6 +36,7 @@
     <module>clients/nio</module>
     <module>clients/hadoop</module>
     <module>clients/cli</module>
+    <module>clients/csi</module>
     <module>deploy/certificates</module>
     <module>deploy/node</module>
     <module>deploy/embedded</module>
@@ -381,6 +382,11 @@
       <dependency>
         <groupId>io.metroon</groupId>
         <artifactId>metroon-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.metroon</groupId>
+        <artifactId>metroon-csi</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -51,6 +51,11 @@
     </dependency>
     <dependency>
       <groupId>io.metroon</groupId>
+      <artifactId>metroon-csi</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.metroon</groupId>
       <artifactId>metroon-testing</artifactId>
       <scope>test</scope>
     </dependency>

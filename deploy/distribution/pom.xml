@@ -28,6 +28,10 @@
     </dependency>
     <dependency>
       <groupId>io.metroon</groupId>
+      <artifactId>metroon-csi</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.metroon</groupId>
       <artifactId>metroon-nio</artifactId>
     </dependency>
     <dependency>

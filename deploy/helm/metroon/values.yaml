@@ -60,6 +60,33 @@ serviceMonitor:
   # A secret with the token of a user in the group metrics, and ca.crt. Default: RELEASE-metrics.
   existingSecret: ""
 
+# Volumes for other pods: docs/operations/volumes.md.
+csi:
+  enabled: false
+  # The URLs of a cluster elsewhere, comma-separated. The release then has only the driver.
+  endpoints: ""
+  # A secret with a superuser's token or root's password, and ca.crt. Default: that of auth.
+  existingSecret: ""
+  # Neither can change while there are volumes. Each release needs its own.
+  driverName: csi.metroon.io
+  directory: /volumes
+  kubeletDirectory: /var/lib/kubelet
+  # The volumes of a worker share this limit equally. Each needs 64Mi or more.
+  memory: 2Gi
+  volumesPerWorker: 24
+  javaOptions: ""
+  # For the pods on each worker, which tolerate all taints.
+  nodeSelector: {}
+  priorityClassName: system-node-critical
+  # It has the name of the release.
+  storageClass:
+    create: true
+    reclaimPolicy: Delete
+    mountOptions: []
+    annotations: {}
+  # Other images for provisioner, resizer or snapshotter than those in templates/csi-controller.yaml. "" leaves one out.
+  sidecars: {}
+
 # Options for the JVM. By default its heap is a quarter of the memory limit.
 javaOptions: -XX:MaxRAMPercentage=50
 

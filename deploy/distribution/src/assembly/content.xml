@@ -66,6 +66,8 @@
         <exclude>org.apache.commons:commons-numbers-*</exclude>
         <exclude>org.apache.commons:commons-rng-*</exclude>
         <exclude>org.webjars.npm:uplot</exclude>
+        <exclude>io.metroon:metroon-csi</exclude>
+        <exclude>io.vertx:vertx-grpc-*</exclude>
         <!-- Only annotations, which no program reads. -->
         <exclude>org.checkerframework:*</exclude>
         <exclude>com.google.errorprone:*</exclude>
@@ -90,7 +92,7 @@
       </includes>
     </dependencySet>
     <dependencySet>
-      <!-- For "metroon compare". No node loads them. -->
+      <!-- For "metroon compare" and "metroon csi". No node loads them. -->
       <outputDirectory>lib/tools</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
       <scope>runtime</scope>
@@ -103,6 +105,8 @@
         <include>org.apache.commons:commons-numbers-*</include>
         <include>org.apache.commons:commons-rng-*</include>
         <include>org.webjars.npm:uplot</include>
+        <include>io.metroon:metroon-csi</include>
+        <include>io.vertx:vertx-grpc-*</include>
       </includes>
     </dependencySet>
     <dependencySet>

@@ -7,6 +7,7 @@ metadata:
     helm.sh/hook: pre-install,pre-upgrade,pre-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 {{- end -}}
+{{- if not (.Values.csi).endpoints }}
 apiVersion: v1
 kind: ServiceAccount
 {{ include "metroon.hook" . }}
@@ -94,3 +95,4 @@ spec:
       volumes:
         {{- include "metroon.volumes" . | nindent 8 }}
         - {name: data, emptyDir: {medium: Memory}}
+{{- end }}

@@ -1,3 +1,4 @@
+{{- if not (.Values.csi).endpoints }}
 {{- if (.Values.ingress).enabled }}
 {{- $ingress := .Values.ingress }}
 {{- $_ := required "ingress.enabled needs ingress.host or ingress.s3Host" ($ingress.host | default $ingress.s3Host) }}
@@ -31,4 +32,5 @@ spec:
           - {path: /, pathType: Prefix, backend: {service: {name: {{ $.Release.Name }}, port: {name: {{ $port }}}}}}
     {{- end }}
     {{- end }}
+{{- end }}
 {{- end }}

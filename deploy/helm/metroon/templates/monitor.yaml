@@ -1,3 +1,4 @@
+{{- if not (.Values.csi).endpoints }}
 {{- if (.Values.serviceMonitor).enabled }}
 {{- $secret := .Values.serviceMonitor.existingSecret | default (print .Release.Name "-metrics") }}
 apiVersion: monitoring.coreos.com/v1
@@ -25,4 +26,5 @@ spec:
       relabelings:
         - {targetLabel: job, replacement: metroon-{{ .Release.Namespace }}-{{ .Release.Name }}}
         - {targetLabel: instance, sourceLabels: [__meta_kubernetes_pod_name]}
+{{- end }}
 {{- end }}

@@ -1,3 +1,4 @@
+{{- if not (.Values.csi).endpoints }}
 {{- /* Kubernetes would refuse it too, but only after the hook has run, and without saying what to do. */}}
 {{- with ((lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name).metadata).annotations }}
 {{- if and .storage (ne .storage (toJson $.Values.storage)) }}
@@ -46,3 +47,4 @@ spec:
         resources:
           requests:
             storage: {{ .Values.storage.size }}
+{{- end }}

@@ -1,3 +1,4 @@
+{{- if not (.Values.csi).endpoints }}
 # For clients: the nodes that are ready.
 apiVersion: v1
 kind: Service
@@ -41,3 +42,4 @@ spec:
       port: 8420
     - name: peers
       port: 8520
+{{- end }}

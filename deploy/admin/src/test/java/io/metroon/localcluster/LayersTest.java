@@ -29,6 +29,7 @@ class LayersTest {
     private static final String NIO = "io.metroon.nio..";
     private static final String HADOOP = "io.metroon.hadoop..";
     private static final String CLI = "io.metroon.cli..";
+    private static final String CSI = "io.metroon.csi..";
     private static final String NODE = "io.metroon.node..";
     private static final String LOCAL = "io.metroon.localcluster..";
 
@@ -52,11 +53,11 @@ class LayersTest {
                 classesIn(NAMESPACE).doNotSee(CONSENSUS, REPLICA, GATEWAY, CLIENT, CLI, NODE, "io.vertx.."),
                 classesIn(CONTENT).doNotSee(CONSENSUS, REPLICA, MAPDB, GATEWAY, CLIENT, CLI, NODE, "io.vertx.."),
                 classesIn(GATEWAY).doNotSee(CONSENSUS, REPLICA, MAPDB, CLIENT, CLI, NODE),
-                classesIn(CLIENT, FILES, FUSE, NIO, HADOOP, CLI)
+                classesIn(CLIENT, FILES, FUSE, NIO, HADOOP, CLI, CSI)
                         .doNotSee(CONSENSUS, REPLICA, NAMESPACE, CONTENT, GATEWAY),
-                classesIn(CONSENSUS, REPLICA, NAMESPACE, GATEWAY, CLIENT, FILES, FUSE, NIO, HADOOP, CLI)
+                classesIn(CONSENSUS, REPLICA, NAMESPACE, GATEWAY, CLIENT, FILES, FUSE, NIO, HADOOP, CLI, CSI)
                         .doNotSee(NODE, LOCAL),
-                classesIn(NODE).doNotSee(CLIENT, FILES, FUSE, NIO, HADOOP, CLI, LOCAL, "picocli.."),
+                classesIn(NODE).doNotSee(CLIENT, FILES, FUSE, NIO, HADOOP, CLI, CSI, LOCAL, "picocli.."),
                 noClasses()
                         .that()
                         .resideOutsideOfPackage(MAPDB)

@@ -1,0 +1,265 @@
+package io.metroon.csi;
+
+import io.metroon.client.Attributes;
+import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.EntryType;
+import io.metroon.client.ErrorCode;
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
+import io.metroon.client.Operation;
+import io.metroon.client.Precondition;
+import io.metroon.client.Quota;
+import io.metroon.client.RefusedException;
+import io.metroon.client.RenameMode;
+import io.metroon.client.Snapshots;
+import io.metroon.csi.Layout.SnapshotId;
+import io.metroon.csi.wire.Range;
+import io.vertx.grpc.common.GrpcStatus;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Creates and deletes the volumes and snapshots of a {@link Layout}, for one caller at a time.
+ *
+ * <p>Each method takes several steps, and continues where an earlier call was cut off. A volume is prepared under another name and renamed
+ * last, so one that exists has its content and its quota.
+ */
+final class Volumes {
+    private static final long DEFAULT_BYTES = 1L << 30;
+    private static final String UNFINISHED = "unfinished";
+
+    /** Of a home: the id of the volume or snapshot that it was filled from. No directory without it is ever changed. */
+    private static final String SOURCE = "user.csi.source";
+
+    private static final String NO_SOURCE = "-";
+
+    /** Of a home in a snapshot: the volume's capacity. Snapshots have no quotas. */
+    private static final String CAPACITY = "user.csi.capacity";
+
+    /** Begins the name of a snapshot that lasts only until a clone is made. No id has a blank. */
+    private static final String CLONE = "clone ";
+
+    private final BlockingMetroonClient client;
+    private final Layout layout;
+
+    Volumes(BlockingMetroonClient client, Layout layout) {
+        this.client = client;
+        this.layout = layout;
+    }
+
+    /** Returns the capacity. {@code source} is the id of a volume or of a snapshot. */
+    long create(String id, Range range, OptionalLong files, Optional<String> source) {
+        Optional<String> begun = source(id);
+        boolean sameSource = begun.equals(Optional.of(source.orElse(NO_SOURCE)));
+        if (client.exists(layout.data(id))) {
+            Quota quota = quota(id);
+            long bytes = quota.bytes().orElse(0);
+            if (!sameSource || !fits(bytes, range) || !quota.entries().equals(files)) {
+                throw new CsiException(
+                        GrpcStatus.ALREADY_EXISTS,
+                        "the volume " + id + " exists with " + bytes
+                                + " bytes, and its size, source or parameters differ");
+            }
+            return bytes;
+        }
+        long bytes = size(range, source.map(this::capacity).orElse(0L));
+        MetroonPath home = layout.home(id);
+        Attributes marked = Attributes.NONE.xattr(SOURCE, Octets.of(source.orElse(NO_SOURCE)));
+        if (begun.isEmpty()) {
+            client.createDirectories(layout.root());
+            makeDirectory(home, marked.mode(0700));
+        } else if (!sameSource) {
+            abandon(id, begun.get());
+            client.setAttributes(home, marked);
+        }
+        MetroonPath unfinished = home.resolve(UNFINISHED);
+        if (source.isEmpty()) {
+            makeDirectory(unfinished, Attributes.NONE);
+            // As an emptyDir, so that pods of any user can write. The umask would apply to a create.
+            client.setAttributes(
+                    unfinished, Attributes.NONE.mode(0777).owner("root").group("root"));
+        } else {
+            fill(unfinished, id, source.get());
+        }
+        client.quotas().set(new Quota.Directory(unfinished), new Quota(files, OptionalLong.of(bytes)));
+        client.rename(unfinished, layout.data(id), RenameMode.NOREPLACE);
+        return bytes;
+    }
+
+    private void fill(MetroonPath unfinished, String id, String source) {
+        if (!client.exists(unfinished)) {
+            SnapshotId snapshot = SnapshotId.parse(source).orElseGet(() -> {
+                SnapshotId temporary = new SnapshotId(source, CLONE + id);
+                drop(temporary);
+                take(temporary);
+                return temporary;
+            });
+            client.snapshots().restore(layout.home(snapshot).resolve(Layout.DATA), unfinished);
+        }
+        dropTemporary(id, source);
+    }
+
+    private static long size(Range range, long ofSource) {
+        long bytes = range.getRequiredBytes() > 0 ? range.getRequiredBytes() : ofSource > 0 ? ofSource : DEFAULT_BYTES;
+        bytes = fits(bytes, range) ? bytes : range.getLimitBytes();
+        if (bytes < ofSource) {
+            throw new CsiException(
+                    GrpcStatus.OUT_OF_RANGE, "the source has " + ofSource + " bytes, more than " + bytes);
+        }
+        return bytes;
+    }
+
+    private static boolean fits(long bytes, Range range) {
+        return bytes >= range.getRequiredBytes() && (range.getLimitBytes() == 0 || bytes <= range.getLimitBytes());
+    }
+
+    /** Returns the capacity, which never shrinks. */
+    long expand(String id, Range range) {
+        Quota quota = quota(id);
+        long bytes = Math.max(
+                quota.bytes().orElse(0),
+                range.getRequiredBytes() > 0 ? range.getRequiredBytes() : range.getLimitBytes());
+        if (!fits(bytes, range)) {
+            throw new CsiException(
+                    GrpcStatus.OUT_OF_RANGE, "the volume " + id + " has " + bytes + " bytes, and can't shrink");
+        }
+        client.quotas().set(new Quota.Directory(layout.data(id)), quota.withBytes(bytes));
+        return bytes;
+    }
+
+    /** Moves the files to the trash. The snapshots stay. */
+    void delete(String id) {
+        Optional<String> source = source(id);
+        if (source.isEmpty()) {
+            return;
+        }
+        abandon(id, source.get());
+        snapshots(id).stream()
+                .map(snapshot -> snapshot.name().toString())
+                .filter(name -> name.startsWith(CLONE))
+                .forEach(name -> drop(new SnapshotId(id, name)));
+        // Those of workers that never came back.
+        new MountTokens(client.accounts()).revoke(token -> token.path().equals(layout.data(id)));
+        unless(ErrorCode.ENOENT, () -> client.delete(layout.data(id), true));
+        deleteHomeIfUnused(id);
+    }
+
+    /** Removes what a creation that was cut off has left. */
+    private void abandon(String id, String source) {
+        dropTemporary(id, source);
+        unless(ErrorCode.ENOENT, () -> client.delete(layout.home(id).resolve(UNFINISHED), true));
+    }
+
+    private void dropTemporary(String id, String source) {
+        if (Layout.isId(source)) {
+            drop(new SnapshotId(source, CLONE + id));
+        }
+    }
+
+    private void deleteHomeIfUnused(String id) {
+        if (snapshots(id).isEmpty()) {
+            unless(ErrorCode.ENOTEMPTY, () -> client.delete(layout.home(id)));
+        }
+    }
+
+    /** Returns when it was taken. */
+    Instant createSnapshot(SnapshotId id) {
+        MetroonPath name = layout.nameOf(id);
+        Optional<SnapshotId> earlier = namesake(id).filter(other -> client.exists(layout.home(other)));
+        if (earlier.isPresent() && !earlier.get().equals(id)) {
+            throw new CsiException(GrpcStatus.ALREADY_EXISTS, "the name is that of the snapshot " + earlier.get());
+        }
+        if (!client.exists(layout.home(id))) {
+            client.setXattr(layout.home(id.volume()), CAPACITY, Octets.of(Long.toString(capacity(id.volume()))));
+            makeDirectory(name.parent(), Attributes.NONE.mode(0700));
+            client.putContent(name, id.volume());
+            take(id);
+        }
+        return snapshots(id.volume()).stream()
+                .filter(snapshot -> snapshot.name().equals(Octets.of(id.name())))
+                .findFirst()
+                .orElseThrow()
+                .created();
+    }
+
+    void deleteSnapshot(SnapshotId id) {
+        if (source(id.volume()).isPresent()) {
+            drop(id);
+            deleteHomeIfUnused(id.volume());
+        }
+        if (namesake(id).equals(Optional.of(id))) {
+            client.delete(layout.nameOf(id));
+        }
+    }
+
+    private Optional<SnapshotId> namesake(SnapshotId id) {
+        MetroonPath name = layout.nameOf(id);
+        return client.exists(name) ? Optional.of(new SnapshotId(client.readString(name), id.name())) : Optional.empty();
+    }
+
+    /** Of a volume or a snapshot; 0 if an operator has removed the quota. */
+    long capacity(String id) {
+        Optional<SnapshotId> snapshot = SnapshotId.parse(id);
+        return snapshot.isEmpty()
+                ? quota(id).bytes().orElse(0)
+                : client.getXattr(layout.home(snapshot.get()), CAPACITY)
+                        .map(text -> Long.valueOf(text.toString()))
+                        .orElse(0L);
+    }
+
+    private Quota quota(String id) {
+        if (source(id).isEmpty()) {
+            throw new CsiException(GrpcStatus.NOT_FOUND, "there is no volume " + id + " in " + layout.root());
+        }
+        return client.quotas().usage(new Quota.Directory(layout.data(id))).quota();
+    }
+
+    /** Empty if the volume has no home. */
+    private Optional<String> source(String id) {
+        MetroonPath home = layout.home(id);
+        if (!client.exists(home)) {
+            return Optional.empty();
+        }
+        return Optional.of(client.getXattr(home, SOURCE)
+                .orElseThrow(() -> new CsiException(
+                        GrpcStatus.FAILED_PRECONDITION, home + " exists, but the driver has not made it"))
+                .toString());
+    }
+
+    private List<Snapshots.Snapshot> snapshots(String id) {
+        return client.snapshots().list(layout.home(id));
+    }
+
+    private void take(SnapshotId id) {
+        client.snapshots().create(layout.home(id.volume()), Octets.of(id.name()), false);
+    }
+
+    private void drop(SnapshotId id) {
+        unless(ErrorCode.ENOENT, () -> client.snapshots().delete(layout.home(id.volume()), Octets.of(id.name())));
+    }
+
+    private void makeDirectory(MetroonPath path, Attributes attributes) {
+        client.execute(new Operation.Create(
+                path,
+                EntryType.DIRECTORY,
+                Octets.of(""),
+                /* parents= */ false,
+                /* existsOk= */ true,
+                attributes,
+                Precondition.NONE,
+                0));
+    }
+
+    /** Makes a change that is needless if the cluster refuses it with this code. */
+    static void unless(ErrorCode needless, Runnable change) {
+        try {
+            change.run();
+        } catch (RefusedException refused) {
+            if (!refused.is(needless)) {
+                throw refused;
+            }
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package io.metroon.csi;
+
+import static io.metroon.csi.Driver.assertFails;
+import static io.metroon.csi.Driver.shared;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.metroon.client.Accounts;
+import io.metroon.client.Attributes;
+import io.metroon.csi.wire.Capability;
+import io.metroon.csi.wire.Publish;
+import io.metroon.csi.wire.Stage;
+import io.metroon.csi.wire.VolumeAt;
+import io.metroon.fuse.keeper.Keeper;
+import io.vertx.grpc.common.GrpcStatus;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The kubelet's calls, with real mounts. Other processes use them: this one could not end while it waits for itself. */
+@Tag("full")
+class NodeTest {
+    @AutoClose
+    private final Driver driver = new Driver();
+
+    @TempDir
+    private Path work;
+
+    private Worker.Settings worker;
+    private Mounts mounts;
+    private NodeService node;
+
+    @BeforeEach
+    void start() throws Exception {
+        assumeTrue(Files.exists(Path.of("/dev/fuse")), "needs /dev/fuse");
+        assumeTrue("root".equals(System.getProperty("user.name")), "needs root, to mount");
+        worker = Worker.Settings.in(work, "w1", 1, 32 << 20, System.out::println);
+        var unused = Keeper.listen(Worker.keepersIn(work));
+        takeOver();
+        driver.create("a", 10 << 20, "");
+    }
+
+    private void takeOver() throws Exception {
+        mounts = new Mounts(driver.clients, worker);
+        mounts.resume();
+        node = new NodeService(driver.clients, driver.layout, mounts);
+    }
+
+    @AfterEach
+    void everythingCanBeRemoved_twice() throws Exception {
+        for (int round = 0; node != null && round < 2; round++) {
+            for (String target : List.of("one", "two")) {
+                node.unpublish(at(target));
+                assertThat(work.resolve(target)).doesNotExist();
+            }
+            node.unstage(at("staged a"));
+            assertThat(work.resolve("staged a")).isEmptyDirectory();
+            // As the kubelet does. It ends the copies in the mount namespaces of other tests.
+            Files.delete(work.resolve("staged a"));
+            Files.createDirectory(work.resolve("staged a"));
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> driver.root.accounts().tokens().isEmpty());
+        }
+    }
+
+    private VolumeAt at(String name) {
+        return VolumeAt.newBuilder().setVolumeId("a").setPath(work + "/" + name).build();
+    }
+
+    private void stage(String volume, String... options) throws Exception {
+        node.stage(Stage.newBuilder()
+                .setVolumeId(volume)
+                .setStagingTargetPath(work + "/staged " + volume)
+                .setVolumeCapability(shared(options))
+                .build());
+    }
+
+    private void publish(String target, boolean readOnly, String group) throws Exception {
+        Capability.Builder capability = shared();
+        capability.getMountBuilder().setVolumeMountGroup(group);
+        node.publish(Publish.newBuilder()
+                .setVolumeId("a")
+                .setStagingTargetPath(work + "/staged a")
+                .setTargetPath(work + "/" + target)
+                .setVolumeCapability(capability)
+                .setReadonly(readOnly)
+                .build());
+    }
+
+    private String shell(String commands) throws IOException {
+        Process shell = new ProcessBuilder("env", "LC_ALL=C", "sh", "-ec", commands)
+                .directory(work.toFile())
+                .redirectErrorStream(true)
+                .start();
+        return new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+    }
+
+    @Test
+    void repeatedCalls_mountOnce_alsoInTheNextProcess() throws Exception {
+        for (int round = 0; round < 2; round++) {
+            stage("a", "noexec");
+            publish("one", false, "");
+            publish("two", true, "");
+            assertThat(mounts.suspend()).isTrue();
+            assertFails(GrpcStatus.UNAVAILABLE, "handed over", () -> stage("a", "noexec"));
+            takeOver();
+            assertThat(shell("head -c 9000000 /dev/zero >one/f; cat two/f | wc -c"))
+                    .isEqualTo("9000000");
+        }
+        assertThat(shell("grep -c \"$PWD.*noexec\" /proc/mounts")).isEqualTo("3");
+        assertThat(shell("touch two/g")).contains("Read-only");
+        assertThat(shell("chown 1 one/f")).isEmpty();
+        assertThat(driver.root.stat("/volumes/a/data/f").owner()).isEqualTo("1");
+        assertThat(driver.root.accounts().tokens())
+                .extracting(Accounts.Token::path)
+                .containsExactly(driver.layout.data("a"));
+        assertThat(node.statistics(at("one")).getUsage(0).getAvailable()).isEqualTo((10 << 20) - 9_000_000);
+        assertFails(GrpcStatus.ALREADY_EXISTS, "noexec", () -> stage("a"));
+        assertFails(GrpcStatus.ALREADY_EXISTS, "read-only", () -> publish("two", false, ""));
+        assertFails(GrpcStatus.RESOURCE_EXHAUSTED, "volumesPerWorker", () -> stage(driver.create("b", 1, "")));
+    }
+
+    @Test
+    void afterAReboot_aPublishWithoutAStage_showsTheVolume_andEndsTheOldToken() throws Exception {
+        driver.root.putContent("/volumes/a/data/f", "text");
+        new MountTokens(driver.root.accounts()).create(driver.layout.data("a"), worker.label(work.resolve("staged a")));
+        node.unpublish(at("gone/with/the/reboot"));
+        publish("one", false, "");
+        assertThat(shell("cat one/f")).isEqualTo("text");
+        assertThat(driver.root.accounts().tokens()).hasSize(1);
+    }
+
+    @Test
+    void theGroupOfAPod_getsTheFilesOnce() throws Exception {
+        driver.root.createFile("/volumes/a/data/f", Attributes.NONE.mode(0600));
+        driver.root.createSymlink("/volumes/a/data/link", "/volumes");
+        publish("one", false, "2000");
+        assertThat(shell("touch one/new; stat -c %g one/new; stat -c %g:%a one/f; chmod 600 one/f"))
+                .isEqualTo("2000\n2000:660");
+        publish("two", false, "2000");
+        assertThat(driver.root.stat("/volumes/a/data/f").mode()).isEqualTo(0600);
+    }
+}
