@@ -1,6 +1,6 @@
 #!/bin/bash
 # prepare.sh TOOLS PART...: makes what the engines need, once, from packages. No image is pulled.
-#   kubernetes  its programs     base, maven  stand-ins for the images of the Dockerfile     bookworm  the root file system of a server
+#   kubernetes, grpcurl  programs     base, maven  stand-ins for the images of the Dockerfile     bookworm  the root file system of a server
 set -eu
 mkdir -p "$1"
 cd "$1"
@@ -15,6 +15,7 @@ for part in "${@:2}"; do
     case $part in
     kubernetes) [ -x conda/bin/kubelet ] || micromamba create -qy -p "$PWD/conda" -c conda-forge kubernetes-{server,node,client}=1.34 \
         kubernetes-helm=4.2.0 etcd 'docker-compose<3' ;;
+    grpcurl) [ -x grpcurl/bin/grpcurl ] || micromamba create -qy -p "$PWD/grpcurl" -c conda-forge grpcurl ;;
     base) [ -s base.tar ] || debian base.tar trixie essential openjdk-21-jre-headless,curl ;;
     maven) [ -s maven.tar ] || debian maven.tar bookworm essential openjdk-17-jdk-headless,maven ;;
     bookworm) [ -d bookworm ] || debian bookworm bookworm apt systemd-sysv,systemd-container,dbus,default-jre-headless,adduser,curl,procps,iproute2 ;;

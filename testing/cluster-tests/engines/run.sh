@@ -32,7 +32,7 @@ docker)
     [ -s "$dir/docker/pid" ] || "$here/docker.sh" "$dir/docker" ;;
 kubernetes)
     place=hub
-    "$here/prepare.sh" "$TOOLS" base kubernetes
+    "$here/prepare.sh" "$TOOLS" base kubernetes grpcurl
     [ -s "$dir/hub/pid" ] || { images; "$here/kubernetes.sh" up "$dir"; } ;;
 debian)
     place=hub

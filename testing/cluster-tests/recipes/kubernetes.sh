@@ -169,4 +169,7 @@ from_the_last_release() {
     page Uninstall
 }
 
+# shellcheck source=testing/cluster-tests/recipes/volumes.sh
+. "$recipes/volumes.sh"
+
 play "$1"

@@ -59,6 +59,15 @@ class DeploymentFilesTest {
         assertThat(run(template + "nodes=5,start=add | grep checksum/"))
                 .as("no pod restarts")
                 .isEqualTo(run(template + "nodes=3 | grep checksum/"));
+        assertThat(run(template + "csi.enabled=true | grep checksum/"))
+                .isEqualTo(run(template + "nodes=3 | grep checksum/"));
+        assertThat(run(template + "csi.enabled=true --api-versions snapshot.storage.k8s.io/v1"))
+                .contains("csi-snapshotter:", "VolumeSnapshotClass");
+        String outside = template + "csi.enabled=true,csi.endpoints=https://a:8420";
+        assertThat(run("! " + outside)).contains("csi.endpoints needs");
+        assertThat(run(outside + ",csi.existingSecret=login | node schemas.mjs").lines())
+                .contains("CSIDriver", "StorageClass", "DaemonSet", "Deployment")
+                .doesNotContain("StatefulSet", "Service", "Job");
         // What "helm upgrade --reuse-values" leaves of a release of version 0.1.0.
         run("""
         echo '{image: {repository: m, pullPolicy: Always}, nodes: 3, start: init, s3: {port: 0}, storage: {size: 1Gi},
@@ -66,6 +75,8 @@ class DeploymentFilesTest {
         """);
         assertThat(run(template + "nodes=3 | tee objects | node schemas.mjs; cat objects"))
                 .contains("fsGroup: 10001", "requiredDuringScheduling");
+        assertThat(run(template + "csi.enabled=true | tee objects | node schemas.mjs; cat objects"))
+                .contains("StorageClass", "csi-provisioner:", "/var/lib/kubelet/plugins/csi.metroon.io");
     }
 
     @Test

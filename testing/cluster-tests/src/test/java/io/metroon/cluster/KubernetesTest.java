@@ -1,5 +1,8 @@
 package io.metroon.cluster;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.lang.module.ModuleDescriptor.Version;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
@@ -8,19 +11,41 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Runs the commands of {@code docs/operations/kubernetes.md}. */
+/** Runs the commands of {@code docs/operations/kubernetes.md} and {@code volumes.md}. */
 @Tag("full")
 @Isolated
 @Timeout(value = Engine.MINUTES_MAX, unit = TimeUnit.MINUTES)
 class KubernetesTest {
+    private static final boolean MOUNTS_OUTLIVE_CRASHES =
+            Version.parse(System.getProperty("os.version").split("[^.0-9]", 2)[0])
+                            .compareTo(Version.parse("6.9"))
+                    >= 0;
+
     @BeforeEach
     void requireEngine() {
         Engine.require();
     }
 
     @Test
-    void oneHelmInstall_onOneWorker_givesACluster_thatRepairsALostVolume() throws Exception {
-        Engine.play("kubernetes", Map.of("WORKERS", "1"), "installation first_volume_lost");
+    void oneHelmInstall_onOneWorker_givesACluster_thatRepairsALostVolume_andServesVolumes() throws Exception {
+        Engine.play(
+                "kubernetes",
+                Map.of("WORKERS", "1"),
+                "installation first_volume_lost"
+                        + (MOUNTS_OUTLIVE_CRASHES ? " volumes volumes_restarts volumes_database volumes_crash" : ""));
+        assumeTrue(MOUNTS_OUTLIVE_CRASHES, "needs Linux 6.9 for the volumes");
+    }
+
+    /** Also the benchmark: it reports a writer's longest pauses, and a worker's memory. */
+    @Test
+    @Tag("soak")
+    void volumes_outliveRestartsUpgradesAndCrashes() throws Exception {
+        assumeTrue(MOUNTS_OUTLIVE_CRASHES, "needs Linux 6.9");
+        Engine.play(
+                "kubernetes",
+                Map.of("WORKERS", "3"),
+                "installation volumes volumes_restarts volumes_upgrade volumes_database volumes_crash volumes_benchmark"
+                        + " volumes_features volumes_lost volumes_outside");
     }
 
     @Test
