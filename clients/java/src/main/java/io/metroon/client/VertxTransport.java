@@ -9,7 +9,9 @@ import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.dns.AddressResolverOptions;
 import io.vertx.core.file.FileSystemOptions;
+import io.vertx.core.http.ClientResolverConfig;
 import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientConfig;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
@@ -45,6 +47,9 @@ final class VertxTransport implements Transport {
     /** A node that is up accepts connections faster than this. */
     private static final int CONNECT_MILLIS_MAX = 1_000;
 
+    /** By default, Vert.x keeps the old address of a node that moved for minutes, longer than a mount waits. */
+    private static final Duration ADDRESS_LIFE = Duration.ofSeconds(3);
+
     private static final int WAITING_MAX = 10_000;
 
     private static final int STREAMS_MAX = 10_000;
@@ -72,13 +77,18 @@ final class VertxTransport implements Transport {
      * @param tls for {@code https://}
      */
     VertxTransport(int connectionsMax, Tls tls) {
+        this(connectionsMax, tls, new AddressResolverOptions());
+    }
+
+    VertxTransport(int connectionsMax, Tls tls, AddressResolverOptions names) {
         this.tls = options(tls);
         FileSystemOptions noFileCache =
                 new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false);
         List<String> domains = searchDomains(Path.of("/etc/resolv.conf"));
         vertx = Vertx.vertx(new VertxOptions()
-                .setAddressResolverOptions(
-                        new AddressResolverOptions().setSearchDomains(domains.isEmpty() ? null : domains))
+                .setAddressResolverOptions(names.setSearchDomains(domains.isEmpty() ? null : domains)
+                        .setHostsRefreshPeriod((int) ADDRESS_LIFE.toMillis())
+                        .setHostsRefreshPeriodUnit(TimeUnit.MILLISECONDS))
                 .setEventLoopPoolSize(1)
                 .setWorkerPoolSize(1)
                 .setInternalBlockingPoolSize(1)
@@ -115,7 +125,10 @@ final class VertxTransport implements Transport {
                 .setMaxChunkSize(CHUNK_BYTES)
                 .setConnectTimeout(CONNECT_MILLIS_MAX);
         return vertx.httpClientBuilder()
-                .with(options)
+                .with(new HttpClientConfig(options)
+                        .setResolverConfig(new ClientResolverConfig()
+                                .setKeepAliveTimeout(ADDRESS_LIFE)
+                                .setMaxKeepAlive(ADDRESS_LIFE)))
                 .with(pool)
                 // The failed request reports the error; Vert.x would log it again.
                 .withConnectHandler(connection -> connection.exceptionHandler(lost -> {}))
