@@ -7,6 +7,8 @@ inside() { kubectl exec "$1" -- bash -ec "$2"; }
 ready() { kubectl wait --timeout 8m --for condition=Ready pod "$@"; }
 remove() { kubectl delete pod --wait=false "$@" && within 240 are_gone "$@"; }
 are_gone() { [ "$(kubectl get pod --ignore-not-found -o name "$@" && echo .)" = . ]; }
+is_registered() { says csi.metroon.io kubectl get csinode w1 -o 'jsonpath={.spec.drivers}'; }
+is_unregistered() { ! is_registered; }
 leader() { ask "$(url)/v1/cluster" | jq -er .leader; }
 
 volumes_page() {
@@ -123,7 +125,7 @@ driver_pods() { kubectl get pod -l app.kubernetes.io/instance=metroon-csi -o 'js
 replaced() {
     within 480 are_gone "$@"
     kubectl rollout status daemonset,deployment -l app.kubernetes.io/instance=metroon-csi --timeout 8m
-    within 120 says csi.metroon.io kubectl get csinode w1 -o 'jsonpath={.spec.drivers}'
+    within 120 is_registered
 }
 
 # shellcheck disable=SC2086 # a list of names
@@ -262,6 +264,17 @@ volumes_features() {
     remove copy wrong
     controller DeleteVolume '{"id": "copy"}'
     says /volumes/copy/data ask "$(url)/v1/trash"
+}
+
+# The node's socket is missing when the keeper registers it, as during a handover.
+volumes_registration() {
+    local socket=$DIR/w1/var/lib/kubelet/plugins/csi.metroon.io/csi.sock keeper=app.kubernetes.io/component=keeper
+    mv "$socket" "$socket.away"
+    kubectl delete pod --wait=false -l $keeper
+    within 120 is_unregistered
+    within 120 says 'not registered yet' kubectl logs -l $keeper --since 5s
+    mv "$socket.away" "$socket"
+    within 60 is_registered
 }
 
 # Nothing holds the mounts any more. The old pod gets errors and can be deleted, and a new one works beside it.

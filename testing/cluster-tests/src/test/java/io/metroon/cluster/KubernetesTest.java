@@ -45,7 +45,7 @@ class KubernetesTest {
                 "kubernetes",
                 Map.of("WORKERS", "3"),
                 "installation volumes volumes_restarts volumes_upgrade volumes_database volumes_crash volumes_benchmark"
-                        + " volumes_features volumes_lost volumes_outside");
+                        + " volumes_features volumes_registration volumes_lost volumes_outside");
     }
 
     @Test
