@@ -27,7 +27,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
  * namespace has a copy. So a directory may have several mounts here, of which the kernel's table shows the newest.
  */
 final class Mounts {
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final Clients clients;
     private final Worker.Settings worker;
@@ -103,7 +103,7 @@ final class Mounts {
         watched.ifPresent(one -> one.mount().awaitStored());
         KernelMounts.detach(directory);
         if (watched.isPresent()) {
-            watched.get().thread().join(PATIENCE.toMillis());
+            watched.get().thread().join(TIMEOUT.toMillis());
         } else {
             tidy(() -> revokeUnused(directory));
         }
@@ -122,7 +122,7 @@ final class Mounts {
                 resumed.add(mount);
             }
         }
-        long until = System.nanoTime() + PATIENCE.toNanos();
+        long until = System.nanoTime() + TIMEOUT.toNanos();
         for (ServedMount mount : resumed) {
             mount.awaitFirstTry(until);
         }

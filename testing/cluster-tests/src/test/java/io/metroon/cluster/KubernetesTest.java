@@ -2,7 +2,6 @@ package io.metroon.cluster;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.lang.module.ModuleDescriptor.Version;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
@@ -16,11 +15,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 @Timeout(value = Engine.MINUTES_MAX, unit = TimeUnit.MINUTES)
 class KubernetesTest {
-    private static final boolean MOUNTS_OUTLIVE_CRASHES =
-            Version.parse(System.getProperty("os.version").split("[^.0-9]", 2)[0])
-                            .compareTo(Version.parse("6.9"))
-                    >= 0;
-
     @BeforeEach
     void requireEngine() {
         Engine.require();
@@ -32,15 +26,17 @@ class KubernetesTest {
                 "kubernetes",
                 Map.of("WORKERS", "1"),
                 "installation first_volume_lost"
-                        + (MOUNTS_OUTLIVE_CRASHES ? " volumes volumes_restarts volumes_database volumes_crash" : ""));
-        assumeTrue(MOUNTS_OUTLIVE_CRASHES, "needs Linux 6.9 for the volumes");
+                        + (Program.mountsOutliveCrashes()
+                                ? " volumes volumes_restarts volumes_database volumes_crash"
+                                : ""));
+        assumeTrue(Program.mountsOutliveCrashes(), "needs Linux 6.9 for the volumes");
     }
 
     /** Also the benchmark: it reports a writer's longest pauses, and a worker's memory. */
     @Test
     @Tag("soak")
     void volumes_outliveRestartsUpgradesAndCrashes() throws Exception {
-        assumeTrue(MOUNTS_OUTLIVE_CRASHES, "needs Linux 6.9");
+        assumeTrue(Program.mountsOutliveCrashes(), "needs Linux 6.9");
         Engine.play(
                 "kubernetes",
                 Map.of("WORKERS", "3"),

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.metroon.testing.Effort;
 import io.metroon.testing.Seeds;
 import java.io.IOException;
-import java.lang.module.ModuleDescriptor.Version;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -95,11 +94,7 @@ class MountProcessTest {
     @Test
     void programsGoOn_throughHandoversAndCrashes() throws Exception {
         Program.require("python3");
-        Assumptions.assumeTrue(
-                Version.parse(System.getProperty("os.version").split("[^.0-9]", 2)[0])
-                                .compareTo(Version.parse("6.9"))
-                        >= 0,
-                "needs Linux 6.9");
+        Assumptions.assumeTrue(Program.mountsOutliveCrashes(), "needs Linux 6.9");
         cluster.run("mkdir", "/restarted");
         Path mounted = mounts.mount("/restarted", "m");
         String said = mounts.sh(String.join(

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.module.ModuleDescriptor.Version;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,6 +53,13 @@ final class Program implements AutoCloseable {
     static void requireMounts() {
         assumeTrue("root".equals(System.getProperty("user.name")), "needs root");
         assumeTrue(Files.exists(Path.of("/dev/fuse")), "needs /dev/fuse");
+    }
+
+    /** Whether this is Linux 6.9 or newer. */
+    static boolean mountsOutliveCrashes() {
+        return Version.parse(System.getProperty("os.version").split("[^.0-9]", 2)[0])
+                        .compareTo(Version.parse("6.9"))
+                >= 0;
     }
 
     private static boolean isInstalled(String program) {
