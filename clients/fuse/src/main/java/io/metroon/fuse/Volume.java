@@ -59,8 +59,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The parts of one mount, put together. It needs no kernel: {@link Mount} connects it to one.
  *
- * <p>A request passes {@link Restartable} if the mount outlives its process, the {@linkplain #guarded guards}, then the {@link DelegatedFileSystem} if the mount delegates, and ends in the
- * {@linkplain #plain plain} file system, which asks the cache or the cluster.
+ * <p>A request passes {@link Restartable} if the mount outlives its process, the {@linkplain #guarded guards}, then the
+ * {@link DelegatedFileSystem} if the mount delegates, and ends in the {@linkplain #plain plain} file system, which asks the cache or the cluster.
  */
 final class Volume {
     /** Of the heap, for names and attributes; for data to send; and for data that is read ahead. */
@@ -213,8 +213,7 @@ final class Volume {
         return outer;
     }
 
-    /** See {@link Restartable#isExpiring}. */
-    boolean isExpiring() {
+    private boolean isExpiring() {
         Restartable outer = restartable;
         return outer != null && outer.isExpiring();
     }

@@ -123,7 +123,9 @@ class MountProcessTest {
         ProcessHandle first = mounts.process("m");
         Files.writeString(token, "wrong");
 
-        assertThat(failure(mounts.metroon(List.of("remount", "m")))).contains("has ended: see ");
+        mounts.mount("/", "other");
+        assertThat(failure(mounts.metroon(List.of("remount"))))
+                .contains("/m has ended: see ", "/other has a new process");
         mounts.sh("mkdir m/still");
         assertThat(mounts.process("m")).isEqualTo(first);
 

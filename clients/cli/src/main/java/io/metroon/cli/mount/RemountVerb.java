@@ -1,7 +1,9 @@
 package io.metroon.cli.mount;
 
+import io.metroon.cli.console.ExitCode;
 import io.metroon.cli.console.Output;
 import io.metroon.cli.console.Terminal;
+import io.metroon.client.UnavailableException;
 import io.metroon.fuse.keeper.Keepers;
 import io.metroon.fuse.kernel.MountPoint;
 import java.io.File;
@@ -43,15 +45,30 @@ public final class RemountVerb implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        for (Path target : directory == null ? all() : List.of(MountTable.place(directory))) {
-            if (directory != null && !MountTable.typeAt(target).equals(Optional.of(MountPoint.TYPE))) {
+        if (directory != null) {
+            Path target = MountTable.place(directory);
+            if (!MountTable.typeAt(target).equals(Optional.of(MountPoint.TYPE))) {
                 throw new IOException(target + ": \"metroon mount\" has not mounted it by FUSE");
             }
-            new MountProcess(new MountPoint(target), MountState.of(terminal.home(), target)).restart();
-            print.json(json -> json.put("directory", target.toString()));
-            print.line(target + " has a new process");
+            restart(target);
+            return ExitCode.DONE;
         }
-        return 0;
+        int code = ExitCode.DONE;
+        for (Path target : all()) {
+            try {
+                restart(target);
+            } catch (IOException | UnavailableException failed) {
+                terminal.err().println("metroon: " + failed.getMessage());
+                code = ExitCode.REFUSED;
+            }
+        }
+        return code;
+    }
+
+    private void restart(Path target) throws IOException, InterruptedException {
+        new MountProcess(new MountPoint(target), MountState.of(terminal.home(), target)).restart();
+        print.json(json -> json.put("directory", target.toString()));
+        print.line(target + " has a new process");
     }
 
     private List<Path> all() throws IOException {
