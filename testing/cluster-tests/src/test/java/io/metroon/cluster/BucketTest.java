@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Real nodes with their chunks in SeaweedFS, behind a link that counts, narrows and fails. */
 @Tag("full")
+@Tag("soak")
 @Order(1)
 class BucketTest {
     private static final int MIB = 1 << 20;
@@ -118,7 +119,6 @@ class BucketTest {
     }
 
     @Test
-    @Tag("soak")
     void eachChunkTravelsOnce_andBackupAndRestoreCostOnlyMetadata() throws Exception {
         byte[] large = Contents.bytes(1, 6 * Contents.CHUNK_BYTES);
         byte[] later = Contents.bytes(2, 2 * MIB);

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * {@code mount/scenarios.sh}. The result is read back at another node.
  */
 @Tag("full")
+@Tag("soak")
 @ResourceLock("davfs2")
 class MountTest {
     private static final int MINUTES_MAX = 6;
@@ -43,13 +44,11 @@ class MountTest {
     }
 
     @Test
-    @Tag("soak")
     void workOnASourceTree_givesTheSameResultAsInALocalDirectory_whileLeadersAreKilled() throws Exception {
         workOnASourceTree("while leaders are killed");
     }
 
     @Test
-    @Tag("soak")
     void workOnASourceTree_givesTheSameResultAsInALocalDirectory() throws Exception {
         workOnASourceTree("in peace");
     }

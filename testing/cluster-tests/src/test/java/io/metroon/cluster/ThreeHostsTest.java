@@ -27,6 +27,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * running nodes.
  */
 @Tag("full")
+@Tag("soak")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @ResourceLock("hosts")
 class ThreeHostsTest {
@@ -59,7 +60,6 @@ class ThreeHostsTest {
 
     @Order(1)
     @Test
-    @Tag("soak")
     void aKill_aCutCable_newCertificates_andALostDisk_loseNothingAcknowledged() throws Exception {
         ServersLoad load = new ServersLoad(servers);
         renewCertificates();
@@ -126,7 +126,6 @@ class ThreeHostsTest {
 
     @Order(3)
     @Test
-    @Tag("soak")
     void aFourthServer_isAdded_andRemoved() throws Exception {
         Host fourth = servers.withPackage(4);
         first.run(servers.guide("Add a server", 0));
@@ -140,7 +139,6 @@ class ThreeHostsTest {
 
     @Order(4)
     @Test
-    @Tag("soak")
     void aNode_movesToAnotherAddress_andTheOthersFindItByItsName() throws Exception {
         third.run("systemctl stop metroon; cd /var/lib; cp -a metroon copy; rm -r metroon; mv copy metroon");
         first.run("metroon mkdir --timeout 60 /before-the-move");
@@ -162,7 +160,6 @@ class ThreeHostsTest {
 
     @Order(5)
     @Test
-    @Tag("soak")
     void prometheus_scrapesAllNodes_answersTheDashboard_andAlertsWhenANodeIsDown() throws Exception {
         Program.require("prometheus");
         String page = "docs/operations/metrics.md";
@@ -205,7 +202,6 @@ class ThreeHostsTest {
 
     @Order(6)
     @Test
-    @Tag("soak")
     void behindNginx_redirectsAndDestinations_haveThePublicUrl() throws Exception {
         Program.require("nginx");
         String page = "docs/operations/reverse-proxy.md";
@@ -236,7 +232,6 @@ class ThreeHostsTest {
     /** The last test: it leaves another cluster. */
     @Order(7)
     @Test
-    @Tag("soak")
     void files_surviveALostQuorum_andTheLossOfAllDisksButABackup() throws Exception {
         client.run("head -c 200K /dev/urandom >kept; " + CURL + "--retry 5 -T kept " + url(first) + "/v1/content/kept");
         String read = CURL + "--retry 5 -o back " + url(second) + "/v1/content/kept; cmp kept back";
