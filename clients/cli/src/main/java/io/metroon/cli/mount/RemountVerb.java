@@ -1,5 +1,6 @@
 package io.metroon.cli.mount;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.metroon.cli.console.ExitCode;
 import io.metroon.cli.console.Output;
 import io.metroon.cli.console.Terminal;
@@ -10,7 +11,9 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -51,23 +54,35 @@ public final class RemountVerb implements Callable<Integer> {
                 throw new IOException(target + ": \"metroon mount\" has not mounted it by FUSE");
             }
             restart(target);
+            printJson(List.of(target), Map.of());
             return ExitCode.DONE;
         }
-        int code = ExitCode.DONE;
+        List<Path> remounted = new ArrayList<>();
+        Map<Path, String> errors = new LinkedHashMap<>();
         for (Path target : all()) {
             try {
                 restart(target);
+                remounted.add(target);
             } catch (IOException | UnavailableException failed) {
                 terminal.err().println("metroon: " + failed.getMessage());
-                code = ExitCode.REFUSED;
+                errors.put(target, String.valueOf(failed.getMessage()));
             }
         }
-        return code;
+        printJson(remounted, errors);
+        return errors.isEmpty() ? ExitCode.DONE : ExitCode.REFUSED;
+    }
+
+    private void printJson(List<Path> remounted, Map<Path, String> errors) {
+        print.json(json -> {
+            remounted.stream().map(Path::toString).forEach(json.putArray("remounted")::add);
+            ArrayNode failed = json.putArray("failed");
+            errors.forEach((target, error) ->
+                    failed.addObject().put("directory", target.toString()).put("error", error));
+        });
     }
 
     private void restart(Path target) throws IOException, InterruptedException {
         new MountProcess(new MountPoint(target), MountState.of(terminal.home(), target)).restart();
-        print.json(json -> json.put("directory", target.toString()));
         print.line(target + " has a new process");
     }
 
