@@ -11,8 +11,12 @@ import io.metroon.testing.Effort;
 import io.metroon.testing.Seeds;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -46,6 +50,46 @@ class RestartTest {
             }
             here.kernel.forget();
             assertThat(here.volume.cache.inherited()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "false, true", "true, true"})
+    @Tag("full")
+    @Tag("soak")
+    void aRestoreAroundARestart_hasTheEffectOfOneWithout(boolean rollsBack, boolean large) throws IOException {
+        try (Machine here = mount(false)) {
+            Map<String, String> plain = new RestoredProgram(here, rest, "plain").play(rollsBack, large, Runnable::run);
+            assertThat(plain)
+                    .containsEntry("path changed", "old+")
+                    .containsEntry("path replaced", "old")
+                    .containsEntry("descriptor replaced", "newer")
+                    .containsEntry("path sub/f", large ? "old" : "old+");
+            for (boolean crashes : List.of(false, true)) {
+                Map<String, String> expected = new TreeMap<>(plain);
+                if (crashes) {
+                    RestoredProgram.nameless(large).forEach(name -> expected.put("descriptor " + name, "EIO"));
+                }
+                Map<String, Consumer<Runnable>> orders = Map.of(
+                        "before",
+                                restore -> {
+                                    restore.run();
+                                    here.catchUp();
+                                    here.restart(crashes, () -> {});
+                                },
+                        "between", restore -> here.restart(crashes, restore),
+                        "after",
+                                restore -> {
+                                    here.restart(crashes, () -> {});
+                                    restore.run();
+                                });
+                orders.forEach((when, order) -> {
+                    String top = when + (crashes ? "-crash" : "-handover");
+                    assertThat(new RestoredProgram(here, rest, top).play(rollsBack, large, order))
+                            .as(top)
+                            .isEqualTo(expected);
+                });
+            }
         }
     }
 

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -38,7 +39,9 @@ record RestartedProgram(Machine here, BlockingMetroonClient rest, Random random,
         REPLACED,
         TRASHED_AND_BACK,
         CLOSED,
-        OVERWRITTEN
+        OVERWRITTEN,
+        RESTORED,
+        MOVED_AND_RESTORED
     }
 
     private MetroonPath stored(String path) {
@@ -76,7 +79,10 @@ record RestartedProgram(Machine here, BlockingMetroonClient rest, Random random,
             here.restart(false, () -> {});
         }
 
-        String now = what == Meanwhile.MOVED || what == Meanwhile.REPLACED ? "/moved" : "/d";
+        String now = Set.of(Meanwhile.MOVED, Meanwhile.REPLACED, Meanwhile.MOVED_AND_RESTORED)
+                        .contains(what)
+                ? "/moved"
+                : "/d";
         boolean fenced = crashes && locks;
         List<Runnable> checks = new ArrayList<>(List.of(
                 () -> assertThat(outcome(() -> kernel.readFile(Machine.NOBODY, d + "/c")))
@@ -128,6 +134,15 @@ record RestartedProgram(Machine here, BlockingMetroonClient rest, Random random,
             }
             case CLOSED -> rest.setAttributes(stored("/d"), Attributes.NONE.mode(0700));
             case OVERWRITTEN -> rest.putContent(stored("/d/b"), "new".getBytes(UTF_8));
+            case RESTORED -> {
+                change(Meanwhile.OVERWRITTEN);
+                change(Meanwhile.CLOSED);
+                rest.snapshots().restore(stored("/.snapshot/s/d"));
+            }
+            case MOVED_AND_RESTORED -> {
+                change(Meanwhile.MOVED);
+                rest.snapshots().restore(stored("/.snapshot/s/d"));
+            }
         }
     }
 
