@@ -16,6 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -31,6 +34,7 @@ final class Mounts {
 
     private final Clients clients;
     private final Worker.Settings worker;
+    private final Runnable halt;
     private final List<Watched> all = new CopyOnWriteArrayList<>();
     private final AtomicInteger starting = new AtomicInteger();
 
@@ -41,9 +45,11 @@ final class Mounts {
 
     private record Watched(ServedMount mount, String description, Thread thread) {}
 
-    Mounts(Clients clients, Worker.Settings worker) {
+    /** {@code halt} ends the process without its shutdown hooks. */
+    Mounts(Clients clients, Worker.Settings worker, Runnable halt) {
         this.clients = clients;
         this.worker = worker;
+        this.halt = halt;
     }
 
     /** Mounts the path, unless the directory has a living mount of it. */
@@ -132,11 +138,7 @@ final class Mounts {
     boolean suspend() throws IOException, InterruptedException {
         handover.writeLock().lock();
         try {
-            Map<Watched, CompletableFuture<Boolean>> results = new HashMap<>();
-            all.forEach(one -> results.put(
-                    one,
-                    CompletableFuture.supplyAsync(
-                            one.mount()::suspend, task -> new Thread(task, "csi-suspend").start())));
+            Map<Watched, CompletableFuture<Boolean>> results = suspendEach();
             suspended =
                     results.values().stream().filter(CompletableFuture::join).count() == results.size();
             if (!suspended) {
@@ -153,6 +155,14 @@ final class Mounts {
         }
     }
 
+    private Map<Watched, CompletableFuture<Boolean>> suspendEach() {
+        Map<Watched, CompletableFuture<Boolean>> results = new HashMap<>();
+        all.forEach(one -> results.put(
+                one,
+                CompletableFuture.supplyAsync(one.mount()::suspend, task -> new Thread(task, "csi-suspend").start())));
+        return results;
+    }
+
     private void watch(ServedMount mount, Connection connection) throws IOException {
         Thread thread = new Thread(() -> serve(mount, connection), "csi-mount");
         thread.setDaemon(true);
@@ -164,7 +174,7 @@ final class Mounts {
         try (connection) {
             try {
                 mount.resume(connection);
-                mount.awaitEnd();
+                mount.awaitEnd(cause -> crash(mount, cause));
             } catch (IOException | InterruptedException | RuntimeException failed) {
                 mount.log(failed.toString());
             }
@@ -177,6 +187,25 @@ final class Mounts {
         }
         mount.log("the mount has ended");
         tidy(() -> tokens().revoke(token -> token.id() == mount.staging.token().id()));
+    }
+
+    /**
+     * Only a new process can go on with a broken mount, and the kubelet starts one. The other mounts get a moment for a planned handover, which
+     * saves their locks and unstored writes.
+     */
+    private void crash(ServedMount broken, Throwable cause) {
+        try {
+            broken.log("this process must end: " + cause);
+            // The lock is never released: nothing may start or resume a mount here any more.
+            if (handover.writeLock().tryLock(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                CompletableFuture.allOf(suspendEach().values().toArray(CompletableFuture<?>[]::new))
+                        .get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            }
+        } catch (InterruptedException | ExecutionException | TimeoutException failed) {
+            worker.log().accept("not all mounts are handed over: " + failed);
+        } finally {
+            halt.run();
+        }
     }
 
     private Optional<Watched> newestAt(Path directory) {

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One mount with its client, from when this process starts or resumes it until it is unmounted or suspended. Thread-safe. */
@@ -92,12 +93,12 @@ final class ServedMount {
         return running != null;
     }
 
-    /** Returns when this process no longer serves it. */
-    void awaitEnd() throws IOException {
+    /** Returns when this process no longer serves it. See {@link Mount#awaitEnd}. */
+    void awaitEnd(Consumer<Throwable> crash) throws IOException {
         Running now = running;
         if (now != null) {
             try {
-                now.mount().awaitEnd();
+                now.mount().awaitEnd(crash);
             } finally {
                 now.client().close();
                 now.disk().close();

@@ -1,5 +1,6 @@
 package io.metroon.csi;
 
+import io.metroon.cli.console.ExitCode;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonException;
 import io.metroon.client.RefusedException;
@@ -128,7 +129,8 @@ final class Worker {
         turn.acquire();
         try {
             if (!isStoppedWithin(0)) {
-                Mounts mounts = new Mounts(clients, settings);
+                Mounts mounts =
+                        new Mounts(clients, settings, () -> Runtime.getRuntime().halt(ExitCode.REFUSED));
                 mounts.resume();
                 answerUntilSuspended(lock, mounts, serving);
                 settings.log().accept("the mounts are left to the next process");

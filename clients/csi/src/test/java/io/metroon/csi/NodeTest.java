@@ -15,11 +15,16 @@ import io.metroon.csi.wire.VolumeAt;
 import io.metroon.fuse.keeper.Keeper;
 import io.vertx.grpc.common.GrpcStatus;
 import java.io.IOException;
+import java.lang.module.ModuleDescriptor.Version;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,6 +41,10 @@ class NodeTest {
     @TempDir
     private Path work;
 
+    private final Semaphore halted = new Semaphore(0);
+    private final Queue<String> log = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean outOfMemory = new AtomicBoolean();
+
     private Worker.Settings worker;
     private Mounts mounts;
     private NodeService node;
@@ -51,7 +60,7 @@ class NodeTest {
     }
 
     private void takeOver() throws Exception {
-        mounts = new Mounts(driver.clients, worker);
+        mounts = new Mounts(driver.clients, worker, halted::acquireUninterruptibly);
         mounts.resume();
         node = new NodeService(driver.clients, driver.layout, mounts);
     }
@@ -149,5 +158,48 @@ class NodeTest {
                 .isEqualTo("2000\n2000:660");
         publish("two", false, "2000");
         assertThat(driver.root.stat("/volumes/a/data/f").mode()).isEqualTo(0600);
+    }
+
+    /** A mount with the option "trace" calls this in the thread that serves a request. */
+    private void log(String line) {
+        if (line.contains("STATFS") && outOfMemory.getAndSet(false)) {
+            throw new OutOfMemoryError("native");
+        }
+        log.add(line);
+    }
+
+    /** The halt only blocks its thread, so the readers of the broken mount live on beside those of the next turn. */
+    @Test
+    void anErrorInOneMount_handsTheOthersOver_andEndsTheProcess_butNoMount() throws Exception {
+        assumeTrue(
+                Version.parse(System.getProperty("os.version").split("[^.0-9]", 2)[0])
+                                .compareTo(Version.parse("6.9"))
+                        >= 0,
+                "needs Linux 6.9");
+        worker = Worker.Settings.in(work, "w1", 2, 32 << 20, this::log);
+        takeOver();
+        stage("a", "trace");
+        stage(driver.create("b", 1 << 20, ""));
+        outOfMemory.set(true);
+        Process pod = new ProcessBuilder(
+                        "sh", "-ec", "exec 3>'staged b/f'; flock 3; echo one >&3; stat -f 'staged a'; echo two >&3")
+                .directory(work.toFile())
+                .start();
+        try {
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> halted.hasQueuedThreads() || log.contains("/volumes/a/data: the mount has ended"));
+            assertThat(log)
+                    .anyMatch(line -> line.contains("OutOfMemoryError"))
+                    .noneMatch(line -> line.contains("has ended"));
+            takeOver();
+
+            assertThat(pod.waitFor()).isZero();
+            assertThat(driver.root.readString("/volumes/b/data/f")).isEqualTo("one\ntwo\n");
+            assertThat(driver.root.accounts().tokens()).hasSize(2);
+        } finally {
+            halted.release();
+            pod.destroyForcibly();
+            mounts.unstage(work.resolve("staged b"));
+        }
     }
 }

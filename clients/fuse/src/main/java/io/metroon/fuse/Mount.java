@@ -249,7 +249,7 @@ public final class Mount {
      * Stores all changes, and leaves the mount to the next process. Programs wait until that has {@linkplain #resume resumed} it. Does nothing if
      * the mount has ended.
      *
-     * @throws IOException if requests or changes wait for the cluster. This process then goes on serving
+     * @throws IOException if requests or changes wait for the cluster, or the session is broken. This process then goes on serving
      */
     public synchronized void suspend() throws IOException {
         try {
@@ -258,6 +258,9 @@ public final class Mount {
                     throw new IOException("can't hand " + settings.directory() + " over: requests are waiting");
                 }
                 suspendWithin(FIRST_PAUSE.multipliedBy(1L << pauses));
+            }
+            if (isBroken() && !closed) {
+                throw new IOException("can't hand " + settings.directory() + " over: a thread has failed");
             }
         } catch (ErrnoException | MetroonException failed) {
             throw new IOException("can't hand " + settings.directory() + " over: " + failed.getMessage(), failed);
@@ -284,6 +287,10 @@ public final class Mount {
         } else {
             TimeUnit.NANOSECONDS.sleep(FIRST_PAUSE.toNanos());
         }
+    }
+
+    private boolean isBroken() {
+        return ended.isCompletedExceptionally() && !suspended;
     }
 
     public boolean isSuspended() {
@@ -380,17 +387,29 @@ public final class Mount {
         Objects.requireNonNull(volume).awaitStored();
     }
 
-    /** Waits until the directory is unmounted, and then sends what is left and ends the lease; or until the mount is suspended. */
-    public void awaitEnd() throws IOException {
+    /**
+     * Waits until the directory is unmounted, and then sends what is left and ends the lease; or until the mount is suspended.
+     *
+     * @param crash gets what has broken the {@link Session}, if another process can go on. It must halt this process, whose other threads still
+     *     serve. Otherwise, or if it returns, the mount ends
+     */
+    public void awaitEnd(Consumer<Throwable> crash) throws IOException {
+        Session serving = Objects.requireNonNull(session);
         try {
             ended.join();
         } catch (CompletionException broken) {
+            if (connection != null && !suspended && serving.canResend()) {
+                crash.accept(Objects.requireNonNull(broken.getCause()));
+            }
             throw new IOException("the connection to the kernel has failed: " + broken.getCause(), broken);
         } finally {
             try {
                 close();
             } finally {
-                Objects.requireNonNull(session).close();
+                if (isBroken()) {
+                    serving.stopReading();
+                }
+                serving.close();
             }
         }
     }

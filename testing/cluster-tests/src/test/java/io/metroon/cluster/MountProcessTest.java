@@ -113,6 +113,32 @@ class MountProcessTest {
                 .until(() -> supervisor.info().command().isEmpty());
     }
 
+    /** The process gets hardly any more address space, and then a burst of requests, for which it needs threads and buffers. */
+    @Test
+    @Tag("soak")
+    void aProcessWithoutNativeMemory_isReplaced() throws Exception {
+        Program.require("prlimit");
+        Assumptions.assumeTrue(Program.mountsOutliveCrashes(), "needs Linux 6.9");
+        cluster.run("mkdir", "/starved");
+        mounts.mount("/starved", "m");
+        ProcessHandle first = mounts.process("m");
+
+        assertThat(mounts.sh("pid=" + first.pid() + "\n" + """
+                cd m
+                echo stored > file
+                cat file > /dev/null
+                prlimit --pid $pid --as=$(( ($(awk '/^VmSize/ {print $2}' /proc/$pid/status) + 900) * 1024 ))
+                while kill -STOP $pid 2> /dev/null; do
+                    for reader in $(seq 40); do cat file > /dev/null & done
+                    sleep 1
+                    kill -CONT $pid 2> /dev/null || true
+                    wait
+                done
+                cat file
+                """)).isEqualTo("stored\n");
+        assertThat(mounts.logs()).contains("goes on after a crash");
+    }
+
     @Test
     @Tag("soak")
     void aProcessThatCannotStart_takesNothingOver() throws Exception {
@@ -124,8 +150,15 @@ class MountProcessTest {
         Files.writeString(token, "wrong");
 
         mounts.mount("/", "other");
-        assertThat(failure(mounts.metroon(List.of("remount"))))
-                .contains("/m has ended: see ", "/other has a new process");
+        assertThat(failure(mounts.metroon(List.of("remount", "--json"))).lines())
+                .filteredOn(line -> !line.startsWith("metroon: "))
+                .singleElement()
+                .asString()
+                .containsSubsequence(
+                        "{\"remounted\":[",
+                        "/other\"],\"failed\":[{\"directory\":",
+                        "/m\",\"error\":",
+                        "/m has ended: see ");
         mounts.sh("mkdir m/still");
         assertThat(mounts.process("m")).isEqualTo(first);
 

@@ -164,7 +164,7 @@ record MountProcess(MountPoint point, Path state) {
                         timer.scheduleWithFixedDelay(() -> answerSync(mount, file, terminal), 1, 1, TimeUnit.SECONDS);
                 unusedTask = timer.scheduleWithFixedDelay(
                         () -> yieldIfWanted(mount, wanted, terminal), 1, 1, TimeUnit.SECONDS);
-                mount.awaitEnd();
+                mount.awaitEnd(cause -> crash(cause, terminal));
             } catch (LostChangesException lost) {
                 ended.set(true);
                 file.write(StandardCharsets.UTF_8.encode(lost.getMessage() + "\n"));
@@ -174,6 +174,16 @@ record MountProcess(MountPoint point, Path state) {
             }
             ended.set(true);
             tidyIfLast();
+        }
+    }
+
+    /** Skips the shutdown hook, which would unmount. The supervisor starts another process, unless many in a row end with this code. */
+    private static void crash(Throwable cause, Terminal terminal) {
+        try {
+            cause.printStackTrace(terminal.err());
+            terminal.err().flush();
+        } finally {
+            Runtime.getRuntime().halt(ExitCode.REFUSED);
         }
     }
 

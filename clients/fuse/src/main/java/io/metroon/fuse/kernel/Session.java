@@ -21,7 +21,6 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The kernel wakes the reader that has waited longest, whose stack and buffer have left the processor's caches if there are many. So
  * the readers that a burst has started end soon after it.
+ *
+ * <p>An {@link Error} in any of these threads breaks the session: its request has no answer, and what it was changing may be half done.
  */
 public final class Session {
     private static final int READERS_MAX = 24;
@@ -109,16 +110,6 @@ public final class Session {
         return ((Device) channel).descriptor;
     }
 
-    /** {@link #connect} and {@link #serve} for a new mount that ends with this process. */
-    public CompletableFuture<@Nullable Void> start(
-            boolean acls,
-            Function<KernelCache, Operations> fileSystem,
-            Activity activity,
-            BiConsumer<String, Throwable> failures)
-            throws IOException {
-        return serve(fileSystem.apply(connect(acls, SharedState.NONE)), activity, failures, List.of());
-    }
-
     /**
      * Agrees on the protocol, unless an earlier process has.
      *
@@ -151,12 +142,16 @@ public final class Session {
 
     /** Has the kernel send again what a crashed process has read and not answered. Changes among these requests get EIO. */
     public void resend() throws IOException {
-        Notifications kernel = Objects.requireNonNull(notifications);
-        if (!kernel.agreed().canResend()) {
+        if (!canResend()) {
             throw new IOException(
                     "the mount's process has crashed, and only Linux 6.9 or newer lets another go on: mount again");
         }
-        kernel.resend();
+        Objects.requireNonNull(notifications).resend();
+    }
+
+    /** Whether another process can go on after a crash of this one. */
+    public boolean canResend() {
+        return Objects.requireNonNull(notifications).agreed().canResend();
     }
 
     /**
@@ -164,7 +159,7 @@ public final class Session {
      *
      * @param failures is told of each request that failed for another reason than an {@link ErrnoException}
      * @param inherited what {@link #pause} has returned in the last process
-     * @return completes when the file system is unmounted and no program uses it any longer, or the session is closed
+     * @return completes when the file system is unmounted and no program uses it any longer, or the session is closed; fails when it breaks
      */
     public CompletableFuture<@Nullable Void> serve(
             Operations operations, Activity activity, BiConsumer<String, Throwable> failures, List<byte[]> inherited)
@@ -199,7 +194,8 @@ public final class Session {
             lockWaiters.endAllTurns();
         }
         // The kernel tells of a signal only once, so this process must answer for it.
-        return parked.stream().anyMatch(one -> one.queued.call.isSignalled())
+        // After a handover, nobody would answer the request that has broken the session.
+        return ended.isCompletedExceptionally() || parked.stream().anyMatch(one -> one.queued.call.isSignalled())
                 ? Optional.empty()
                 : Optional.of(parked.stream().map(one -> one.queued.request).toList());
     }
@@ -211,6 +207,11 @@ public final class Session {
         for (Parked next = parked.poll(); next != null; next = parked.poll()) {
             Objects.requireNonNull(reader).waitForLock(next.queued, next.request);
         }
+    }
+
+    /** Wakes the readers of a broken session. They would hold the device open, and programs would wait instead of getting errors. */
+    public void stopReading() throws IOException {
+        channel.stopReceiving();
     }
 
     /** Frees the threads and the descriptor of a session that has ended, is paused or has never served. */
@@ -322,6 +323,8 @@ public final class Session {
                 // Only the pages of a slot that are used take memory.
                 try (Channel.Slot own = channel.slot(SLOT_BYTES)) {
                     serve(queued.into(own), own);
+                } catch (RuntimeException | Error broken) {
+                    ended.completeExceptionally(broken);
                 } finally {
                     queuedBytes.release(queued.request.length);
                     pause.leave();
@@ -338,6 +341,8 @@ public final class Session {
             lockWaiters.add(queued.call, () -> {
                 try (Channel.Slot own = channel.slot(queued.request.length)) {
                     serve(queued.into(own), request, own);
+                } catch (RuntimeException | Error broken) {
+                    ended.completeExceptionally(broken);
                 } finally {
                     pause.leave();
                 }
@@ -359,7 +364,11 @@ public final class Session {
                 }
             } catch (ErrnoException refused) {
                 error = refused.errno();
-            } catch (RuntimeException unexpected) {
+            } catch (RuntimeException | Error unexpected) {
+                // A request that was sent again may have ended the last process, and would end each further one.
+                if (unexpected instanceof Error && !header.isResent()) {
+                    throw unexpected;
+                }
                 failures.accept(header.opcode().name(), unexpected);
                 error = Errno.EIO;
             }

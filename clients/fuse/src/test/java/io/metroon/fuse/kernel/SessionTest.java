@@ -68,6 +68,8 @@ class SessionTest {
     private Activity activity = activity(false);
     private final CountDownLatch answerLookups = new CountDownLatch(1);
     private final ScriptedChannel channel = new ScriptedChannel();
+    private final Session session = new Session(channel);
+    private volatile String outOfMemory = "";
 
     private Activity activity(boolean traces) {
         return new Activity((node, name) -> node + "/" + text(name), log::add, traces, nanos::get);
@@ -91,15 +93,8 @@ class SessionTest {
                 getClass().getClassLoader(),
                 all,
                 (proxy, method, arguments) -> arguments == null ? proxy : call(method.getName(), arguments));
-        return new Session(channel)
-                .start(
-                        true,
-                        kernel -> {
-                            cache.complete(kernel);
-                            return operations;
-                        },
-                        activity,
-                        (what, failure) -> failures.add(what));
+        cache.complete(session.connect(true, SharedState.NONE));
+        return session.serve(operations, activity, (what, failure) -> failures.add(what), List.of());
     }
 
     private ByteBuffer started() throws Exception {
@@ -109,6 +104,9 @@ class SessionTest {
 
     private @Nullable Object call(String name, Object[] arguments) {
         calls.add(name + Arrays.stream(arguments).map(SessionTest::text).collect(Collectors.joining(" ", "(", ")")));
+        if (name.equals(outOfMemory)) {
+            throw new OutOfMemoryError("native");
+        }
         try {
             if (name.equals("lock") && ((Operations.Lock) arguments[1]).end() == 0) {
                 throw Errno.EAGAIN.exception();
@@ -229,6 +227,36 @@ class SessionTest {
 
         assertThat(hex(channel.replies.take())).isEqualTo("10000000fbffffff0400000000000000");
         assertThat(failures).containsExactly("GETATTR");
+    }
+
+    /** In a reader, in the thread that a reader hands a request to, and in one that waits for a lock. */
+    @ParameterizedTest
+    @CsvSource({OPENDIR + ", open, 0", OPENDIR + ", open, 100", SETLKW + ", awaitUnlock, 0"})
+    void anError_breaksTheSession_andLeavesItsRequestToTheNextProcess(int opcode, String call, int waiting)
+            throws Exception {
+        outOfMemory = call;
+        CompletableFuture<@Nullable Void> ended = start(45);
+        channel.replies.take();
+        for (int i = 0; i < waiting; i++) {
+            channel.send(LOOKUP, 100 + 2 * i, new byte[] {'a', 0});
+        }
+        await().atMost(Duration.ofMinutes(1)).until(() -> calls.size() == waiting);
+        channel.send(opcode, 4, new byte[48]);
+
+        assertThatThrownBy(ended::get).hasCauseInstanceOf(OutOfMemoryError.class);
+        assertThat(channel.replies).isEmpty();
+    }
+
+    @Test
+    void aRequestThatWouldCrashEachProcess_getsEio() throws Exception {
+        outOfMemory = "open";
+        CompletableFuture<@Nullable Void> ended = start(45);
+        channel.replies.take();
+        channel.send(OPENDIR, Long.MIN_VALUE | 4, new byte[8]);
+
+        assertThat(channel.replies.take().getInt(4)).isEqualTo(-Errno.EIO.number);
+        assertThat(failures).containsExactly("OPENDIR");
+        assertThat(ended).isNotDone();
     }
 
     @Test
