@@ -64,6 +64,7 @@ final class Replay {
     void segment(SegmentScan scan, boolean last) throws IOException {
         where = SegmentFiles.name(scan.segment());
         kept.clear();
+        forgetUnfinishedBatch();
         if (last && scan.isEnded()) {
             throw amnesia(SegmentFiles.name(scan.segment() + 1) + " is missing");
         }
@@ -84,6 +85,15 @@ final class Replay {
         if (last && gap != null) {
             end(gap);
         }
+    }
+
+    /**
+     * A batch that goes on in the next segment repeats its start there. If a crash came first, other records have got its
+     * remaining LSNs, and what it said of them is false.
+     */
+    private void forgetUnfinishedBatch() {
+        marks.clear();
+        coveredLsn = Math.min(coveredLsn, Math.max(0, lastLsn()));
     }
 
     private long highestSynced(SegmentScan scan) {

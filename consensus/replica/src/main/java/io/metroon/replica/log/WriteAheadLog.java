@@ -18,7 +18,8 @@ import java.util.List;
  *
  * <p>Invariants: LSNs are consecutive. A segment begins only after the previous one is synced. Every batch repeats the
  * promise and the highest slot at its end, so a lost record never means a lost promise. {@link #durableLsn} increases
- * only after a successful sync of all files written.
+ * only after a successful sync of all files written. The head of a segment names no epoch whose first record is yet to be
+ * written: a crash would leave the node in that epoch without the entries before it.
  *
  * <p>After any {@link IOException} except {@link NoSpaceException}, every later call is refused. Data may be lost, and
  * another sync would succeed all the same. The node must stop; recovery at the next start decides what is valid.
@@ -166,10 +167,9 @@ public final class WriteAheadLog implements AutoCloseable {
             return;
         }
         LogRecords.check(rest, settings.payloadBytesMax());
-        foresee(rest);
-        chosenMark = Math.max(chosenMark, chosenUpTo);
         try {
-            write(rest, last);
+            writeByEpoch(rest, chosenUpTo);
+            active.flush();
             keepPace();
         } catch (IOException e) {
             throw failing(e);
@@ -192,29 +192,46 @@ public final class WriteAheadLog implements AutoCloseable {
         }
     }
 
+    /** Each epoch begins a batch, because the start of a batch has the promise of one epoch only. */
+    private void writeByEpoch(List<LogRecord> records, long chosenUpTo) throws IOException {
+        int from = 0;
+        long chosenSoFar = chosenMark;
+        for (int i = 0; i < records.size(); i++) {
+            if (records.get(i) instanceof LogRecord.EpochStarted started) {
+                write(records.subList(from, i), chosenSoFar);
+                if (!fits(LogRecords.payload(started))) {
+                    roll(); // still in the old epoch
+                }
+                config = started.config();
+                promised = Ballot.NONE;
+                chosenSoFar = Math.max(chosenSoFar, started.chosenUpTo());
+                from = i;
+            }
+        }
+        write(records.subList(from, records.size()), Math.max(chosenSoFar, chosenUpTo));
+    }
+
     /** The start of a batch contains the promise at its end. To promise it slightly early does no harm. */
     private void foresee(List<LogRecord> records) {
         for (LogRecord record : records) {
-            if (record instanceof LogRecord.EpochStarted started) {
-                config = started.config();
-                promised = Ballot.NONE;
-            }
             Ballot ballot = LogRecords.promise(record);
             promised = promised.isBelow(ballot) ? ballot : promised;
             highestSlot = Math.max(highestSlot, LogRecords.slot(record));
         }
     }
 
-    private void write(List<LogRecord> records, long last) throws IOException {
+    private void write(List<LogRecord> records, long chosenUpTo) throws IOException {
+        foresee(records);
+        long last = lastLsn + records.size();
         boolean begun = false;
         for (LogRecord record : records) {
             byte[] payload = LogRecords.payload(record);
-            if (!active.fits(payload.length + 2 * RecordHeader.BYTES)) {
+            if (!fits(payload)) {
                 roll();
                 begun = false;
             }
             if (!begun) {
-                beginBatch(last);
+                beginBatch(last, chosenUpTo);
                 begun = true;
             }
             int place = active.add(LogRecords.header(record, lastLsn + 1, payload), payload);
@@ -223,16 +240,20 @@ public final class WriteAheadLog implements AutoCloseable {
                 index.put(LogRecords.slot(record), SlotIndex.place(active.number(), place));
             }
         }
-        active.flush();
+        chosenMark = chosenUpTo; // not earlier: close() writes it, also after a batch for which the disk was full
     }
 
-    private void beginBatch(long last) {
+    private boolean fits(byte[] payload) {
+        return active.fits(payload.length + 2 * RecordHeader.BYTES);
+    }
+
+    private void beginBatch(long last, long chosenUpTo) {
         active.add(
                 BatchHeaders.batch(
-                        config.epoch(), lastLsn, highestSlot, promised, durableLsn, last, chosenMark, chosenAbove),
+                        config.epoch(), lastLsn, highestSlot, promised, durableLsn, last, chosenUpTo, chosenAbove),
                 EMPTY);
         markedLsn = durableLsn;
-        markedChosen = chosenMark;
+        markedChosen = chosenUpTo;
     }
 
     private void roll() throws IOException {
@@ -314,7 +335,7 @@ public final class WriteAheadLog implements AutoCloseable {
         if (!news || !active.fits(0)) {
             return;
         }
-        beginBatch(lastLsn);
+        beginBatch(lastLsn, chosenMark);
         try {
             active.flush();
         } catch (IOException e) {

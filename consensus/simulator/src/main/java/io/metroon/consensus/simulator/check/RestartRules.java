@@ -34,6 +34,7 @@ final class RestartRules {
                 Invariant.DURABLE_SURVIVES,
                 history,
                 () -> "restarts with the promise " + recovered.promised() + " after " + durablePromise);
+        checkEntered(history, epoch, recovered);
         checkSnapshot(history, recovered, ledger);
         Map<Long, Vote> votes = new HashMap<>();
         recovered.votes().forEach(vote -> votes.put(vote.slot(), vote));
@@ -52,6 +53,17 @@ final class RestartRules {
 
     private static Ballot promised(EpochConfig epoch, RecoveredState recovered) {
         return recovered.promised().isBelow(Ballot.firstOf(epoch)) ? Ballot.firstOf(epoch) : recovered.promised();
+    }
+
+    /** A crash while a node enters an epoch leaves it in the old one, or with everything up to the seal. */
+    private static void checkEntered(NodeHistory history, EpochConfig epoch, RecoveredState recovered) {
+        boolean wasEntering = history.durableEpoch != 0 && epoch.epoch() > history.durableEpoch;
+        require(
+                !wasEntering || history.damaged || recovered.appliedSlot() >= epoch.startsAfter(),
+                Invariant.DURABLE_SURVIVES,
+                history,
+                () -> "restarts in epoch " + epoch.epoch() + " with a state at " + recovered.appliedSlot()
+                        + ", before the seal at " + epoch.startsAfter());
     }
 
     private static void checkSnapshot(NodeHistory history, RecoveredState recovered, Ledger ledger) {
