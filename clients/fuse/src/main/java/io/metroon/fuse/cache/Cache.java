@@ -40,6 +40,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Nothing in a snapshot is trusted, since the feed is silent about snapshots.
  */
 public final class Cache {
+    /** The longest pause within a walk of a tree. */
+    public static final long WALK_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private static final int ECHOES_MAX = 16_384;
     private static final int EVICTED_AT_ONCE = 2_048;
 
@@ -69,7 +72,7 @@ public final class Cache {
         /** The same, unless this mount has written that version. */
         void contentUnlessOwn(Node node, Stat written);
 
-        void name(Node directory, Octets name, boolean gone);
+        void name(Link link, boolean gone);
 
         /** Another client has moved a directory that the kernel knows. */
         void moved(Node directory);
@@ -172,6 +175,14 @@ public final class Cache {
 
     public boolean isAtOrBelow(Node node, Node directory) {
         return firstOnWay(node, passed -> passed == directory) != null;
+    }
+
+    /** Whether a program has just listed the parent of a directory. */
+    public synchronized boolean isInTreeWalk(Node directory) {
+        Link link = directory.bestLink();
+        return link != null
+                && link.directory.listedNanos != 0
+                && clock.nanos() - link.directory.listedNanos < WALK_NANOS;
     }
 
     /** The names that lead from the mounted directory to a node. */
@@ -376,7 +387,7 @@ public final class Cache {
         Link old = directory.child(name);
         if (old != null && old.node != node) {
             noteTaken(old);
-            outdated.name(directory, name, false);
+            outdated.name(old, false);
         }
         if (!node.isLive()) {
             node.lookedUp = clock.now();
@@ -505,13 +516,13 @@ public final class Cache {
     private void distrust(Link link) {
         link.trusted = false;
         link.directory.complete = false;
-        outdated.name(link.directory, link.name, false);
+        outdated.name(link, false);
     }
 
     private void withdraw(Link link, Fate fate, long version) {
         noteTaken(link, version);
         link.directory.complete = false;
-        outdated.name(link.directory, link.name, fate == Fate.GONE);
+        outdated.name(link, fate == Fate.GONE);
         table.unlink(link, fate);
     }
 
@@ -747,22 +758,27 @@ public final class Cache {
     private void lostName(@Nullable Node node, MetroonPath path, Fate fate, long version) {
         Octets name = path.name();
         Node directory = table.at(path.parent());
+        if (node != null) {
+            takeName(node, directory == null ? null : directory.child(name), path, fate, version);
+        }
+        // Afterwards, or the kernel would be told of the name twice.
         if (directory != null) {
             outdateNames(directory, name);
         }
-        if (node == null) {
-            return;
-        }
-        Link exact = directory == null ? null : directory.child(name);
+    }
+
+    /** {@code exact} is the link at the path. */
+    private void takeName(Node node, @Nullable Link exact, MetroonPath path, Fate fate, long version) {
+        Octets name = path.name();
         // This mount may have moved a directory on the path since.
         List<Link> links = exact != null && exact.node == node
                 ? List.of(exact)
                 : node.links.stream().filter(link -> link.name.equals(name)).toList();
         for (Link link : links) {
-            outdateNames(link.directory, name);
             if (link == exact || node.stat.nlink() <= 1 || node.stat.isDirectory()) {
                 withdraw(link, fate, version);
             }
+            outdateNames(link.directory, name);
         }
         if (node.links.isEmpty() && node.fate == Fate.EXISTS) {
             table.setStray(node, path, fate);
@@ -903,6 +919,11 @@ public final class Cache {
 
     public synchronized List<Node> nodes() {
         return List.copyOf(table.all());
+    }
+
+    /** False only if the kernel has forgotten a node, and no reply with it is on its way. */
+    synchronized boolean isInKernel(Node node) {
+        return node.lookups > 0;
     }
 
     /** The names under which the kernel may know a node. */

@@ -1,6 +1,5 @@
 package io.metroon.fuse.cache;
 
-import io.metroon.client.Octets;
 import io.metroon.client.Stat;
 import io.metroon.files.OpenFiles;
 import io.metroon.fuse.cache.Node.Link;
@@ -15,6 +14,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -22,7 +22,8 @@ import java.util.function.Supplier;
  *
  * <p>The kernel takes a name or a page only when no request about it is open, so all this is done by other threads than
  * those that serve, and each kind has its own lane: a directory that waits for the cluster delays no attributes. A reply
- * that is on its way can bring back what was just dropped, so names and attributes are dropped again a moment later.
+ * that is on its way can bring back what was just dropped, so names and attributes are dropped again a moment later, unless the kernel
+ * has forgotten their node by then.
  */
 public final class Invalidator implements Cache.Outdated {
     /** One for each lane, one for evictions and one for moves. */
@@ -46,7 +47,7 @@ public final class Invalidator implements Cache.Outdated {
     private final AtomicBoolean sweepWanted = new AtomicBoolean();
     private final AtomicBoolean evicting = new AtomicBoolean();
 
-    private record Name(long directory, Octets name, boolean gone) {}
+    private record Name(Link link, boolean gone) {}
 
     public Invalidator(
             KernelCache kernel,
@@ -61,11 +62,14 @@ public final class Invalidator implements Cache.Outdated {
         this.cache = cache;
         this.threads = threads;
         this.failures = failures;
-        attributes = new Lane<>((node, again) -> kernel.dropAttributes(node.id), true);
-        pages = new Lane<>((node, again) -> kernel.dropPages(node.id), false);
+        attributes = new Lane<>(
+                (node, again) -> kernel.dropAttributes(node.id),
+                node -> cache.get().isInKernel(node));
+        pages = new Lane<>((node, again) -> kernel.dropPages(node.id), node -> false);
         // The second time the name may be that of a new entry.
         names = new Lane<>(
-                (name, again) -> kernel.dropName(name.directory, name.name.toBytes(), name.gone && !again), true);
+                (name, again) -> kernel.dropName(name.link.directory.id, name.link.name.toBytes(), name.gone && !again),
+                name -> cache.get().isInKernel(name.link.node));
     }
 
     @Override
@@ -106,8 +110,8 @@ public final class Invalidator implements Cache.Outdated {
     }
 
     @Override
-    public void name(Node directory, Octets name, boolean gone) {
-        names.add(new Name(directory.id, name, gone));
+    public void name(Link link, boolean gone) {
+        names.add(new Name(link, gone));
     }
 
     /** The time up to which the kernel has been told of all outdated names. */
@@ -211,14 +215,14 @@ public final class Invalidator implements Cache.Outdated {
     /** Things to drop, by one thread at a time. If too many wait, everything is dropped instead. */
     private final class Lane<T> {
         private final BiConsumer<T, Boolean> drop;
-        private final boolean twice;
+        private final Predicate<T> twice;
         private Set<T> first = new LinkedHashSet<>();
         private Set<T> second = new LinkedHashSet<>();
         private boolean running;
         /** While it runs: all that was added before this time has been dropped. */
         private long doneNanos;
 
-        Lane(BiConsumer<T, Boolean> drop, boolean twice) {
+        Lane(BiConsumer<T, Boolean> drop, Predicate<T> twice) {
             this.drop = drop;
             this.twice = twice;
         }
@@ -238,7 +242,7 @@ public final class Invalidator implements Cache.Outdated {
             return running ? doneNanos : host.clock().nanos();
         }
 
-        private synchronized void repeat(Set<T> items) {
+        private synchronized void repeat(List<T> items) {
             second.addAll(items);
             wake();
         }
@@ -264,8 +268,8 @@ public final class Invalidator implements Cache.Outdated {
                 now.forEach(item -> drop.accept(item, false));
                 again.forEach(item -> drop.accept(item, true));
             } finally {
-                if (twice && !now.isEmpty()) {
-                    later(AGAIN, () -> repeat(now));
+                if (now.stream().anyMatch(twice)) {
+                    later(AGAIN, () -> repeat(now.stream().filter(twice).toList()));
                 }
                 synchronized (this) {
                     running = false;

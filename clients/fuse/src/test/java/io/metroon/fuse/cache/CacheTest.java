@@ -47,8 +47,8 @@ class CacheTest {
                 }
 
                 @Override
-                public void name(Node directory, Octets name, boolean gone) {
-                    dropped.add("name " + name);
+                public void name(Node.Link link, boolean gone) {
+                    dropped.add("name " + link.name);
                 }
 
                 @Override
