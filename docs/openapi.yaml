@@ -2699,7 +2699,7 @@ components:
         path, offset, length · `ranges`: path, offset · `writeAt`: path, offset or append, content, attributes, conditions ·
         `punch`: path, offset, length · `link`, `copy` (one entry, to a free name): from, to · `acquire`: label · `renew`, `end`: lease · `open`: lease, handle,
         path, access, create, exclusive, truncate · `close`: lease, handle · `lock`, `wait`, `conflict`: lease, handle, type, owner,
-        flock, start, end, pid · `recover`, `writer`: path · `delegate`: path, label, wide, files · `stamp`: lease, inode, time · `lease`: lease.
+        flock, start, end, pid · `recover`, `writer`: path · `delegate`: path, label, wide, files, readOnly · `stamp`: lease, inode, time · `lease`: lease.
         Each may have a `key`, and each path an anchor; members of other operations are refused.
       properties:
         op:
@@ -2731,6 +2731,7 @@ components:
         time: {type: string, format: date-time, description: When the holder of the delegation has answered the changes}
         wide: {type: boolean, description: Asks for the delegation of a tree of any size}
         files: {type: integer, description: "With `wide`, one's own lease whose open files may be in the tree"}
+        readOnly: {type: boolean, description: "Asks for a read delegation, which stops only changes"}
         access: {type: string, enum: [read, write, read-write, sole-write, temporary], default: read}
         create: {$ref: "#/components/schemas/Attributes"}
         exclusive: {type: boolean}

@@ -75,8 +75,8 @@ final class Volume {
     /** With delegations: for changes to send, and as much for the content of small files. */
     private static final double DELEGATED_SHARE = 0.05;
 
-    /** The feed, the journal, the writes behind it, the keeper of delegations, the request for one, the request for features, and the ticks. */
-    private static final int LOOPS = 7;
+    /** The feed, the journal, the writes behind it, the two keepers of delegations, the request for one, the request for features, and the ticks. */
+    private static final int LOOPS = 8;
 
     final Cache cache;
     final Operations operations;
@@ -131,6 +131,7 @@ final class Volume {
                         features,
                         cache,
                         owners,
+                        settings.label(),
                         share(settings, DELEGATED_SHARE),
                         state,
                         lost -> failures.accept("storing changes", exception(lost)),

@@ -14,7 +14,6 @@ import io.metroon.client.Precondition;
 import io.metroon.client.RefusedException;
 import io.metroon.client.RenameMode;
 import io.metroon.embedded.InMemoryNode;
-import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.Operations.Lock;
 import io.metroon.fuse.kernel.Operations.LockType;
 import java.io.IOException;
@@ -24,8 +23,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -211,15 +208,7 @@ final class BoundedReader {
 
     /** A call that takes long may be waiting for the feed, and gets it. */
     private static String outcome(Machine here, Supplier<String> call) {
-        CompletableFuture<Void> impatient = CompletableFuture.runAsync(
-                here.feed::release, CompletableFuture.delayedExecutor(ModelRun.PATIENCE_MILLIS, TimeUnit.MILLISECONDS));
-        try {
-            return call.get();
-        } catch (ErrnoException failed) {
-            return failed.errno().name();
-        } finally {
-            impatient.cancel(false);
-        }
+        return here.outcome(call, here.feed::release);
     }
 
     private void write(String file) {

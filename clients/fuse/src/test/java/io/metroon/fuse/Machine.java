@@ -12,6 +12,7 @@ import io.metroon.embedded.InMemoryNode;
 import io.metroon.files.DiskCache;
 import io.metroon.fuse.delegation.Delegations;
 import io.metroon.fuse.kernel.Caller;
+import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.Operations;
 import io.metroon.fuse.kernel.SharedState;
 import io.metroon.fuse.plain.Owners;
@@ -23,6 +24,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** Root's mount under a {@link ModelKernel}, with a network and a feed that a test can hold back. */
 final class Machine implements AutoCloseable {
@@ -137,6 +141,19 @@ final class Machine implements AutoCloseable {
             operations.directories().sync(handle);
         } finally {
             operations.directories().release(handle);
+        }
+    }
+
+    /** The result of a call, or the name of its errno. {@code release} runs if the call takes so long that it may be held back. */
+    String outcome(Supplier<?> call, Runnable release) {
+        CompletableFuture<Void> impatient = CompletableFuture.runAsync(
+                release, CompletableFuture.delayedExecutor(ModelRun.PATIENCE_MILLIS, TimeUnit.MILLISECONDS));
+        try {
+            return String.valueOf(call.get());
+        } catch (ErrnoException failed) {
+            return failed.errno().name();
+        } finally {
+            impatient.cancel(false);
         }
     }
 

@@ -20,7 +20,6 @@ import io.metroon.embedded.InMemoryNode;
 import io.metroon.embedded.NodeClock;
 import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.Errno;
-import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.LockRequests;
 import io.metroon.fuse.kernel.Operations;
 import io.metroon.fuse.kernel.Operations.Lock;
@@ -38,7 +37,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -257,14 +255,7 @@ final class ModelRun implements AutoCloseable {
 
     /** The result of a call, or the name of its errno. */
     private String outcome(Supplier<?> call) {
-        Future<?> impatient = threads.schedule(here.feed::release, PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
-        try {
-            return String.valueOf(call.get());
-        } catch (ErrnoException failed) {
-            return failed.errno().name();
-        } finally {
-            impatient.cancel(false);
-        }
+        return here.outcome(call, here.feed::release);
     }
 
     // Disturbances

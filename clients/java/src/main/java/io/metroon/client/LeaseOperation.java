@@ -47,8 +47,16 @@ public sealed interface LeaseOperation extends Operation {
      * @param wide for a tree of any size. The holder must then answer nothing about entries of other users, or files with names outside.
      *     Needs the feature {@code wide-delegations}
      * @param files with {@code wide}, one's own lease whose open files may be in the tree; 0 for none
+     * @param readOnly for a tree of any size whose names are to stay as they are. Only changes wait, the holder's too, and the lease lasts only
+     *     seconds. Open files can still change. Needs the feature {@code read-delegations}
      */
-    record Delegate(MetroonPath path, String label, boolean wide, long files) implements LeaseOperation {
+    record Delegate(MetroonPath path, String label, boolean wide, long files, boolean readOnly)
+            implements LeaseOperation {
+        /** For a holder that makes changes. */
+        public Delegate(MetroonPath path, String label, boolean wide, long files) {
+            this(path, label, wide, files, false);
+        }
+
         /** For a small tree of this user, without open files and hard links. */
         public Delegate(MetroonPath path, String label) {
             this(path, label, false, 0);

@@ -36,6 +36,7 @@ final class LeaseProtobuf {
                     .setPath(OperationProtobuf.bytes(delegate.path()))
                     .setLabel(delegate.label())
                     .setWide(delegate.wide())
+                    .setReadOnly(delegate.readOnly())
                     .setFiles(delegate.files()));
         } else if (operation instanceof LeaseOperation.Stamp stamp) {
             return message.setStamp(StampMessage.newBuilder()

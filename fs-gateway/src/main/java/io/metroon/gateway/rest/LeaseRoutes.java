@@ -157,7 +157,8 @@ final class LeaseRoutes {
                 members.path("path", "anchor"),
                 Objects.requireNonNullElse(members.text("label"), ""),
                 members.flag("wide"),
-                members.count("files", 0)));
+                members.count("files", 0),
+                members.flag("readOnly")));
     }
 
     static Command.Lease stamp(StrictJsonObject members) {

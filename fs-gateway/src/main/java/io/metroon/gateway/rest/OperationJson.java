@@ -62,7 +62,7 @@ final class OperationJson {
             kind("rename", NameRoutes::rename, NameRoutes.RENAME_MEMBERS),
             kind("link", NameRoutes::link, NameRoutes.LINK_MEMBERS),
             kind("copy", NameRoutes::copy, NameRoutes.LINK_MEMBERS),
-            onPath("delegate", LeaseRoutes::delegate, "label", "wide", "files"),
+            onPath("delegate", LeaseRoutes::delegate, "label", "wide", "files", "readOnly"),
             kind("stamp", LeaseRoutes::stamp, Set.of("lease", "inode", "time")),
             kind("lease", members -> new Query.GetLease(members.requiredCount("lease")), Set.of("lease")),
             kind("acquire", LeaseRoutes::acquire, Set.of("label")),

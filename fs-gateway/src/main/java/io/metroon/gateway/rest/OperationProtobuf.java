@@ -158,7 +158,8 @@ final class OperationProtobuf {
                         paths.first(known(message.getDelegate(), index).getPath()),
                         message.getDelegate().getLabel(),
                         message.getDelegate().getWide(),
-                        count("files", message.getDelegate().getFiles())));
+                        count("files", message.getDelegate().getFiles()),
+                        message.getDelegate().getReadOnly()));
             case ACQUIRE, RENEW, END, CLOSE, LOCK, WAIT, CONFLICT, STAMP, LEASE ->
                 LeaseProtobuf.withoutPath(message, index);
             case OPERATION_NOT_SET ->

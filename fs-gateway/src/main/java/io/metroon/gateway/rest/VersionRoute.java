@@ -52,7 +52,7 @@ final class VersionRoute {
     private static final List<String> OF_LEVEL_12 =
             List.of("anchor-rights", "find-inode", "lock-waits", "successors", "temporary-files", "wide-delegations");
 
-    private static final List<String> OF_LEVEL_13 = List.of("batched-chunks", "short-pauses");
+    private static final List<String> OF_LEVEL_13 = List.of("batched-chunks", "read-delegations", "short-pauses");
 
     private final String version;
 

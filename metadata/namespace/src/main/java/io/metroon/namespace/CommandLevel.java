@@ -184,6 +184,9 @@ final class CommandLevel implements Command.Handler<Integer> {
         if (command.change() instanceof LeaseChange.Open open) {
             return open.access() == LeaseChange.Access.TEMPORARY ? Feature.TEMPORARY_FILES.level() : posix(open.path());
         } else if (command.change() instanceof LeaseChange.Delegate delegate) {
+            if (delegate.readOnly()) {
+                return Feature.READ_DELEGATIONS.level();
+            }
             return delegate.wide() ? Feature.WIDE_DELEGATIONS.level() : posix(delegate.path());
         } else if (command.change() instanceof LeaseChange.Recover recover) {
             return posix(recover.path());

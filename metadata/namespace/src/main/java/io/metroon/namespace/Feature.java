@@ -89,6 +89,8 @@ public enum Feature {
     LASTING_DELEGATIONS(13),
     /** The pause after a recall ends soon after the last delegation that it has waited for. */
     SHORT_PAUSES(13),
+    /** A delegation can be read-only: it stops only changes, and ends within seconds unless it is renewed. */
+    READ_DELEGATIONS(13),
     /** Objects have tags and ACLs, and buckets have settings. S3 widens no rights, hides directories that others use, and metadata ends with its content. */
     SHARED_OBJECTS(13);
 

@@ -70,8 +70,13 @@ public sealed interface LeaseChange {
      *
      * @param wide whether the holder itself looks out for entries of other users, and for files with names outside
      * @param files with {@code wide}, the holder's lease whose open files may be in the tree; 0 for none
+     * @param readOnly whether the holder only relies on the names there. Reads pass it, and {@code wide} and {@code files} don't matter
      */
-    record Delegate(FilePath path, String label, boolean wide, long files) implements LeaseChange {
+    record Delegate(FilePath path, String label, boolean wide, long files, boolean readOnly) implements LeaseChange {
+        public Delegate(FilePath path, String label, boolean wide, long files) {
+            this(path, label, wide, files, false);
+        }
+
         public Delegate(FilePath path, String label) {
             this(path, label, false, 0);
         }

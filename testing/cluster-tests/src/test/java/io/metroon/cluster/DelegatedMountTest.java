@@ -99,6 +99,37 @@ class DelegatedMountTest {
         leases(mount).forEach(lease -> send("DELETE", "/v1/leases/" + lease));
     }
 
+    @Tag("soak")
+    @Test
+    void aWalker_seesEachChangeAtOnce_alsoAfterAPauseAndAFailover() throws Exception {
+        mounts.mount("/", "walker", "--delegate");
+        mounts.sh("mkdir plain/walked; cd plain/walked; seq 40 | xargs mkdir");
+        long pid = mounts.process("walker").pid();
+        for (int round = 1; round <= 2; round++) {
+            await(() -> {
+                mounts.sh("find walker/walked walker/walked >/dev/null; kill -STOP " + pid);
+                if (!leases("walker").isEmpty()) {
+                    return true;
+                }
+                mounts.sh("kill -CONT " + pid);
+                return false;
+            });
+            try {
+                if (round == 2) {
+                    int leader = cluster.awaitLeader();
+                    cluster.kill(leader);
+                    cluster.revive(leader);
+                    cluster.awaitReady();
+                }
+                mounts.sh("mkdir plain/walked/7/" + round);
+                assertThat(leases("walker")).isEmpty();
+            } finally {
+                mounts.sh("kill -CONT " + pid);
+            }
+            assertThat(mounts.sh("ls walker/walked/7").lines()).hasSize(round);
+        }
+    }
+
     @Test
     void randomCalls_giveTheResultsOfALocalDirectory_alsoWhileTheLeaderIsKilled() throws Exception {
         mounts.sh("mkdir plain/calls local-calls; until [ -d fast/calls ]; do sleep 0.1; done");

@@ -119,6 +119,18 @@ class MountCostTest {
         tar -C fast/polled -xf source.tar; sync fast; touch copied; wait $!""");
     }
 
+    @Test
+    void gitStatus_ofARestedTree_takesFewRoundTrips() throws Exception {
+        mounts.sh("""
+        git init -q fast/walked; cd fast/walked; seq 200 | xargs mkdir; seq -f %g/file 200 | xargs touch
+        git add .; touch ..; git status -s >/dev/null; touch ..""");
+
+        MountCosts.Cost cost = costs.of("fast", "git -C fast/walked status -s >/dev/null");
+
+        // Without a read delegation, each directory takes two.
+        assertThat(cost.roundTrips()).isLessThanOrEqualTo(200 + cost.ofTimers(TIMERS + TURNS, 2));
+    }
+
     /** Without batches, 500 files take 1,000 entries and more. */
     private static void requireBatched(int entriesASecond, String script) throws Exception {
         MountCosts.Cost cost = costs.entries(script);

@@ -3,6 +3,7 @@ package io.metroon.fuse.cache;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.metroon.client.Interrupts;
 import io.metroon.client.QuietSpan;
+import io.metroon.fuse.host.Age;
 import io.metroon.fuse.kernel.Errno;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +28,7 @@ public final class Freshness {
 
     @GuardedBy("this") private @Nullable Question confirmed;
 
-    private record Question(long nanos, long wallMillis, long after, CompletableFuture<QuietSpan> answer) {}
+    private record Question(Age age, long after, CompletableFuture<QuietSpan> answer) {}
 
     /** With a bound of zero, nothing is ever recent. {@code cluster} tells what has changed after a revision. */
     public Freshness(Cache cache, Duration bound, LongFunction<CompletableFuture<QuietSpan>> cluster) {
@@ -50,7 +51,7 @@ public final class Freshness {
             return true;
         }
         try {
-            long timeout = Math.min(boundNanos, Feed.GRACE.toNanos()) - age(question);
+            long timeout = Math.min(boundNanos, Feed.GRACE.toNanos()) - question.age.nanos();
             return Interrupts.await(question.answer, TimeUnit.NANOSECONDS.toMillis(timeout)) && isConfirmed();
         } catch (InterruptedException gaveUp) {
             throw Errno.EINTR.exception();
@@ -65,12 +66,12 @@ public final class Freshness {
 
     private synchronized Question askIfDue() {
         takeAnswer();
-        if (asked == null || (asked.answer.isDone() && age(asked) > pauseNanos(asked))) {
+        if (asked == null || (asked.answer.isDone() && asked.age.nanos() > pauseNanos(asked))) {
             // The feed of a quiet directory stays at a revision that a busy node may have forgotten.
             long after = Math.max(
                     cache.ticket().revision(),
                     confirmed == null ? 0 : confirmed.answer.join().through());
-            asked = new Question(cache.clock.nanos(), System.currentTimeMillis(), after, cluster.apply(after));
+            asked = new Question(Age.fromNow(cache.clock), after, cluster.apply(after));
         }
         return asked;
     }
@@ -81,7 +82,7 @@ public final class Freshness {
 
     private synchronized boolean isConfirmed() {
         takeAnswer();
-        return confirmed != null && age(confirmed) < boundNanos;
+        return confirmed != null && confirmed.age.nanos() < boundNanos;
     }
 
     @GuardedBy("this") private void takeAnswer() {
@@ -95,12 +96,5 @@ public final class Freshness {
         } else if (lastChange == asked.after || cache.hasFollowedTo(lastChange)) {
             confirmed = asked;
         }
-    }
-
-    /** The monotonic clock stands still while the machine is suspended. */
-    private long age(Question question) {
-        return Math.max(
-                cache.clock.nanos() - question.nanos,
-                TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis() - question.wallMillis));
     }
 }

@@ -71,6 +71,11 @@ public final class DelegatedRemote extends Remote {
     }
 
     @Override
+    public boolean holdsNames(Node directory) {
+        return delegations.readOnly.cover(directory);
+    }
+
+    @Override
     public boolean areCached(long revision) throws InterruptedException {
         return delegations.journal.isOwn(revision);
     }
@@ -78,5 +83,6 @@ public final class DelegatedRemote extends Remote {
     @Override
     public void progressed() {
         delegations.checkSoon();
+        delegations.readOnly.checkSoon();
     }
 }

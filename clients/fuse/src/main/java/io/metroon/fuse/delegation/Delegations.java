@@ -67,7 +67,7 @@ public final class Delegations {
     private static final long ASK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** A change waits for that answer if the last one is older. */
-    private static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** For a little less than this, the cluster grants nothing where a recalled delegation has ended. */
     private static final long OTHERS_TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(120);
@@ -86,6 +86,7 @@ public final class Delegations {
     final PendingGrant pending;
     final LostTrees lostTrees;
     final WriteGate writes;
+    final ReadDelegations readOnly;
 
     private final DelegationRecords records;
     private final ClusterFeatures features;
@@ -113,6 +114,7 @@ public final class Delegations {
             ClusterFeatures features,
             Cache cache,
             Owners owners,
+            String label,
             long bytesMax,
             SharedState state,
             Consumer<Loss> onLoss,
@@ -124,6 +126,7 @@ public final class Delegations {
         this.onLoss = onLoss;
         demand = new Demand(cache, owners, cache.clock);
         pending = new PendingGrant(cache);
+        readOnly = new ReadDelegations(batch -> send(this.client, batch), cache, owners, label);
         this.features = features;
         this.failures = failures;
         journal = new Journal(
@@ -144,7 +147,11 @@ public final class Delegations {
         return features.has(Feature.BATCHED_CHUNKS);
     }
 
-    /** Takes three threads until they are interrupted. */
+    boolean canBeReadOnly() {
+        return on && features.has(Feature.READ_DELEGATIONS);
+    }
+
+    /** Takes four threads until they are interrupted. */
     public void start(Executor threads) {
         on = true;
         cache.enterWith(node -> {
@@ -153,11 +160,12 @@ public final class Delegations {
         });
         threads.execute(journal);
         threads.execute(writes);
+        threads.execute(readOnly);
         threads.execute(this::keep);
     }
 
     public int count() {
-        return byInode.size();
+        return byInode.size() + readOnly.count();
     }
 
     public long recalls() {
@@ -232,6 +240,7 @@ public final class Delegations {
     /** Stores all changes, and makes all opens ordinary ones. No request may run. */
     public void giveBackAll() {
         pending.awaitEnd();
+        readOnly.endAll();
         all().forEach(this::giveBack);
     }
 
@@ -422,6 +431,7 @@ public final class Delegations {
      * @param disturbs whether it may take the path or the rights of files in the same delegation
      */
     <T> T changing(Node node, boolean disturbs, Supplier<T> request) {
+        readOnly.endAbove(node);
         drainBeforeChange(node);
         return inTurn(node, request, held -> {
             drainBeforeChange(node);
@@ -630,10 +640,12 @@ public final class Delegations {
 
     /** Gives back those at and below an entry that is about to lose its name. Like the next two, it saves the time of a recall. */
     void giveBackAt(@Nullable Node entry) {
+        Optional.ofNullable(entry).ifPresent(readOnly::endAround);
         giveBack(entry, MetroonPath::startsWith);
     }
 
     void giveBackBelow(Node directory) {
+        readOnly.endAround(directory);
         giveBack(directory, (held, path) -> held.startsWith(path) && !held.equals(path));
     }
 
@@ -695,6 +707,7 @@ public final class Delegations {
     /** The same, and ends the delegations. */
     public Optional<Loss> close() {
         on = false;
+        readOnly.endAll();
         stopAnswering(node -> true);
         Optional<Loss> loss = awaitStored();
         List<Delegation> all = all();

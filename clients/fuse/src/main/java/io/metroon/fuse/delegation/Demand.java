@@ -34,7 +34,7 @@ public final class Demand {
     private static final int CHANGES_MAX = 64;
 
     /** So many local changes pay for a grant and a recall. */
-    private static final int CHANGES_THAT_PAY = 16;
+    static final int CHANGES_THAT_PAY = 16;
 
     private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final int DOUBLINGS_MAX = 5;
@@ -45,13 +45,14 @@ public final class Demand {
     private final Cache cache;
     private final Owners owners;
     private final Clock clock;
+    private final int changesMin;
 
     @GuardedBy("this") private final List<Work> recent = new ArrayList<>();
 
     @GuardedBy("this") private final Map<Long, Setbacks> setbacks = new LinkedHashMap<>();
 
     /** Grows with each refusal in a row, as near a quota, where no directory is granted. */
-    @GuardedBy("this") private int changesNeeded = CHANGES_MIN;
+    @GuardedBy("this") private int changesNeeded;
 
     /** Changes at or below a directory, and the time of the last; none for a read. */
     public record Work(Node directory, long changes, long nanos) {}
@@ -60,6 +61,12 @@ public final class Demand {
     private record Setbacks(int count, long nanos) {}
 
     public Demand(Cache cache, Owners owners, Clock clock) {
+        this(cache, owners, clock, CHANGES_MIN);
+    }
+
+    Demand(Cache cache, Owners owners, Clock clock, int changesMin) {
+        this.changesMin = changesMin;
+        changesNeeded = changesMin;
         this.cache = cache;
         this.owners = owners;
         this.clock = clock;
@@ -165,7 +172,7 @@ public final class Demand {
     }
 
     synchronized void granted() {
-        changesNeeded = CHANGES_MIN;
+        changesNeeded = changesMin;
     }
 
     synchronized void refused(Node directory) {

@@ -36,7 +36,7 @@ public record Grants(
         String label,
         LongSupplier filesLease,
         Executor threads) {
-    private static final int HELD_MAX = 64;
+    static final int HELD_MAX = 64;
 
     /** The cluster grants no wide delegation with longer paths. */
     private static final int PATH_BYTES_GRANTED = 1_024;
@@ -89,6 +89,9 @@ public record Grants(
 
     /** Precedes a change in a directory, or a change or an open of a file. A change waits for the end of a recalled delegation. */
     void note(Node node, boolean changes) {
+        if (changes) {
+            delegations.readOnly.endAbove(node);
+        }
         Delegation held = delegations.of(node);
         if (changes && held != null && held.recalled && !held.isKept()) {
             delegations.giveBack(held);
@@ -112,6 +115,9 @@ public record Grants(
     void noteOpen(Node directory) {
         if (directory.isLive() && delegations.of(directory) == null) {
             delegations.demand.opened(directory);
+            if (delegations.canBeReadOnly()) {
+                delegations.readOnly.noteOpen(directory);
+            }
         }
     }
 
@@ -123,6 +129,7 @@ public record Grants(
         List<Lock> locked = new ArrayList<>();
         try {
             delegations.awaitOwnTurn();
+            delegations.readOnly.endAround(top);
             makeRoom();
             boolean ready = delegations.pending.awaitQuiet(top, cache.clock.nanos() + PendingGrant.WAIT_NANOS);
             MetroonPath path = cache.path(top);

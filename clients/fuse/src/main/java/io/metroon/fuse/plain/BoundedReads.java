@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Opens files and directories for reading without the cluster, in a mount with {@code --read bounded}. A miss also fetches what
  * {@link WalkAhead} expects next. That only fills the caches: whether they may answer is always decided by {@link #covers}. Thread-safe.
+ *
+ * <p>Under a read delegation it does the same for directories, with a bound of zero.
  */
 public final class BoundedReads {
     private static final int FILES_AHEAD_MAX = 99;
@@ -67,7 +69,7 @@ public final class BoundedReads {
 
     /** Whether the cached path of a node, and what the cache trusts about the names in it, were right within the bound. */
     public boolean coversNames(Node node) {
-        return node.isLive() && freshness.isRecent() && cache.isPlaced(node);
+        return node.isLive() && (remote.holdsNames(node) || (freshness.isRecent() && cache.isPlaced(node)));
     }
 
     /** The same, and also its attributes and the rights on each way there. */

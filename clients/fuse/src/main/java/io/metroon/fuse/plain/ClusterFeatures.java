@@ -20,6 +20,7 @@ public final class ClusterFeatures {
         ANCHOR_RIGHTS,
         BATCHED_CHUNKS,
         FIND_INODE,
+        READ_DELEGATIONS,
         SHORT_PAUSES,
         SUCCESSORS,
         TEMPORARY_FILES,

@@ -82,7 +82,7 @@ public final class NamesAhead {
             return;
         }
         try {
-            boolean follows = scan.missed.isAfter(cache.clock.nanos() - OpenDirectories.WALK_NANOS);
+            boolean follows = scan.missed.isAfter(cache.clock.nanos() - Cache.WALK_NANOS);
             scan.missed = cache.clock.now();
             if ((follows || atOnce || credit.get() > 0)
                     && ++scan.misses >= scan.missesNeeded

@@ -54,7 +54,7 @@ public final class OpenDirectories implements Operations.Directories {
     static final int READ_AND_SEARCH = 5;
     private static final int ITEM_BYTES = 88;
     private static final int TYPE_SHIFT = 12;
-    static final long WALK_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     /** A listing that begins within this time after its open needs no second confirmation. */
     private static final long CONFIRMED_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -89,10 +89,11 @@ public final class OpenDirectories implements Operations.Directories {
         boolean asks = !remote.acceptsCached() && !remote.isExclusive(node) && !cache.isRemoved(node);
         remote.checkGuard();
         Reading reading = new Reading(node);
-        // An open must confirm its path, which the first page does too.
+        // An open must confirm its path, which the first page does too. Outside a walk, a program may open a directory
+        // only to sync it or to work in it, and a listing would recall the delegations there.
         boolean lists = asks
                 && (flags & O_NONBLOCK) != 0
-                && isInTreeWalk(node)
+                && cache.isInTreeWalk(node)
                 && !cache.isListed(node)
                 && inodes.owners().allows(node.stat, READ_AND_SEARCH);
         Stat stat = lists ? reading.readAhead() : asks ? remote.refresh(node) : remote.stat(node);
@@ -144,13 +145,6 @@ public final class OpenDirectories implements Operations.Directories {
     public void release(long handle) {
         Optional.ofNullable(open.remove(handle)).ifPresent(Reading::close);
         Optional.ofNullable(inherited.remove(handle)).ifPresent(state::remove);
-    }
-
-    /** Other programs may open a directory only to sync it or to work in it, and a listing would recall the delegations there. */
-    private boolean isInTreeWalk(Node directory) {
-        return cache.kernelLinks(directory).stream()
-                .anyMatch(link -> link.directory.listedNanos != 0
-                        && cache.clock.nanos() - link.directory.listedNanos < WALK_NANOS);
     }
 
     private static long bytes(List<Item> page) {

@@ -291,6 +291,11 @@ public class Remote implements Feed.OwnChanges {
         return false;
     }
 
+    /** The same for the path of a directory and the names in it, though not for its files. */
+    public boolean holdsNames(Node directory) {
+        return false;
+    }
+
     public Stat merged(Node node, Stat stat) {
         return node.isLive() && node.opens > 0 ? files.merge(stat) : stat;
     }

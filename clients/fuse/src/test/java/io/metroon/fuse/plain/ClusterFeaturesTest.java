@@ -26,6 +26,7 @@ class ClusterFeaturesTest {
                 () -> Set.of(
                         "anchor-rights",
                         "batched-chunks",
+                        "read-delegations",
                         "short-pauses",
                         "find-inode",
                         "successors",

@@ -32,6 +32,7 @@ final class LeaseMessages {
                     .setPath(OperationMessages.path(delegate.path()))
                     .setLabel(delegate.label())
                     .setWide(delegate.wide())
+                    .setReadOnly(delegate.readOnly())
                     .setFiles(delegate.files()));
         } else if (change instanceof LeaseChange.Stamp stamp) {
             message.setStamp(StampMessage.newBuilder()
@@ -68,7 +69,8 @@ final class LeaseMessages {
                         OperationMessages.path(message.getDelegate().getPath()),
                         message.getDelegate().getLabel(),
                         message.getDelegate().getWide(),
-                        message.getDelegate().getFiles());
+                        message.getDelegate().getFiles(),
+                        message.getDelegate().getReadOnly());
             case STAMP ->
                 new LeaseChange.Stamp(
                         message.getStamp().getLease(),

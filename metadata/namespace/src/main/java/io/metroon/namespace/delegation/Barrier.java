@@ -33,7 +33,9 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
@@ -43,6 +45,7 @@ import org.jspecify.annotations.Nullable;
  * Stops the paths of one request at the delegations that it concerns, with a {@link DelegatedException}.
  *
  * @param concerned which of the delegations within the reach matter to the request
+ * @param passes whether a path leaves a delegation as it is, and need not wait for it
  * @param snapshotted a path that a restore opens only to take a snapshot there
  * @param stamped the delegation whose holder has answered the request; absent for any other request
  * @param overridden gets each lapsed delegation that a path passes and may contradict
@@ -52,6 +55,7 @@ public record Barrier(
         Permissions caller,
         Reach reach,
         Predicate<DelegationRow> concerned,
+        BiPredicate<FilePath, DelegationRow> passes,
         @Nullable FilePath snapshotted,
         @Nullable DelegationRow stamped,
         ObjLongConsumer<FilePath> overridden)
@@ -108,6 +112,7 @@ public record Barrier(
                         ? Reach.ANSWERING_BELOW
                         : command.dispatch(new CommandReach()),
                 concerned,
+                (path, held) -> asksToRead(command) || (held.isReadOnly() && onlyReads(command, path)),
                 snapshotted,
                 stamped,
                 (path, lease) -> {
@@ -121,7 +126,24 @@ public record Barrier(
         return barrier;
     }
 
-    private static void overridesNone(FilePath path, long lease) {}
+    private static Barrier ofQuery(VisibleTree tree, Reach reach, Predicate<DelegationRow> concerned) {
+        return new Barrier(
+                tree.view(),
+                tree.permissions(),
+                reach,
+                concerned,
+                (path, held) -> held.isReadOnly(),
+                null,
+                null,
+                (path, lease) -> {});
+    }
+
+    /** A read delegation is not worth a recall. Its grant is refused where there is another delegation. */
+    private static boolean asksToRead(Command command) {
+        return command instanceof Command.Lease lease
+                && lease.change() instanceof LeaseChange.Delegate wanted
+                && wanted.readOnly();
+    }
 
     /** Whether a command leaves the entries at one of its paths as they are. */
     private static boolean onlyReads(Command command, FilePath path) {
@@ -166,7 +188,7 @@ public record Barrier(
                     query instanceof Query.GetOwnerUsage usage && !usage.group() && usage.only() != null
                             ? mayWriteAs(tree.view(), usage.only())
                             : openTo(tree);
-            new Barrier(tree.view(), tree.permissions(), Reach.ANSWERING, concerned, null, null, Barrier::overridesNone)
+            ofQuery(tree, Reach.ANSWERING, concerned)
                     .requireNoneAt(FilePath.ROOT, tree.permissions().scope(), Reach.ANSWERING);
             if (query instanceof Query.At now) {
                 check(now.query(), tree);
@@ -222,11 +244,7 @@ public record Barrier(
 
     private static void walk(VisibleTree tree, FilePath path, boolean follow, Reach reach) {
         try {
-            PathWalk.Found unused = tree.find(
-                    path,
-                    follow,
-                    new Barrier(
-                            tree.view(), tree.permissions(), reach, openTo(tree), null, null, Barrier::overridesNone));
+            PathWalk.Found unused = tree.find(path, follow, ofQuery(tree, reach, openTo(tree)));
         } catch (RefusedException leftToTheQuery) {
             // The path ends before any delegation, or is that of a handle.
         }
@@ -238,7 +256,9 @@ public record Barrier(
             return;
         }
         long lease = view.number(new LeaseKey.Delegated(directory));
-        if (lease == 0 || isHolders(path, lease)) {
+        if (lease == 0
+                || isHolders(path, lease)
+                || passes.test(path, Objects.requireNonNull(new Delegations(view).of(lease)))) {
             return;
         }
         if (!new Delegations(view).yields(lease)) {
@@ -300,6 +320,7 @@ public record Barrier(
         DelegationRow silent = null;
         for (Iterator<DelegationRow> all = new Delegations(view)
                         .within(recall, wanted.from)
+                        .filter(held -> !passes.test(path, held) && !(held.isReadOnly() && wanted.passesSilent()))
                         .filter(concerned)
                         .iterator();
                 all.hasNext(); ) {

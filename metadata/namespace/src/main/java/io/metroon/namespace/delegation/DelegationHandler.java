@@ -161,6 +161,9 @@ public final class DelegationHandler implements TreeObserver {
         if (held == null) {
             throw Checks.invalid("lease " + lease + " has no delegation");
         }
+        if (held.isReadOnly()) {
+            throw Checks.invalid("lease " + lease + " has a read delegation");
+        }
         return held;
     }
 
@@ -228,20 +231,28 @@ public final class DelegationHandler implements TreeObserver {
                 path,
                 "a part is delegated already");
         require(!new Pauses(rows, tree.clockMillis()).cover(directories), path, "another client is using it");
+        if (wanted.readOnly()) {
+            add(DelegationRow.readOnly(lease, directories), true);
+            return;
+        }
         require(new Standings(tree).hasRoom(directories, Delegations.QUOTA_MARGIN), path, "a quota is nearly used up");
         locks.requireRemovable(place, directory);
         new Obstacles(tree, wanted, directory).requireNone();
 
         new Shares(tree).spend(Pool.DELEGATED_NUMBERS, FIRST_NUMBERS);
         long first = tree.reserve(FIRST_NUMBERS);
-        DelegationRow held =
-                new DelegationRow(lease, directories, false, first, first + FIRST_NUMBERS, FIRST_NUMBERS, 0, 0);
+        add(
+                new DelegationRow(lease, directories, false, first, first + FIRST_NUMBERS, FIRST_NUMBERS, 0, 0),
+                wanted.wide());
+    }
+
+    private void add(DelegationRow held, boolean tellsHolder) {
         noneFrom = Long.MAX_VALUE;
         save(held);
         held.marks().forEach(rows::mark);
-        rows.putNumber(new LeaseKey.Delegated(held.directory()), lease);
+        rows.putNumber(new LeaseKey.Delegated(held.directory()), held.lease());
         rows.add(new LeaseKey.DelegationCount(), 1);
-        if (wanted.wide()) {
+        if (tellsHolder) {
             tellHolder(held);
         }
     }
@@ -262,7 +273,7 @@ public final class DelegationHandler implements TreeObserver {
     /** Whether a lease may be renewed. Gives its delegation more inode numbers if it has none left. */
     public boolean renew(long lease) {
         DelegationRow held = delegations.of(lease);
-        if (held != null && !held.recalled() && held.nextInode() == held.endInode()) {
+        if (held != null && !held.recalled() && !held.isReadOnly() && held.nextInode() == held.endInode()) {
             int count = Math.min(NUMBERS_MAX, NUMBERS_GROWTH * held.reserved());
             save(
                     new Shares(tree).trySpend(Pool.DELEGATED_NUMBERS, count)
@@ -287,6 +298,11 @@ public final class DelegationHandler implements TreeObserver {
         }
         new Pauses(rows, tree.clockMillis()).add(recall, concerned.isEmpty() && tree.has(Feature.SHORT_PAUSES));
         return concerned;
+    }
+
+    /** Whether a lease has a read delegation. Before their level it reads no row, which would count against the budget. */
+    public boolean isReadOnly(long lease) {
+        return tree.has(Feature.READ_DELEGATIONS) && delegations.isReadOnly(lease);
     }
 
     /** Whether a lease has a delegation that nobody has asked for. */

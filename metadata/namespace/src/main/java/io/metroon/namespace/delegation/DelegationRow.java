@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
  * A delegation as it is stored.
  *
  * @param directories the delegated one, and those above it up to the root
- * @param reserved how many inode numbers it got last
+ * @param reserved how many inode numbers it got last; 0 for a read delegation
  * @param ignored recalls since the holder last sent a change, about a second apart; 0 without {@code Feature.SILENT_HOLDERS}
  * @param ignoredMillis the log clock at the last of these
  */
@@ -57,6 +57,14 @@ record DelegationRow(
         return ignored == 0
                 ? bytes.toBytes()
                 : bytes.int8(ignored).int64(ignoredMillis).toBytes();
+    }
+
+    static DelegationRow readOnly(long lease, List<Long> directories) {
+        return new DelegationRow(lease, directories, false, lease, lease, 0, 0, 0);
+    }
+
+    boolean isReadOnly() {
+        return reserved == 0;
     }
 
     long directory() {

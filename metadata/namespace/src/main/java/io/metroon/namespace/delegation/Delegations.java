@@ -24,6 +24,12 @@ public record Delegations(View view) {
         return value == null ? null : DelegationRow.decode(lease, value);
     }
 
+    /** Whether a lease has a read delegation. */
+    public boolean isReadOnly(long lease) {
+        DelegationRow held = of(lease);
+        return held != null && held.isReadOnly();
+    }
+
     /** The leases of the delegations from so many names below a directory on, as far as a recall reaches. */
     Stream<Long> leases(LeaseChange.Recall recall, int fromDepth) {
         return view.scan(new LeaseKey.Below(recall.directory(), fromDepth, 0), LeaseKey.PREFIX_BYTES).stream()
@@ -59,7 +65,7 @@ public record Delegations(View view) {
     /** The same for its holder, whom the tree serves. Near a quota it counts as recalled, so that no answered change is refused. */
     public Lease shownToHolder(Lease lease, TreeView tree) {
         DelegationRow held = of(lease.id());
-        return held == null || new Standings(tree).hasRoom(held.directories(), QUOTA_MARGIN)
+        return held == null || held.isReadOnly() || new Standings(tree).hasRoom(held.directories(), QUOTA_MARGIN)
                 ? shown(lease)
                 : lease.with(new Lease.Delegation(true, held.nextInode(), held.endInode()));
     }

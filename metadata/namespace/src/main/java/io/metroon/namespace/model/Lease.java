@@ -25,6 +25,12 @@ public record Lease(
     /** How long it can still be renewed after housekeeping has found it overdue. So it outlasts an outage of the cluster. */
     public static final long GRACE_MILLIS = 10_000;
 
+    /** The life of one with a read delegation. It is short, since changes wait for a dead holder, which has nothing to lose. */
+    public static final long READER_LIFE_MILLIS = 2_000;
+
+    /** Its grace, after which it ends. The log clock of a renewal can be behind by the time between two health reports. */
+    public static final long READER_GRACE_MILLIS = 3_000;
+
     /** How long it lasts after the grace, unless another client needs what it holds. */
     public static final long LAPSED_MILLIS = 3_600_000;
 

@@ -1,6 +1,7 @@
 package io.metroon.namespace.object;
 
 import io.metroon.namespace.account.Accounts;
+import io.metroon.namespace.delegation.Delegations;
 import io.metroon.namespace.lease.LeaseKey;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.object.DirectoryMarks;
@@ -85,8 +86,11 @@ final class HiddenDirectories {
 
     /** The holder of a delegation may have made files that it hasn't sent yet. */
     private boolean mayBeObject(Inode directory) {
-        return ObjectRules.isObject(tree, directory, true)
-                || (tree == tree.today() && tree.view().contains(new LeaseKey.Delegated(directory.number())));
+        if (ObjectRules.isObject(tree, directory, true)) {
+            return true;
+        }
+        long lease = tree == tree.today() ? tree.view().number(new LeaseKey.Delegated(directory.number())) : 0;
+        return lease != 0 && !new Delegations(tree.view()).isReadOnly(lease);
     }
 
     /** Whether a file can take the name of a directory: that is hidden, and nothing but the names of directories is lost with it. */

@@ -69,7 +69,7 @@ public final class LeaseHandler {
         } else if (change instanceof LeaseChange.Delegate delegate) {
             LeaseRow lease = acquire(delegate.label());
             delegations.grant(lease.id(), delegate, locks);
-            return reply(lease);
+            return reply(delegate.readOnly() ? renewed(lease) : lease);
         } else if (change instanceof LeaseChange.Recall recall) {
             for (long id : delegations.recall(recall)) {
                 if (tree.has(Feature.LAPSED_LEASES) && !tree.has(Feature.LASTING_DELEGATIONS) && leases.yields(id)) {
@@ -80,7 +80,7 @@ public final class LeaseHandler {
             throw Checks.invalid("stamps belong in a transaction that begins with one");
         } else if (change instanceof LeaseChange.Renew renew) {
             LeaseRow lease = own(renew.id());
-            return reply(delegations.renew(lease.id()) ? extend(lease, Lease.LIFE_MILLIS, Phase.ACTIVE) : lease);
+            return reply(delegations.renew(lease.id()) ? renewed(lease) : lease);
         } else if (change instanceof LeaseChange.Open open) {
             return open(open);
         } else if (change instanceof LeaseChange.Recover recover) {
@@ -166,6 +166,11 @@ public final class LeaseHandler {
     private Reply reply(LeaseRow lease) {
         return new Reply.Leases(
                 List.of(new Delegations(rows).shownToHolder(lease.at(tree.clockMillis()), tree)), false);
+    }
+
+    private LeaseRow renewed(LeaseRow lease) {
+        return extend(
+                lease, delegations.isReadOnly(lease.id()) ? Lease.READER_LIFE_MILLIS : Lease.LIFE_MILLIS, Phase.ACTIVE);
     }
 
     private LeaseRow extend(LeaseRow lease, long millis, Phase phase) {
@@ -325,6 +330,9 @@ public final class LeaseHandler {
 
     /** Dead clients must not use up what the living need. */
     private boolean mayLapse(LeaseRow late) {
+        if (delegations.isReadOnly(late.id())) {
+            return false;
+        }
         if (tree.has(Feature.LASTING_DELEGATIONS) && rows.contains(new LeaseKey.Delegation(late.id()))) {
             // Mounts can do without new delegations, and this one may have unsent changes. It lapses hour after hour.
             return late.phase() == Phase.OVERDUE || (late.phase() == Phase.LAPSED && shares.isAmple(Pool.DELEGATIONS));
@@ -355,7 +363,10 @@ public final class LeaseHandler {
                 end(late);
                 left -= lateFirst ? closeEnded(late.id(), Math.min(left, CLOSED_AT_ONCE)) : 0;
             } else {
-                extend(late, Lease.GRACE_MILLIS, Phase.OVERDUE);
+                extend(
+                        late,
+                        delegations.isReadOnly(late.id()) ? Lease.READER_GRACE_MILLIS : Lease.GRACE_MILLIS,
+                        Phase.OVERDUE);
             }
         }
     }

@@ -225,6 +225,14 @@ class CommandCodecTest {
         decodedCommand_equalsTheEncodedOne(wait);
     }
 
+    @Test
+    void aReadDelegation_needsLevel13() {
+        Command delegate = Tester.readDelegation("/d");
+
+        assertThat(delegate.featureLevel()).isEqualTo(13);
+        decodedCommand_equalsTheEncodedOne(delegate);
+    }
+
     @ParameterizedTest
     @MethodSource({"commands", "objectCommands", "posixCommands"})
     void decodedCommand_equalsTheEncodedOne(Command command) {

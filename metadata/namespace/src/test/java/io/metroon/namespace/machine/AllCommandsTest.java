@@ -154,12 +154,7 @@ class AllCommandsTest {
     @ParameterizedTest
     @MethodSource("delegationSeeds")
     void aDelegatedTree_isItsHoldersAlone(long seed) throws IOException {
-        random = new Random(seed);
-        commands = new RandomCommands(random, "/d");
-        tester.must(chmod("/", 0777), directory("/d"), chmod("/d", 0777), take("/d", "first"));
-        for (String user : List.of("root", "ada", "bob")) {
-            tester.run(by("root", account(new AccountChange.PutUser(user, true, List.of(user, "dev"), new byte[1]))));
-        }
+        beginWithUsers(seed);
         Map<Long, FilePath> held = new HashMap<>();
         int waits = 0;
         for (int step = 0; step < STEPS / 2 || waits < 5; step++) {
@@ -204,6 +199,59 @@ class AllCommandsTest {
                 reply = apply(command, key);
                 assertThat(reply).as("%s with %s", command, delegations()).isNotEqualTo(stopped);
             }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("delegationSeeds")
+    void underAReadDelegation_noNameChanges_andNoReadWaits(long seed) throws IOException {
+        beginWithUsers(seed);
+        for (int step = 0, waits = 0; step < STEPS / 4 || waits < 5; step++) {
+            assertThat(step).isLessThan(20 * STEPS);
+            look();
+            String wanted = random.nextBoolean() ? "/d" : existing();
+            Command command = by(pick(USERS), command());
+            if (!(apply(by("root", Tester.readDelegation(wanted)), null) instanceof Reply.Leases granted)) {
+                apply(command, null);
+                continue;
+            }
+            FilePath top = realPath(wanted);
+            List<String> before = namesAndRights(top);
+            assertThat(tester.askFresh(new Query.As(new Caller("root", List.of()), query())))
+                    .isNotInstanceOf(Reply.Delegated.class);
+            boolean stopped = apply(command, null) instanceof Reply.Delegated;
+            apply(new Command.Reclaim(1 + random.nextInt(8), 0, random.nextBoolean()), null);
+            if (!delegations().isEmpty()) {
+                assertThat(namesAndRights(top)).as("%s", command).isEqualTo(before);
+            }
+            apply(
+                    by(
+                            "root",
+                            new Command.Lease(
+                                    new LeaseChange.End(granted.leases().get(0).id()))),
+                    null);
+            if (stopped) {
+                waits++;
+                assertThat(apply(command, null)).isNotInstanceOf(Reply.Delegated.class);
+            }
+        }
+    }
+
+    private List<String> namesAndRights(FilePath top) {
+        return below(top).stream()
+                .map(entry -> entry.path() + " " + entry.inode()
+                        + (entry.type() == EntryType.DIRECTORY
+                                ? " " + entry.owner() + ":" + entry.group() + " " + entry.mode()
+                                : ""))
+                .toList();
+    }
+
+    private void beginWithUsers(long seed) {
+        random = new Random(seed);
+        commands = new RandomCommands(random, "/d");
+        tester.must(chmod("/", 0777), directory("/d"), chmod("/d", 0777), take("/d", "first"));
+        for (String user : List.of("root", "ada", "bob")) {
+            tester.run(by("root", account(new AccountChange.PutUser(user, true, List.of(user, "dev"), new byte[1]))));
         }
     }
 

@@ -172,6 +172,10 @@ public final class Tester {
         return new Command.Lease(new LeaseChange.Delegate(path(directory), "mount"));
     }
 
+    public static Command.Lease readDelegation(String directory) {
+        return new Command.Lease(new LeaseChange.Delegate(path(directory), "mount", false, 0, true));
+    }
+
     /** A change that the holder of a delegation has answered. */
     public static Command stamped(long lease, long inode, long timeNanos, Command change) {
         return new Command.Transaction(

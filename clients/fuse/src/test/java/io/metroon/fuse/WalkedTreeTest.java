@@ -1,0 +1,182 @@
+package io.metroon.fuse;
+
+import static io.metroon.fuse.Machine.NOBODY;
+import static io.metroon.fuse.Machine.ROOT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.metroon.client.Attributes;
+import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.Lease;
+import io.metroon.client.Listing;
+import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
+import io.metroon.client.Operation;
+import io.metroon.client.RenameMode;
+import io.metroon.embedded.InMemoryNode;
+import io.metroon.embedded.NodeClock;
+import io.metroon.testing.Effort;
+import io.metroon.testing.Seeds;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+/**
+ * A mount walks a tree until it has a read delegation. Then the tree changes, also while the feed hangs or the mount
+ * is away. Listings, missing names and rights must be right at once.
+ */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "owners come from the C library of Linux")
+class WalkedTreeTest {
+    private static final int DIRECTORIES = 20;
+
+    private final InMemoryNode node = InMemoryNode.start();
+    private final BlockingMetroonClient rest = Machine.direct(node);
+    private final Machine here;
+    private int names;
+
+    WalkedTreeTest() {
+        List.of("/m", "/m/p", "/m/p/t").forEach(rest::createDirectory);
+        for (int i = 0; i < DIRECTORIES; i++) {
+            rest.createDirectory("/m/p/t/" + i);
+            rest.putContent("/m/p/t/" + i + "/f", "old");
+        }
+        rest.snapshots().create(MetroonPath.of("/m"), Octets.of("s"), false);
+        here = new Machine(node, MetroonPath.of("/m"), true, Bug.NONE);
+    }
+
+    @Tag(Effort.SCALED)
+    @Test
+    void randomChanges_areSeenAtOnce() {
+        Random random = new Random(Seeds.one("mount"));
+        for (int i = 0; i < Effort.of(8, 40); i++) {
+            play(random);
+        }
+    }
+
+    @Test
+    void aChangeBeforeTheGrant_isSeen_whileTheFeedHangs() {
+        delegate();
+        here.feed.hold();
+        rest.createFile("/m/p/t/0/new");
+        here.kernel.clock.skip(Duration.ofMinutes(3));
+        List<Lease> granted = new ArrayList<>();
+        await().pollInSameThread()
+                .pollInterval(Duration.ofMillis(1))
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> {
+                    here.kernel.list(ROOT, "p/t");
+                    IntStream.range(1, DIRECTORIES).forEach(i -> here.kernel.list(ROOT, "p/t/" + i));
+                    granted.addAll(rest.leases().list());
+                    // By the second time the mount has the answer.
+                    return granted.size() > 1;
+                });
+
+        assertThat(here.kernel.list(ROOT, "p/t/0")).contains("new");
+    }
+
+    @Test
+    void afterTheWalk_theTreeIsGivenBack() {
+        delegate();
+
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(here.volume.counters()).containsEntry("delegations", 0));
+        assertThat(rest.leases().list()).isEmpty();
+    }
+
+    /** As git status does. */
+    private void walk() {
+        for (String name : here.kernel.list(ROOT, "p/t")) {
+            here.kernel.list(ROOT, "p/t/" + name);
+            assertThatThrownBy(() -> here.kernel.readFile(ROOT, "p/t/" + name + "/.gitignore"))
+                    .hasMessage("ENOENT");
+        }
+    }
+
+    /** Walks until a whole walk needs no round trip. */
+    private void delegate() {
+        // Ends the pauses after earlier recalls.
+        here.kernel.clock.skip(Duration.ofMinutes(3));
+        here.catchUp();
+        here.kernel.forget();
+        await().pollInSameThread()
+                .pollInterval(Duration.ofMillis(1))
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> {
+                    long before = here.client.requestsSent();
+                    walk();
+                    return here.client.requestsSent() == before;
+                });
+    }
+
+    private void play(Random random) {
+        delegate();
+        boolean away = random.nextInt(3) == 0;
+        if (away || random.nextBoolean()) {
+            here.feed.hold();
+        }
+        if (away) {
+            here.network.hold();
+            // The second time for a renewal that was on its way.
+            new NodeClock(node).outlastLeases();
+            new NodeClock(node).outlastLeases();
+            here.kernel.clock.skip(Duration.ofSeconds(2));
+        }
+        String directory = "p/t/" + random.nextInt(DIRECTORIES);
+        change(random, directory, !away);
+        boolean open = rest.stat("/m/p").mode() != 0700;
+        List<String> stored = rest.list(MetroonPath.of("/m/" + directory), Listing.FIRST).entries().stream()
+                .map(entry -> entry.name().toString())
+                .toList();
+
+        assertThat(outcome(() -> here.kernel.list(NOBODY, directory))).isEqualTo(open ? stored.toString() : "EACCES");
+        for (String name : List.of("f", "new")) {
+            assertThat(outcome(() -> here.kernel.readFile(ROOT, directory + "/" + name)))
+                    .isEqualTo(stored.contains(name) ? rest.readString("/m/" + directory + "/" + name) : "ENOENT");
+        }
+        here.network.release();
+        rest.setAttributes("/m/p", Attributes.NONE.mode(0755));
+    }
+
+    private void change(Random random, String directory, boolean alsoHere) {
+        MetroonPath path = MetroonPath.of("/m/" + directory);
+        switch (random.nextInt(alsoHere ? 7 : 6)) {
+            case 0 -> rest.putContent(path + "/new", "text " + names++);
+            case 1 -> rest.putContent(path + "/f", "text " + names++);
+            case 2 -> {
+                rest.delete(path, true);
+                rest.createDirectory(path);
+            }
+            case 3 ->
+                rest.execute(new Operation.Rename(
+                        path, rest.createDirectory("/outside-" + names++).path(), RenameMode.EXCHANGE));
+            case 4 -> rest.setAttributes("/m/p", Attributes.NONE.mode(0700));
+            case 5 -> rest.snapshots().rollBack(MetroonPath.of("/m"), Octets.of("s"));
+            default -> here.kernel.writeFile(ROOT, directory + "/new", "text " + names++);
+        }
+    }
+
+    /** A call that takes long may be waiting for the network or the feed, and gets them. */
+    private String outcome(Supplier<?> call) {
+        return here.outcome(call, () -> {
+            here.network.release();
+            here.feed.release();
+        });
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        try (node) {
+            here.close();
+        }
+    }
+}
