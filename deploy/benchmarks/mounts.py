@@ -6,7 +6,7 @@ copy each, and syncs its log and each close. bindfs passes calls to the local di
 take turns in each round, and ratios are taken within a round: of the mount with --delegate if it takes part, but to a baseline in the same mode.
 
 MooseFS needs root, for a network namespace. The baseline is another release of Metroon, whose launcher the variable BASELINE names.
-With --distant as the first option, it measures a large tree over a slow link instead.
+With --distant as the first option, it measures a large tree over a slow link instead, and with --creates a create beside one by HTTP.
 """
 import argparse
 import contextlib

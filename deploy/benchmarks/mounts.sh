@@ -10,6 +10,9 @@ program=$here/mounts.py
 if [ "${1-}" = --distant ]; then
     program=$here/distant_mounts.py
     shift
+elif [ "${1-}" = --creates ]; then
+    program=$here/creates.py
+    shift
 fi
 if command -v ip >/dev/null && unshare --net true 2>/dev/null; then
     # The launcher of a checkout builds it, for which it needs the network.
