@@ -111,6 +111,7 @@ final class ModelRun implements AutoCloseable {
         add(1, PATHS, this::fullQuota);
         add(1, PATHS, this::snapshot);
         add(2, PATHS, this::replacedDirectory);
+        add(1, PATHS, this::untoldMove);
         add(1, PATHS, this::otherWays);
         add(1, PATHS, this::seekDirectory);
         add(2, RIGHTS, this::closedMeanwhile);
@@ -322,6 +323,30 @@ final class ModelRun implements AutoCloseable {
                 () -> OK,
                 ok(() -> here.kernel.writeFile(Machine.ROOT, top + "/d/g", "new")));
         assertThat(rest.exists(stored(top + "/d/g"))).isTrue();
+    }
+
+    /** A working directory moves in a gap of the feed, or by a rollback. */
+    private void untoldMove() {
+        String top = cachedStage();
+        long directory =
+                Operations.ROOT + here.kernel.stat(Machine.ROOT, top + "/d").inode();
+        boolean rollsBack = random.nextBoolean();
+        rest.snapshots().create(stored(top), Octets.of("s"), false);
+        here.catchUp();
+        if (!rollsBack) {
+            here.feed.loseNext();
+        }
+        rest.rename(stored(top + "/d"), stored(top + "/moved"));
+        if (rollsBack) {
+            rest.snapshots().rollBack(stored(top), Octets.of("s"));
+        }
+        here.catchUp();
+        compare(
+                "mkdir in a working directory",
+                () -> OK,
+                ok(() -> here.kernel.mkdirIn(Machine.ROOT, directory, "made")));
+        assertThat(rest.exists(stored(top + (rollsBack ? "/d" : "/moved") + "/made")))
+                .isTrue();
     }
 
     /** Two threads have walked into a directory that is then found to have moved. One of them stands still for a minute. */

@@ -63,6 +63,7 @@ class RestartTest {
             assertThat(plain)
                     .containsEntry("path changed", "old+")
                     .containsEntry("path replaced", "old")
+                    .containsEntry("mkdir in d/moved", large ? "ESTALE" : "made")
                     .containsEntry("descriptor replaced", "newer")
                     .containsEntry("path sub/f", large ? "old" : "old+");
             for (boolean crashes : List.of(false, true)) {

@@ -56,8 +56,6 @@ record RestoredProgram(Machine here, BlockingMetroonClient rest, String top) {
                 kernel.close(file);
             }
         })));
-        // The feed doesn't tell where a restore has moved a directory. A mount learns that from a lookup.
-        kernel.stat(ROOT, d + "/sub");
         directories.forEach((name, node) -> answers.put("mkdir in d" + name, outcome(() -> {
             kernel.mkdirIn(ROOT, node, "made");
             return "made";

@@ -402,6 +402,10 @@ public final class Cache {
                 outdated.moved(node);
             }
         }
+        if (node.maybeMisplaced && node.lookups > 0 && !link.equals(old)) {
+            outdated.moved(node);
+        }
+        node.maybeMisplaced = false;
         link.seen = Math.max(link.seen, ticket.time());
         link.trusted |= current && watchable.test(directory.stat);
         directory.complete &= link.trusted || !node.isLive();
@@ -830,6 +834,8 @@ public final class Cache {
         for (Node node : table.all()) {
             node.fresh = false;
             node.toldVersion = 0;
+            node.maybeMisplaced =
+                    node != table.root && node.isLive() && node.stat.isDirectory() && node.fate == Fate.EXISTS;
             node.complete = false;
             node.links.forEach(link -> link.trusted = false);
         }

@@ -76,6 +76,9 @@ public final class Node {
 
     /** When the mount last learned that another client has taken one of its names. */
     public volatile Moment moved = Moment.NEVER;
+    /** Whether this directory may have moved without an event, in a gap of the feed or by a restore, and has not been looked up since. */
+    public volatile boolean maybeMisplaced;
+
     /** A revision by which that had happened; the largest number if none is known. */
     public volatile long movedVersion;
     /** A bit for the hash of each name that this directory has lost so. */

@@ -15,6 +15,7 @@ import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.Forwarding;
 import io.metroon.fuse.kernel.Operations;
 import io.metroon.fuse.kernel.Operations.Entry;
+import io.metroon.fuse.kernel.Operations.Status;
 import io.metroon.fuse.plain.ClusterFeatures.Feature;
 import java.util.Arrays;
 import java.util.List;
@@ -26,6 +27,8 @@ import java.util.Optional;
  *
  * <p>The cache keeps a node after the kernel has forgotten it, and knows its path. The cluster has no index by inode number, so for any other
  * node it searches the mounted directory. That is slow in a large tree, but can't reach what the mount or its token may not.
+ *
+ * <p>The same search finds a working directory that has moved without an event. Any other directory is looked up before it is used.
  */
 public final class Exports extends Forwarding {
     private static final byte[] ITSELF = {'.'};
@@ -52,7 +55,38 @@ public final class Exports extends Forwarding {
         if (Arrays.equals(name, PARENT)) {
             return inodes.entry(find(parentOf(directory)));
         }
-        return super.lookup(caller, directory, name);
+        return super.lookup(caller, placed(directory), name);
+    }
+
+    @Override
+    public Status status(Caller caller, long id) {
+        return super.status(caller, placed(id));
+    }
+
+    @Override
+    public Directories directories() {
+        return new OfDirectories(super.directories()) {
+            @Override
+            public long open(Caller caller, long id, int flags) {
+                return super.open(caller, placed(id), flags);
+            }
+        };
+    }
+
+    private long placed(long id) {
+        Node node = cache.node(id);
+        if (node.maybeMisplaced && !cache.isGone(node)) {
+            try {
+                cache.forget(find(id).node().id, 1);
+            } catch (ErrnoException failed) {
+                // A refusal is left to the request.
+                if (failed.errno() == Errno.EIO || failed.errno() == Errno.EINTR) {
+                    throw failed;
+                }
+            }
+            node.maybeMisplaced = false;
+        }
+        return id;
     }
 
     private long parentOf(long id) {
