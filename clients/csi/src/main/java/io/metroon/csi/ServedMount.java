@@ -93,7 +93,7 @@ final class ServedMount {
         return running != null;
     }
 
-    /** Returns when this process no longer serves it. See {@link Mount#awaitEnd}. */
+    /** Returns when this process no longer serves it. See {@link Mount#awaitEnd(Consumer)}. */
     void awaitEnd(Consumer<Throwable> crash) throws IOException {
         Running now = running;
         if (now != null) {

@@ -387,8 +387,13 @@ public final class Mount {
         Objects.requireNonNull(volume).awaitStored();
     }
 
+    /** Waits until the directory is unmounted, and then sends what is left and ends the lease; or until the mount is suspended. */
+    public void awaitEnd() throws IOException {
+        awaitEnd(cause -> {});
+    }
+
     /**
-     * Waits until the directory is unmounted, and then sends what is left and ends the lease; or until the mount is suspended.
+     * The same for a process that another one can replace.
      *
      * @param crash gets what has broken the {@link Session}, if another process can go on. It must halt this process, whose other threads still
      *     serve. Otherwise, or if it returns, the mount ends

@@ -21,6 +21,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,6 +109,16 @@ public final class Session {
 
     int descriptor() {
         return ((Device) channel).descriptor;
+    }
+
+    /** {@link #connect} and {@link #serve} for a new mount that ends with this process. */
+    public CompletableFuture<@Nullable Void> start(
+            boolean acls,
+            Function<KernelCache, Operations> fileSystem,
+            Activity activity,
+            BiConsumer<String, Throwable> failures)
+            throws IOException {
+        return serve(fileSystem.apply(connect(acls, SharedState.NONE)), activity, failures, List.of());
     }
 
     /**

@@ -21,13 +21,12 @@ public final class LockRequests implements AutoCloseable {
         channel.send(
                 INIT, ++unique, ScriptedChannel.little(64).putInt(7).putInt(45).array());
         try {
-            Session session = new Session(channel, THREADS);
-            session.connect(false, SharedState.NONE);
-            var unused = session.serve(
-                    mount,
-                    new Activity((node, name) -> "", line -> {}, false, () -> 0),
-                    (what, failure) -> System.out.println(what + ": " + failure),
-                    List.of());
+            var unused = new Session(channel, THREADS)
+                    .start(
+                            false,
+                            kernel -> mount,
+                            new Activity((node, name) -> "", line -> {}, false, () -> 0),
+                            (what, failure) -> System.out.println(what + ": " + failure));
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
