@@ -28,7 +28,7 @@
  *   <li>{@code Delegation.turns}, then {@code Delegation.returning}
  *   <li>the lock of a local file that is handed over
  *   <li>the gate of a node, then that of renames ({@code Gates})
- *   <li>{@code PendingGrant}; or {@code Demand}; or {@code SecondWalks}; or {@code Freshness}; or {@code LocalFiles}, then a {@code Delegation}
+ *   <li>{@code PendingGrant}; or {@code ReadDelegations}, then {@code Demand}; or {@code SecondWalks}; or {@code Freshness}; or {@code LocalFiles}, then a {@code Delegation}
  *   <li>the {@code Cache}, then the {@code Journal}
  *   <li>a lane of the {@code Invalidator}
  *   <li>the monitor of {@code io.metroon.files}, or that of a {@code Node}

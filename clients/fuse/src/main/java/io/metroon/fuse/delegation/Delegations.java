@@ -126,7 +126,7 @@ public final class Delegations {
         this.onLoss = onLoss;
         demand = new Demand(cache, owners, cache.clock);
         pending = new PendingGrant(cache);
-        readOnly = new ReadDelegations(batch -> send(this.client, batch), cache, owners, label);
+        readOnly = new ReadDelegations(batch -> send(this.client, batch), cache, owners, label, failures);
         this.features = features;
         this.failures = failures;
         journal = new Journal(

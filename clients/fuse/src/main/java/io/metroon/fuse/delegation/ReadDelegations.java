@@ -19,6 +19,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,7 @@ final class ReadDelegations implements Runnable {
     private final Function<List<Operation>, List<Outcome>> cluster;
     private final Cache cache;
     private final String label;
+    private final BiConsumer<String, Throwable> failures;
 
     /** Its work is the opens of directories. Its setbacks don't keep the mount from asking for other delegations. */
     private final Demand demand;
@@ -71,7 +73,13 @@ final class ReadDelegations implements Runnable {
     }
 
     /** {@code cluster} executes a batch, and returns its failures as outcomes. */
-    ReadDelegations(Function<List<Operation>, List<Outcome>> cluster, Cache cache, Owners owners, String label) {
+    ReadDelegations(
+            Function<List<Operation>, List<Outcome>> cluster,
+            Cache cache,
+            Owners owners,
+            String label,
+            BiConsumer<String, Throwable> failures) {
+        this.failures = failures;
         this.cluster = cluster;
         this.cache = cache;
         this.label = label;
@@ -176,7 +184,12 @@ final class ReadDelegations implements Runnable {
                 boolean unused = roundsWanted.tryAcquire(
                         trees.isEmpty() ? Long.MAX_VALUE : Delegations.ANSWER_NANOS, TimeUnit.NANOSECONDS);
                 roundsWanted.drainPermits();
-                round();
+                try {
+                    round();
+                } catch (RuntimeException unexpected) {
+                    trees.forEach(this::remove);
+                    failures.accept("keeping read delegations", unexpected);
+                }
             }
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();

@@ -133,7 +133,7 @@ class ReadDelegationTest {
         }
         for (int i = 0; i < 5; i++) {
             tester.must(new Command.Lease(((Reply.Delegated) tester.run(file("/a/d/new"))).recall()));
-            assertThat(lease(renewal()).delegation().recalled()).isTrue();
+            assertThat(lease(renewal()).delegation()).returns(true, Lease.Delegation::recalled);
             tester.pass(1_000);
         }
 
