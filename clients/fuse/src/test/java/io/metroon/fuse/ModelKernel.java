@@ -26,6 +26,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -68,6 +69,7 @@ final class ModelKernel implements KernelCache, Host {
     private final Map<Name, Entry> names = new HashMap<>();
     private final Map<Long, Status> attributes = new ConcurrentHashMap<>();
     private final Map<Long, Long> lookups = new HashMap<>();
+    private final Set<Long> shown = new HashSet<>();
     private final List<Descriptor> open = new ArrayList<>();
     private final Queue<Runnable> notifications = new ConcurrentLinkedQueue<>();
     private final Map<Long, String> pages = new ConcurrentHashMap<>();
@@ -528,7 +530,7 @@ final class ModelKernel implements KernelCache, Host {
         try {
             Entry found = mount.get().lookup(caller, name.directory, name.bytes());
             // For a reader, the mount renews a name from its own cache.
-            usedCache |= intent == Intent.READS && !revalidates && lookups.containsKey(found.node());
+            usedCache |= intent == Intent.READS && !revalidates && shown.contains(found.node());
             return keep(name, found);
         } catch (ErrnoException failed) {
             if (cached != null) {
@@ -554,6 +556,7 @@ final class ModelKernel implements KernelCache, Host {
         }
         names.put(name, entry);
         lookups.merge(entry.node(), 1L, Long::sum);
+        shown.add(entry.node());
         keep(entry.node(), entry.status());
         return entry;
     }

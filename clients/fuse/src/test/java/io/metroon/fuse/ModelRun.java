@@ -234,6 +234,10 @@ final class ModelRun implements AutoCloseable {
         String actual = outcome(mount);
         history.add("machine " + machines.indexOf(here) + ": " + what + ": " + actual);
         if (!actual.equals(expected) && actual.startsWith("E") && here.kernel.failedByCache) {
+            if (what.startsWith("read") || what.startsWith("list")) {
+                // The mount would renew the name for a reader.
+                here.catchUp();
+            }
             here.kernel.forget();
             actual = outcome(mount);
         }

@@ -99,19 +99,21 @@ class ReadCostTest {
         }
     }
 
-    @Test
-    void anOpen_whoseNamesHaveExpiredInTheKernel_takesOneRequest_whichConfirmsThem() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOpen_whoseNamesTheKernelHasDropped_takesOneRequest_whichConfirmsThem(boolean forgotten) throws IOException {
         String file = plant(1, 1).get(0);
         try (Machine here = mount(false)) {
+            Runnable drop = forgotten ? here.kernel::forget : here.kernel::expireNames;
             here.kernel.readFile(ROOT, file);
-            here.kernel.expireNames();
+            drop.run();
             long before = here.client.requestsSent();
             ModelKernel.Descriptor open = here.kernel.open(ROOT, file, ModelKernel.O_RDONLY);
             assertThat(here.client.requestsSent() - before).isEqualTo(1);
             here.kernel.close(open);
 
             here.feed.hold();
-            here.kernel.expireNames();
+            drop.run();
             rest.rename("/m/d0/d000", "/m/old");
             rest.createDirectory("/m/d0/d000");
             rest.putContent("/m/" + file, "new");

@@ -237,11 +237,11 @@ public final class Cache {
         return link == null ? null : link.node;
     }
 
-    /** Whether a name is the only one of a regular file or directory that the kernel knows. */
-    public synchronized boolean isOnlyNameInKernel(Node directory, Octets name) {
+    /** Whether a name is the only one of a regular file or directory that the kernel has, or had before it needed the memory. */
+    public synchronized boolean isOnlyNameShown(Node directory, Octets name) {
         Node node = child(directory, name);
         return node != null
-                && node.lookups > 0
+                && node.shownToKernel != null
                 && (node.stat.isDirectory() || (node.stat.type() == EntryType.FILE && node.stat.nlink() == 1));
     }
 

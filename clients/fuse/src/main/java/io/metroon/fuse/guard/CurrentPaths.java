@@ -223,8 +223,8 @@ public final class CurrentPaths extends Forwarding {
             case EXAMINES -> !lacks || isFilling(caller, parent);
             // The kernel would refuse by the type of an outdated entry.
             case CREATES, REPLACES -> lacks;
-            // The name has expired in the kernel, which would otherwise still use it. The open confirms it.
-            case READS -> cache.isOnlyNameInKernel(parent, name);
+            // The kernel has dropped the name, and would otherwise still use it. The open confirms it.
+            case READS -> cache.isOnlyNameShown(parent, name);
             case USES -> false;
         };
         if (suffices && lacks) {
