@@ -1,8 +1,6 @@
 package io.metroon.fuse.kernel;
 
-import java.io.FileInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -18,7 +16,6 @@ import java.util.concurrent.locks.LockSupport;
  */
 public record SystemCall(int pid, List<String> words) {
     private static final int WORDS = 9;
-    private static final int LINE_BYTES_MAX = 256;
 
     /** With pauses that double, these take 10 ms. A caller that waits so long for a processor could not use an answer sooner. */
     private static final int LOOKS_MAX = 10;
@@ -30,6 +27,8 @@ public record SystemCall(int pid, List<String> words) {
     private static final int O_CHANGING = 01103;
 
     private static final int PATH_BYTES_MAX = 4_096;
+
+    private static final SystemCallFiles FILES = new SystemCallFiles();
 
     /** By number, on this processor. */
     private static final Map<String, Kind> KINDS = kinds(System.getProperty("os.arch", ""));
@@ -91,24 +90,14 @@ public record SystemCall(int pid, List<String> words) {
 
     /** The call of a request that has no answer yet. */
     public static SystemCall of(Caller caller) {
-        String text = line(caller);
+        String text = FILES.read(caller.pid());
         // It may not have fallen asleep yet, above all if this thread has taken its processor.
         for (int i = 0; i < LOOKS_MAX && text.startsWith("running"); i++) {
             LockSupport.parkNanos(FIRST_PAUSE_NANOS << i);
-            text = line(caller);
+            text = FILES.read(caller.pid());
         }
         List<String> words = List.of(text.split(" ", -1));
         return new SystemCall(caller.pid(), words.size() == WORDS ? words : List.of());
-    }
-
-    /** In one read, since a walk of a rested tree takes this for each name. Empty if it can't be seen. */
-    private static String line(Caller caller) {
-        byte[] bytes = new byte[LINE_BYTES_MAX];
-        try (InputStream in = new FileInputStream("/proc/" + caller.pid() + "/syscall")) {
-            return new String(bytes, 0, Math.max(0, in.read(bytes)), StandardCharsets.ISO_8859_1);
-        } catch (IOException hidden) {
-            return "";
-        }
     }
 
     /** What it does with a name. */
