@@ -169,7 +169,7 @@ public final class Delegations {
     }
 
     public long recalls() {
-        return recalls.get();
+        return recalls.get() + readOnly.recalls();
     }
 
     List<Delegation> all() {

@@ -45,6 +45,7 @@ final class ReadDelegations implements Runnable {
 
     private final List<Tree> trees = new CopyOnWriteArrayList<>();
     private final Semaphore roundsWanted = new Semaphore(0);
+    private final AtomicLong recalls = new AtomicLong();
 
     private static final class Tree {
         final Node top;
@@ -88,6 +89,10 @@ final class ReadDelegations implements Runnable {
 
     int count() {
         return trees.size();
+    }
+
+    long recalls() {
+        return recalls.get();
     }
 
     /** Whether the path of a directory, and what the cache trusts about the names in it, are right now. */
@@ -239,6 +244,7 @@ final class ReadDelegations implements Runnable {
             remove(tree);
         } else if (answer instanceof Outcome.Done done) {
             if (done.lease().delegation().orElseThrow().recalled()) {
+                recalls.incrementAndGet();
                 yieldToOthers(tree);
             }
             if (!(request instanceof LeaseOperation.Get)) {
