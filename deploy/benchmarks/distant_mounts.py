@@ -201,6 +201,10 @@ def main() -> None:
             run("tar", "-C", system.point() / "packages", "-xf", machine.work / "packages.tar")
         if not warm_up(systems[0], prepare(machine.directory("warm-up"), WARM_UP_FILES, min(chosen.mebibytes, 64)), chosen.warm_up):
             print("The warm-up has not levelled off: raise --warm-up.")
+        # The small rounds remove too few files for the JIT, and their time is mostly that of the readers.
+        for job in (untar, status, remove):
+            os.utime(systems[0].point())
+            job(systems[0].point(), tree)
         print(table(play(systems, tree, "measured")), flush=True)
 
 
