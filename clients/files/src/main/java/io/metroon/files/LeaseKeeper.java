@@ -202,16 +202,13 @@ final class LeaseKeeper {
 
     /** Sends the closes that wait, and opens behind them. */
     private void sendCloses(Held lease, List<Opening> behind) {
-        boolean inSeries = !behind.isEmpty() && createsAnother(behind.get(0).operation);
-        // A new file depends on no close, and the nodes take less time for several closes at once.
-        boolean gathers = inSeries && nanoClock.getAsLong() - lease.unclosedSinceNanos < CLOSE_NANOS / 2;
-        List<OpenHandle> first = lease.unclosed.subList(0, gathers ? 0 : Math.min(CLOSES_MAX, lease.unclosed.size()));
+        List<OpenHandle> first = lease.unclosed.subList(0, Math.min(CLOSES_MAX, lease.unclosed.size()));
         List<OpenHandle> closing = List.copyOf(first);
         first.clear();
         List<Operation> operations = new ArrayList<>();
         closing.forEach(handle -> operations.add(handle.close()));
         behind.forEach(open -> operations.add(open.operation));
-        calls.send(inSeries, operations, outcomes -> {
+        calls.send(!behind.isEmpty() && createsAnother(behind.get(0).operation), operations, outcomes -> {
             for (int i = 0; i < closing.size(); i++) {
                 closed(closing.get(i), outcomes.get(i));
             }
