@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -149,7 +150,7 @@ class WalkedTreeTest {
 
     private void change(Random random, String directory, boolean alsoHere) {
         MetroonPath path = MetroonPath.of("/m/" + directory);
-        switch (random.nextInt(alsoHere ? 7 : 6)) {
+        switch (random.nextInt(alsoHere ? 8 : 7)) {
             case 0 -> rest.putContent(path + "/new", "text " + names++);
             case 1 -> rest.putContent(path + "/f", "text " + names++);
             case 2 -> {
@@ -161,6 +162,13 @@ class WalkedTreeTest {
                         path, rest.createDirectory("/outside-" + names++).path(), RenameMode.EXCHANGE));
             case 4 -> rest.setAttributes("/m/p", Attributes.NONE.mode(0700));
             case 5 -> rest.snapshots().rollBack(MetroonPath.of("/m"), Octets.of("s"));
+            case 6 -> {
+                MetroonPath deleted =
+                        rest.createDirectory("/deleted-" + names++).path();
+                rest.createFile(deleted + "/f");
+                rest.delete(deleted, true);
+                rest.trash().undelete(deleted, OptionalLong.empty(), path.resolve(deleted.name()));
+            }
             default -> here.kernel.writeFile(ROOT, directory + "/new", "text " + names++);
         }
     }

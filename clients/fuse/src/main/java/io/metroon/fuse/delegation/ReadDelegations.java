@@ -54,7 +54,7 @@ final class ReadDelegations implements Runnable {
         volatile boolean kept = true;
 
         /** Null until it is granted. */
-        volatile @Nullable Term term;
+        volatile @Nullable Grant grant;
 
         Tree(Node top) {
             this.top = top;
@@ -62,12 +62,12 @@ final class ReadDelegations implements Runnable {
     }
 
     /**
-     * A grant or a renewal.
+     * The lease as its grant or last renewal has shown it.
      *
      * @param since the revision of the grant
      * @param opens of the tree until then
      */
-    private record Term(Lease lease, long since, Age age, long opens) {
+    private record Grant(Lease lease, long since, Age age, long opens) {
         long lifeNanos() {
             return lease.remaining().toNanos();
         }
@@ -98,12 +98,12 @@ final class ReadDelegations implements Runnable {
     /** Whether the path of a directory, and what the cache trusts about the names in it, are right now. */
     boolean cover(Node directory) {
         for (Tree tree : trees) {
-            Term term = tree.term;
-            if (term != null
-                    && term.age.nanos() < term.lifeNanos()
+            Grant grant = tree.grant;
+            if (grant != null
+                    && grant.age.nanos() < grant.lifeNanos()
                     && cache.atomically(() -> tree.kept
                             && directory.stat.isDirectory()
-                            && cache.hasFollowedTo(term.since)
+                            && cache.hasFollowedTo(grant.since)
                             && cache.isAtOrBelow(directory, tree.top)
                             && cache.isPlaced(directory))) {
                 return true;
@@ -216,8 +216,8 @@ final class ReadDelegations implements Runnable {
 
     /** Empty for a tree that is no longer wanted before its grant. */
     private Optional<Operation> next(Tree tree) {
-        Term term = tree.term;
-        if (term == null) {
+        Grant grant = tree.grant;
+        if (grant == null) {
             try {
                 return tree.kept
                         ? Optional.of(new LeaseOperation.Delegate(cache.path(tree.top), label, false, 0, true))
@@ -226,11 +226,11 @@ final class ReadDelegations implements Runnable {
                 return Optional.empty();
             }
         }
-        boolean due = term.age.nanos() > term.lifeNanos() / 2;
-        if (due && tree.kept && tree.opens.get() - term.opens < Demand.CHANGES_MIN) {
+        boolean due = grant.age.nanos() > grant.lifeNanos() / 2;
+        if (due && tree.kept && tree.opens.get() - grant.opens < Demand.CHANGES_MIN) {
             giveUp(tree);
         }
-        long lease = term.lease.id();
+        long lease = grant.lease.id();
         if (!tree.kept) {
             return Optional.of(new LeaseOperation.End(lease));
         }
@@ -239,7 +239,7 @@ final class ReadDelegations implements Runnable {
 
     /** A lease whose grant or end has an unknown outcome ends by itself. */
     private void take(Tree tree, Operation request, Outcome answer, Age sent) {
-        Term term = tree.term;
+        Grant grant = tree.grant;
         if (request instanceof LeaseOperation.End) {
             remove(tree);
         } else if (answer instanceof Outcome.Done done) {
@@ -249,9 +249,10 @@ final class ReadDelegations implements Runnable {
             }
             if (!(request instanceof LeaseOperation.Get)) {
                 demand.granted();
-                tree.term = new Term(done.lease(), term == null ? done.revision() : term.since, sent, tree.opens.get());
+                tree.grant =
+                        new Grant(done.lease(), grant == null ? done.revision() : grant.since, sent, tree.opens.get());
             }
-        } else if (term == null) {
+        } else if (grant == null) {
             demand.refused(tree.top);
             remove(tree);
         } else {
