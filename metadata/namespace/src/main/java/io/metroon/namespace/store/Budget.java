@@ -18,4 +18,8 @@ public record Budget(long rows, long bytes) {
     public static final Budget COMMAND = new Budget(3_000_000, 72 << 20);
 
     static final int BYTES_PER_ROW = 256;
+
+    static int rowsOf(int valueBytes) {
+        return 1 + valueBytes / BYTES_PER_ROW;
+    }
 }

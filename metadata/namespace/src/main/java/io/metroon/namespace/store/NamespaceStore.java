@@ -178,6 +178,14 @@ public final class NamespaceStore implements View, AutoCloseable {
         return before == null ? hidden : live(before);
     }
 
+    /** Removes a row that is known to exist. If it is in a run, it is not read. */
+    void drop(Table table, byte[] key) {
+        byte[] place = table.place(key);
+        changed(table, key);
+        write(place, recent.get(place) != null && below.get(place) == null ? null : REMOVED);
+        cache.put(place, REMOVED);
+    }
+
     private byte @Nullable [] write(byte[] place, byte @Nullable [] value) {
         byte[] before = set(place, value);
         undos.add(new Undo(place, before));

@@ -36,13 +36,18 @@ public final class RowDigest {
         total = total.plus(hash(table, key, value));
     }
 
-    /** Adds a row that may soon be replaced. Its arrays must not change. */
-    void addRecent(Table table, byte[] key, byte[] value) {
+    /** Adds a row that may soon be replaced. Its arrays must not change. Returns its hash. */
+    Digest addRecent(Table table, byte[] key, byte[] value) {
         Digest added = hash(table, key, value);
         total = total.plus(added);
         if (key.length + value.length <= RECENT_ROW_BYTES_MAX) {
             recent[RowCache.slot(key, RECENT_BITS)] = new Hashed(table, key, value, added);
         }
+        return added;
+    }
+
+    void remove(Digest rowHash) {
+        total = total.minus(rowHash);
     }
 
     void remove(Table table, byte[] key, byte[] value) {

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class Rows implements View {
     private final NamespaceStore store;
     private final RowDigest digest = new RowDigest();
+    private final ContentHashes contentHashes = new ContentHashes();
     private Counters counters = Counters.INITIAL;
     private Counters savedCounters = counters;
     private Digest savedDigest = Digest.ZERO;
@@ -44,6 +45,7 @@ public final class Rows implements View {
     /** Sets digest and counters to those of the rows already in the store. */
     public void reset(StateHeader head) {
         digest.reset(head.rows());
+        contentHashes.clear();
         counters = head.counters();
         revision = head.revision();
         savepoint();
@@ -113,7 +115,7 @@ public final class Rows implements View {
     }
 
     private void countRead(byte @Nullable [] value) {
-        countRead(value == null ? 1 : 1 + value.length / Budget.BYTES_PER_ROW);
+        countRead(Budget.rowsOf(value == null ? 0 : value.length));
     }
 
     private void countRead(int rows) {
@@ -199,7 +201,7 @@ public final class Rows implements View {
         byte[] before = store.put(table, key, value);
         if (!Arrays.equals(before, value)) {
             forget(table, key, before);
-            digest.addRecent(table, key, value);
+            contentHashes.put(table, key, digest.addRecent(table, key, value), value.length);
         }
         return before;
     }
@@ -239,6 +241,7 @@ public final class Rows implements View {
     /** Removes a row. Returns its value, or null if there was none. */
     public byte @Nullable [] remove(Table table, byte[] key) {
         byte[] before = store.remove(table, key);
+        contentHashes.remove(table, key);
         forget(table, key, before);
         // Whether a caller tries to remove an absent row may depend on a cache.
         if (before != null) {
@@ -246,6 +249,20 @@ public final class Rows implements View {
             countRead(before);
         }
         return before;
+    }
+
+    /** Removes a row whose value the caller doesn't need. It counts as read even if it is not, since that depends on a cache. */
+    public void drop(RowKey key) {
+        RowKey.Encoded row = key.encode();
+        ContentHashes.Hashed known = contentHashes.remove(row.table(), row.bytes());
+        if (known == null) {
+            remove(row);
+            return;
+        }
+        store.drop(row.table(), row.bytes());
+        digest.remove(known.hash());
+        countWritten(row.bytes().length);
+        countRead(Budget.rowsOf(known.bytes()));
     }
 
     private void forget(Table table, byte[] key, byte @Nullable [] before) {
@@ -257,6 +274,7 @@ public final class Rows implements View {
     /** Starts a unit that {@link #rollback} undoes. */
     public void savepoint() {
         store.savepoint();
+        contentHashes.savepoint();
         savedCounters = counters;
         savedDigest = digest.total();
     }
@@ -264,6 +282,7 @@ public final class Rows implements View {
     /** Undoes every change since the last {@link #savepoint}. */
     public void rollback() {
         store.rollback();
+        contentHashes.rollback();
         counters = savedCounters;
         digest.reset(savedDigest);
     }

@@ -403,7 +403,7 @@ public final class Tree extends TreeView {
         if (inode.hasRow()) {
             rows.remove(new TreeKey.Attributes(inode.number()));
         }
-        inode.dependentRows().forEach(rows::remove);
+        inode.dependentRows().forEach(rows::drop);
         if (inode.isChunked()) {
             extents.release(inode.contentNumber());
         }
@@ -631,7 +631,7 @@ public final class Tree extends TreeView {
     private Inode write(LookupResult place, Inode.Draft draft, boolean newName) {
         draft.payloads.forEach((key, payload) -> {
             if (payload == null) {
-                rows.remove(key);
+                rows.drop(key);
             } else {
                 rows.putPayload(key, payload);
             }
