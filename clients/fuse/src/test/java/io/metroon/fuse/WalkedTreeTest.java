@@ -85,6 +85,21 @@ class WalkedTreeTest {
         assertThat(here.kernel.list(ROOT, "p/t/0")).contains("new");
     }
 
+    /** Two round trips for each directory, across an ocean. */
+    @Test
+    void aWalkOverASlowLink_getsADelegation() {
+        await().pollInSameThread()
+                .pollInterval(Duration.ofMillis(1))
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> {
+                    for (String name : here.kernel.list(ROOT, "p/t")) {
+                        here.kernel.clock.skip(Duration.ofMillis(200));
+                        here.kernel.list(ROOT, "p/t/" + name);
+                    }
+                    return !rest.leases().list().isEmpty();
+                });
+    }
+
     @Test
     void afterTheWalk_theTreeIsGivenBack() {
         delegate();

@@ -47,6 +47,9 @@ public final class Demand {
     private final Clock clock;
     private final int changesMin;
 
+    /** How long work counts. */
+    private final long windowNanos;
+
     @GuardedBy("this") private final List<Work> recent = new ArrayList<>();
 
     @GuardedBy("this") private final Map<Long, Setbacks> setbacks = new LinkedHashMap<>();
@@ -61,10 +64,11 @@ public final class Demand {
     private record Setbacks(int count, long nanos) {}
 
     public Demand(Cache cache, Owners owners, Clock clock) {
-        this(cache, owners, clock, CHANGES_MIN);
+        this(cache, owners, clock, CHANGES_MIN, RECENT_NANOS);
     }
 
-    Demand(Cache cache, Owners owners, Clock clock, int changesMin) {
+    Demand(Cache cache, Owners owners, Clock clock, int changesMin, long windowNanos) {
+        this.windowNanos = windowNanos;
         this.changesMin = changesMin;
         changesNeeded = changesMin;
         this.cache = cache;
@@ -77,7 +81,7 @@ public final class Demand {
         long now = clock.nanos();
         add(new Work(directory, changes ? 1 : 0, now));
         List<Work> all = Stream.concat(recent.stream(), delegated.stream())
-                .filter(work -> now - work.nanos < RECENT_NANOS)
+                .filter(work -> now - work.nanos < windowNanos)
                 .toList();
         List<Work> changed = all.stream().filter(work -> work.changes > 0).toList();
         if (changed.isEmpty()) {
@@ -133,8 +137,8 @@ public final class Demand {
                 .clear();
     }
 
-    private static boolean wasListed(Node directory, long now) {
-        return directory.listedNanos != 0 && now - directory.listedNanos < RECENT_NANOS;
+    private boolean wasListed(Node directory, long now) {
+        return directory.listedNanos != 0 && now - directory.listedNanos < windowNanos;
     }
 
     private int lowestAbove(Node directory, List<Node> candidates) {

@@ -84,7 +84,7 @@ final class ReadDelegations implements Runnable {
         this.cluster = cluster;
         this.cache = cache;
         this.label = label;
-        demand = new Demand(cache, owners, cache.clock, Demand.CHANGES_THAT_PAY);
+        demand = new Demand(cache, owners, cache.clock, Demand.CHANGES_THAT_PAY, Cache.WALK_NANOS);
     }
 
     int count() {
