@@ -1,15 +1,18 @@
 """Measures Metroon's mount beside MooseFS with a tree of real size, and a round trip between the mounts and the servers.
 
 The servers are those of mounts.sh. One mount of each system writes, for Metroon with --delegate, and others read. The tree has this machine's
-headers, Python modules and shared files of up to 256 KiB. Each job runs once. Needs root, /dev/net/tun and Debian's python3-pandas.
+headers, Python modules and shared files of up to 256 KiB. Jobs on the tree run once, and the short ones in rounds.
+Needs root, /dev/net/tun and Debian's python3-pandas.
 """
 import argparse
 import dataclasses
+import functools
 import itertools
 import os
 import random
 import shutil
 import signal
+import statistics
 import sys
 import tempfile
 import time
@@ -28,8 +31,8 @@ READERS = 4
 WARM_UP_FILES = 300
 JOB_SECONDS = 1800
 MOOSEFS = "MooseFS"
-# The seconds by job and mount.
-Times = dict[str, dict[str, float]]
+# The seconds of each round, by job and mount.
+Times = dict[str, dict[str, list[float]]]
 
 
 @dataclasses.dataclass
@@ -93,9 +96,11 @@ def import_packages(directory: Path, _: Tree) -> None:
     run("env", f"PYTHONPATH={directory.parent}/packages", "/usr/bin/python3", "-B", "-c", "import numpy, pandas")
 
 
-def large_readers(directory: Path, _: Tree) -> None:
+def large_readers(turn: int, directory: Path, _: Tree) -> None:
+    """Each round has files of its own, which no reader has cached."""
+    numbers = range(turn * READERS, (turn + 1) * READERS)
     with ThreadPoolExecutor(READERS) as threads:
-        list(threads.map(lambda number: run("dd", f"if={directory}/large-{number}", "of=/dev/null", "bs=1M"), range(READERS)))
+        list(threads.map(lambda number: run("dd", f"if={directory}/large-{number}", "of=/dev/null", "bs=1M"), numbers))
 
 
 @dataclasses.dataclass
@@ -109,7 +114,7 @@ class System:
         return next(iter(self.writer.values()))
 
 
-def play(systems: list[System], tree: Tree, name: str) -> Times:
+def play(systems: list[System], tree: Tree, name: str, rounds: int = 1) -> Times:
     """Runs all jobs in a new directory. The systems take turns in each."""
     times: Times = {}
 
@@ -121,19 +126,22 @@ def play(systems: list[System], tree: Tree, name: str) -> Times:
                     signal.alarm(JOB_SECONDS)
                     began = time.perf_counter()
                     job(point / name, tree)
-                    times.setdefault(title, {})[mount] = time.perf_counter() - began
-                print(f"{name}, {title}, {mount}: {times[title][mount]:.2f} s", file=sys.stderr, flush=True)
+                seconds = time.perf_counter() - began
+                times.setdefault(title, {}).setdefault(mount, []).append(seconds)
+                print(f"{name}, {title}, {mount}: {seconds:.2f} s", file=sys.stderr, flush=True)
 
     for system in systems:
         (system.point() / name).mkdir()
-        for number in range(READERS):
+        for number in range(rounds * READERS):
             (system.point() / name / f"large-{number}").write_bytes(os.urandom(tree.mebibytes * MIB // READERS))
     each(f"untar of {len(tree.names):,} files", untar, reads=False)
     each("`git status`", status, reads=False)
     each("cold `grep -r`", grep, reads=True)
     each(f"second epoch over {len(tree.names) // 2:,} files", epoch, reads=True)
-    each("warm `import numpy, pandas`", import_packages, reads=True, runs=2)
-    each(f"four readers of {tree.mebibytes} MiB", large_readers, reads=True)
+    for _ in range(rounds):
+        each("warm `import numpy, pandas`", import_packages, reads=True, runs=2)
+    for turn in range(rounds):
+        each(f"four readers of {tree.mebibytes} MiB", functools.partial(large_readers, turn), reads=True)
     each("`rm -r`", remove, reads=False)
     signal.alarm(0)
     return times
@@ -144,7 +152,7 @@ def warm_up(system: System, tree: Tree, seconds: int) -> bool:
     deadline = time.monotonic() + seconds
     totals: list[float] = []
     while time.monotonic() < deadline:
-        totals.append(sum(sum(job.values()) for job in play([system], tree, f"warm-up-{len(totals)}").values()))
+        totals.append(sum(sum(map(sum, job.values())) for job in play([system], tree, f"warm-up-{len(totals)}").values()))
         if totals[:-2] and min(totals[-2:]) > 0.95 * min(totals[:-2]):
             return True
     return False
@@ -161,9 +169,14 @@ def start(machine: mounts.Machine, port: int) -> list[System]:
             System({MOOSEFS: mounts.moosefs(machine, port)}, {MOOSEFS: mounts.moosefs_mount(machine, port, "moosefs-reader")})]
 
 
+def row(title: str, own: list[float], peer: list[float]) -> str:
+    ratios = [seconds / other for seconds, other in zip(own, peer, strict=True)]
+    spread = f" ({min(ratios):.2f} to {max(ratios):.2f})" if len(ratios) > 1 else ""
+    return f"| {title} | {statistics.median(own):.2f} | {statistics.median(peer):.2f} | {statistics.median(ratios):.2f}{spread} |"
+
+
 def table(times: Times) -> str:
-    rows = [f"| {job}, {mount} | {seconds:.2f} | {of[MOOSEFS]:.2f} | {seconds / of[MOOSEFS]:.2f} |"
-            for job, of in times.items() for mount, seconds in of.items() if mount != MOOSEFS]
+    rows = [row(f"{job}, {mount}", of[mount], of[MOOSEFS]) for job, of in times.items() for mount in of if mount != MOOSEFS]
     return "\n".join(["| | Seconds | MooseFS | ÷ MooseFS |", "|---|---|---|---|", *rows])
 
 
@@ -171,14 +184,15 @@ def options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="mounts.sh --distant", description=__doc__)
     parser.add_argument("--files", type=int, default=20_000, help="files in the tree (default: 20000)")
     parser.add_argument("--mebibytes", type=int, default=192, help="size of the four large files together (default: 192)")
+    parser.add_argument("--rounds", type=int, default=5, help="of the import and the large readers (default: 5)")
     parser.add_argument("--round-trip", type=float, default=1, metavar="MS", help="what the link adds (default: 1)")
     parser.add_argument("--warm-up", type=int, default=180, metavar="SECONDS",
                         help="Metroon repeats small jobs until their times level off, at most so long (default: 180)")
     parser.add_argument("--port", type=int, default=22000, help="the first of 220 ports that may be used (default: 22000)")
     parser.add_argument("--directory", type=Path, help="where the data goes while it runs (default: the temporary directory)")
     chosen = parser.parse_args()
-    if min(chosen.files, chosen.mebibytes) < 1 or min(chosen.round_trip, chosen.warm_up) < 0:
-        parser.error("--files and --mebibytes must be positive, and --round-trip and --warm-up not negative")
+    if min(chosen.files, chosen.mebibytes, chosen.rounds) < 1 or min(chosen.round_trip, chosen.warm_up) < 0:
+        parser.error("--files, --mebibytes and --rounds must be positive, and --round-trip and --warm-up not negative")
     if "OWN_ADDRESS" not in os.environ or not shutil.which("mfsmaster") or not (PACKAGES / "pandas").exists():
         parser.error("this needs root, iproute2, MooseFS and python3-pandas")
     return chosen
@@ -205,7 +219,7 @@ def main() -> None:
         for job in (untar, status, remove):
             os.utime(systems[0].point())
             job(systems[0].point(), tree)
-        print(table(play(systems, tree, "measured")), flush=True)
+        print(table(play(systems, tree, "measured", chosen.rounds)), flush=True)
 
 
 if __name__ == "__main__":
