@@ -97,7 +97,7 @@ final class FileReader {
         for (long at = ahead.next(); at < windowEnd; ) {
             Block block = file.cache.at(at);
             if (block == null) {
-                block = new Block(at, (int) Math.min(ahead.blockBytes(), Math.min(size, file.cache.gapEnd(at)) - at));
+                block = new Block(at, (int) Math.min(ahead.blockBytes(at), Math.min(size, file.cache.gapEnd(at)) - at));
                 if (!file.cache.add(block)) {
                     return;
                 }

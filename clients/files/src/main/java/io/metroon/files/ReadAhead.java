@@ -7,7 +7,7 @@ package io.metroon.files;
  */
 final class ReadAhead {
     private static final int WINDOW_BYTES_MAX = 8 << 20;
-    private static final int BLOCKS_IN_WINDOW = 4;
+    private static final int BLOCK_BYTES_MAX = 2 << 20;
     private static final int BLOCK_BYTES_MIN = 128 << 10;
     private static final int READS_OUT_OF_ORDER = 4;
 
@@ -57,8 +57,12 @@ final class ReadAhead {
         return window;
     }
 
-    /** How much to fetch with one request. */
-    int blockBytes() {
-        return Math.max(BLOCK_BYTES_MIN, window / BLOCKS_IN_WINDOW);
+    /**
+     * How much to fetch with one request from an offset on. Two blocks fit the window, so one travels while the other is read. They end at
+     * multiples of a power of two, as do chunks, their checksums and the kernel's reads, so few of these are split between requests.
+     */
+    int blockBytes(long offset) {
+        int whole = Math.max(BLOCK_BYTES_MIN, Math.min(BLOCK_BYTES_MAX, Integer.highestOneBit(window / 2)));
+        return whole - (int) (offset % whole);
     }
 }
