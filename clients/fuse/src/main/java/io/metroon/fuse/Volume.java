@@ -200,7 +200,7 @@ final class Volume {
         SqliteWal databases = new SqliteWal(pages.files(), cache, plain.remote(), kernel, plain.files());
         EarlyOpens opens = new EarlyOpens(databases, pages, cache, threads);
         CurrentPaths paths = new CurrentPaths(pages, opens, inodes, checks, periods, bounded, host);
-        Exports exports = new Exports(paths, inodes);
+        Exports exports = new Exports(paths, inodes, plain.directories());
         if (!state.isAttached()) {
             return exports;
         }

@@ -163,7 +163,7 @@ final class BoundedReader {
                 ? recent("current").stream()
                         .map(target -> path.replace("current", target))
                         .toList()
-                : List.of(path);
+                : DIRECTORIES.contains(path) ? recent(path) : List.of(path);
         assertThat(result)
                 .as(path)
                 .isIn(ways.stream().flatMap(way -> recent(way).stream()).toList());
@@ -185,8 +185,12 @@ final class BoundedReader {
                         .entry()
                         .target()));
         for (String directory : DIRECTORIES) {
+            // A program opens the directory that has the name at one moment, and lists it at another, wherever it is
+            // then.
+            String inode = "inode " + rest.stat(stored(directory)).inode();
+            record(directory, inode);
             record(
-                    directory,
+                    inode,
                     rest.list(stored(directory), Listing.FIRST).entries().stream()
                             .map(entry -> entry.name().toString())
                             .toList()

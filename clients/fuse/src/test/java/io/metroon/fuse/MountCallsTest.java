@@ -370,6 +370,41 @@ class MountCallsTest {
         }
     }
 
+    @Test
+    void aLookupThatAGapOvertakes_endsTheOldNameOfAMovedDirectory() {
+        rest.createDirectories("/old/inner");
+        here.catchUp();
+        kernel.stat(ROOT, "old");
+        here.feed.hold();
+        rest.rename("/old", "/new");
+        Cache cache = here.volume.cache;
+        var sent = cache.ticket();
+
+        cache.dropAll();
+        var moved = cache.seen(cache.node(Operations.ROOT), Octets.of("new"), rest.stat("/new"), sent);
+
+        assertThat(cache.path(moved).names()).containsExactly(Octets.of("new"));
+    }
+
+    @Test
+    void anOpenDirectory_isListed_afterAMoveInAGap() {
+        for (boolean gapComesLate : List.of(false, true)) {
+            String name = "d-" + gapComesLate;
+            rest.createDirectories("/" + name + "/inner");
+            here.catchUp();
+            long handle = kernel.openDirectory(ROOT, name);
+            here.feed.hold();
+            here.feed.loseNext();
+            rest.rename("/" + name, "/moved-" + name);
+            if (!gapComesLate) {
+                here.catchUp();
+            }
+
+            assertThat(here.outcome(() -> kernel.readDirectory(handle, 0, 9).values(), here.feed::release))
+                    .contains("inner");
+        }
+    }
+
     private static void attach(Machine machine, Descriptor index) {
         assertThat(machine.operations()
                         .files()

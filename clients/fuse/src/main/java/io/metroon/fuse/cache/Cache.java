@@ -409,9 +409,11 @@ public final class Cache {
         link.seen = Math.max(link.seen, ticket.time());
         link.trusted |= current && watchable.test(directory.stat);
         directory.complete &= link.trusted || !node.isLive();
-        if (current && node.links.size() > 1 && (stat.isDirectory() || stat.nlink() == 1)) {
+        if (node.isLive() && node.links.size() > 1 && (stat.isDirectory() || stat.nlink() == 1)) {
             for (Link other : List.copyOf(node.links)) {
-                if (other != link) {
+                // An overtaken answer is still newer than a name from before its request.
+                if (other != link
+                        && (current || (!other.trusted && Math.max(other.made, other.seen) < ticket.time()))) {
                     withdraw(other, Fate.EXISTS, stat.version());
                 }
             }

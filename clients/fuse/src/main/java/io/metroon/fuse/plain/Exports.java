@@ -28,7 +28,7 @@ import java.util.Optional;
  * <p>The cache keeps a node after the kernel has forgotten it, and knows its path. The cluster has no index by inode number, so for any other
  * node it searches the mounted directory. That is slow in a large tree, but can't reach what the mount or its token may not.
  *
- * <p>The same search finds a working directory that has moved without an event. Any other directory is looked up before it is used.
+ * <p>The same search finds a working or open directory that has moved without an event. Any other directory is looked up before it is used.
  */
 public final class Exports extends Forwarding {
     private static final byte[] ITSELF = {'.'};
@@ -39,9 +39,11 @@ public final class Exports extends Forwarding {
     private final Inodes inodes;
     private final Cache cache;
     private final Remote remote;
+    private final OpenDirectories openDirectories;
 
-    public Exports(Operations next, Inodes inodes) {
+    public Exports(Operations next, Inodes inodes, OpenDirectories openDirectories) {
         super(next);
+        this.openDirectories = openDirectories;
         this.inodes = inodes;
         cache = inodes.cache();
         remote = inodes.remote();
@@ -69,6 +71,22 @@ public final class Exports extends Forwarding {
             @Override
             public long open(Caller caller, long id, int flags) {
                 return super.open(caller, placed(id), flags);
+            }
+
+            @Override
+            public void read(long handle, long offset, Listing into) {
+                long id = placed(openDirectories.node(handle).id);
+                try {
+                    super.read(handle, offset, into);
+                } catch (ErrnoException failed) {
+                    // The gap may have come during the read, which the kernel won't repeat. At a later offset ESTALE
+                    // can also mean a lost position.
+                    if (failed.errno() != Errno.ESTALE || offset != 0) {
+                        throw failed;
+                    }
+                    placed(id);
+                    super.read(handle, offset, into);
+                }
             }
         };
     }
