@@ -405,6 +405,24 @@ class MountCallsTest {
         }
     }
 
+    /** Without a cursor, as after a restart, the next page needs the directory's path. */
+    @Test
+    void aListing_goesOn_afterAMoveInAGap() {
+        List.of("/d/a", "/d/b").forEach(rest::createDirectories);
+        here.catchUp();
+        long handle = kernel.openDirectory(ROOT, "d");
+        kernel.readDirectory(handle, 0, 3);
+        here.restart(false, () -> {});
+        here.catchUp();
+        assertThat(kernel.readDirectory(handle, 2, 1).values()).containsExactly("a");
+        here.feed.hold();
+        here.feed.loseNext();
+        rest.rename("/d", "/moved");
+
+        assertThat(here.outcome(() -> kernel.readDirectory(handle, 3, 9).values(), here.feed::release))
+                .isEqualTo("[b]");
+    }
+
     private static void attach(Machine machine, Descriptor index) {
         assertThat(machine.operations()
                         .files()

@@ -79,9 +79,9 @@ public final class Exports extends Forwarding {
                 try {
                     super.read(handle, offset, into);
                 } catch (ErrnoException failed) {
-                    // The gap may have come during the read, which the kernel won't repeat. At a later offset ESTALE
-                    // can also mean a lost position.
-                    if (failed.errno() != Errno.ESTALE || offset != 0) {
+                    // The gap may have come during the read, which the kernel won't repeat.
+                    // A seek to a lost position just fails again.
+                    if (failed.errno() != Errno.ESTALE) {
                         throw failed;
                     }
                     placed(id);
