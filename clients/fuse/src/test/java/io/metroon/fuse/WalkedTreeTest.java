@@ -40,6 +40,9 @@ import org.junit.jupiter.api.condition.OS;
 class WalkedTreeTest {
     private static final int DIRECTORIES = 20;
 
+    /** The walks don't list its parent, which could end its delegation too. */
+    private static final String INSIDE = "p/t/0/ignored/inside";
+
     private final InMemoryNode node = InMemoryNode.start();
     private final BlockingMetroonClient rest = Machine.direct(node);
     private final Machine here;
@@ -100,6 +103,46 @@ class WalkedTreeTest {
                 });
     }
 
+    /** Git changes its own directory before a walk, and its reads there would keep that delegation for ever. */
+    @Test
+    void aDelegationInside_thatIsOnlyRead_makesWay_andLosesNothing() {
+        delegateInside();
+        ModelKernel.Descriptor open = here.kernel.open(ROOT, INSIDE + "/f", ModelKernel.O_WRONLY);
+        here.kernel.write(open, 0, "before");
+
+        walkUntilCached(() -> here.kernel.readFile(ROOT, INSIDE + "/f"));
+        here.kernel.write(open, 6, " after");
+        here.kernel.close(open);
+
+        assertThat(rest.readString("/m/" + INSIDE + "/f")).isEqualTo("before after");
+    }
+
+    @Test
+    void aDelegationInside_thatIsChangedDuringTheWalk_stays() {
+        long lease = delegateInside();
+
+        for (String name : here.kernel.list(ROOT, "p/t")) {
+            here.kernel.writeFile(ROOT, INSIDE + "/f", name);
+            here.kernel.list(ROOT, "p/t/" + name);
+        }
+
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(here.volume.counters()).containsEntry("delegations", 1));
+        assertThat(rest.leases().list()).extracting(Lease::id).contains(lease);
+    }
+
+    private long delegateInside() {
+        rest.createDirectory(MetroonPath.of("/m/" + INSIDE).parent());
+        here.catchUp();
+        here.kernel.mkdir(ROOT, INSIDE);
+        here.kernel.writeFile(ROOT, INSIDE + "/f", "");
+        return rest.leases().list().stream()
+                .filter(lease -> lease.delegation().isPresent())
+                .findFirst()
+                .orElseThrow()
+                .id();
+    }
+
     @Test
     void afterTheWalk_theTreeIsGivenBack() {
         delegate();
@@ -118,16 +161,21 @@ class WalkedTreeTest {
         }
     }
 
-    /** Walks until a whole walk needs no round trip. */
     private void delegate() {
         // Ends the pauses after earlier recalls.
         here.kernel.clock.skip(Duration.ofMinutes(3));
         here.catchUp();
         here.kernel.forget();
+        walkUntilCached(() -> {});
+    }
+
+    /** Walks until a whole walk needs no round trip. */
+    private void walkUntilCached(Runnable beforeEach) {
         await().pollInSameThread()
                 .pollInterval(Duration.ofMillis(1))
                 .atMost(Duration.ofMinutes(1))
                 .until(() -> {
+                    beforeEach.run();
                     long before = here.client.requestsSent();
                     walk();
                     return here.client.requestsSent() == before;

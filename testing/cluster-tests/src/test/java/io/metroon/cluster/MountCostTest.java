@@ -120,15 +120,24 @@ class MountCostTest {
     }
 
     @Test
-    void gitStatus_ofARestedTree_takesFewRoundTrips() throws Exception {
+    void gitStatus_afterOtherGitCommands_takesFewRoundTrips() throws Exception {
+        // Git reads each file again that was changed in the same second as its index.
         mounts.sh("""
-        git init -q fast/walked; cd fast/walked; seq 200 | xargs mkdir; seq -f %g/file 200 | xargs touch
-        git add .; touch ..; git status -s >/dev/null; touch ..""");
+        git init -q fast/walked; cd fast/walked; seq 200 | xargs mkdir; seq -f %g/file 200 | xargs touch -d yesterday
+        git add .; touch ..; git status -s >/dev/null""");
+        // Without a read delegation, each directory takes at least one.
+        long bound = 200;
 
-        MountCosts.Cost cost = costs.of("fast", "git -C fast/walked status -s >/dev/null");
+        // A walk doesn't wait for its grant, so one slow sync of the log can outlast it.
+        long least = Long.MAX_VALUE;
+        for (int walks = 0; walks < 3 && least > bound; walks++) {
+            // After the pause, the mount takes a delegation of .git alone.
+            mounts.sh("sleep 2; touch fast; for i in 1 2 3 4; do git -C fast/walked config test.count $i; done");
+            MountCosts.Cost cost = costs.of("fast", "git -C fast/walked status -s >/dev/null");
+            least = Math.min(least, cost.roundTrips() - cost.ofTimers(TIMERS + TURNS, 2));
+        }
 
-        // Without a read delegation, each directory takes two.
-        assertThat(cost.roundTrips()).isLessThanOrEqualTo(200 + cost.ofTimers(TIMERS + TURNS, 2));
+        assertThat(least).isLessThanOrEqualTo(bound);
     }
 
     /** Without batches, 500 files take 1,000 entries and more. */

@@ -126,7 +126,7 @@ public final class Delegations {
         this.onLoss = onLoss;
         demand = new Demand(cache, owners, cache.clock);
         pending = new PendingGrant(cache);
-        readOnly = new ReadDelegations(batch -> send(this.client, batch), cache, owners, label, failures);
+        readOnly = new ReadDelegations(batch -> send(this.client, batch), this::vacate, cache, owners, label, failures);
         this.features = features;
         this.failures = failures;
         journal = new Journal(
@@ -665,6 +665,21 @@ public final class Delegations {
         }
     }
 
+    /**
+     * Begins to give back those below a directory that a program walks, and returns whether any is still to end. A writer loses more than the walk
+     * gains, so all stay if one has had a change since the walk began.
+     */
+    boolean vacate(Node top) {
+        List<Delegation> inside = held(held -> held.directory != top && cache.isAtOrBelow(held.directory, top));
+        if (inside.isEmpty()
+                || inside.stream().anyMatch(held -> held.isKept() && held.work().nanos() - top.listedNanos > 0)) {
+            return false;
+        }
+        inside.forEach(Delegation::giveUp);
+        checkSoon();
+        return true;
+    }
+
     private void makeWay(Delegation held) {
         if (held.since != 0) {
             demand.returned(held.work());
@@ -684,6 +699,7 @@ public final class Delegations {
                 }
                 files.dropAll(held);
                 remove(held);
+                readOnly.checkSoon();
             }
             return held;
         });

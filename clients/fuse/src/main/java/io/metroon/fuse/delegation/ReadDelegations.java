@@ -32,10 +32,12 @@ import org.jspecify.annotations.Nullable;
  * from the request. So nothing depends on hearing of a recall: that only lets the other client go on sooner.
  *
  * <p>One thread sends all requests, one batch a round, and no read waits for it. A change of this mount would recall the delegation as that of any
- * client does, and the cluster would then grant none for a moment. So it ends the delegation first.
+ * client does, and the cluster would then grant none for a moment. So it ends the delegation first. Delegations don't nest, so those that the mount has
+ * for changes inside the tree must end before the grant.
  */
 final class ReadDelegations implements Runnable {
     private final Function<List<Operation>, List<Outcome>> cluster;
+    private final Predicate<Node> vacate;
     private final Cache cache;
     private final String label;
     private final BiConsumer<String, Throwable> failures;
@@ -73,15 +75,22 @@ final class ReadDelegations implements Runnable {
         }
     }
 
-    /** {@code cluster} executes a batch, and returns its failures as outcomes. */
+    /**
+     * Holds none at first.
+     *
+     * @param cluster executes a batch, and returns its failures as outcomes
+     * @param vacate see {@link Delegations#vacate}
+     */
     ReadDelegations(
             Function<List<Operation>, List<Outcome>> cluster,
+            Predicate<Node> vacate,
             Cache cache,
             Owners owners,
             String label,
             BiConsumer<String, Throwable> failures) {
         this.failures = failures;
         this.cluster = cluster;
+        this.vacate = vacate;
         this.cache = cache;
         this.label = label;
         demand = new Demand(cache, owners, cache.clock, Demand.CHANGES_THAT_PAY, Cache.WALK_NANOS);
@@ -176,7 +185,7 @@ final class ReadDelegations implements Runnable {
         demand.returned(work(tree));
     }
 
-    /** Asks the cluster for recalls. */
+    /** Asks the cluster for recalls, and for the trees that wait for a grant. */
     void checkSoon() {
         roundsWanted.release();
     }
@@ -204,6 +213,9 @@ final class ReadDelegations implements Runnable {
     private void round() {
         Map<Tree, Operation> requests = new LinkedHashMap<>();
         for (Tree tree : trees) {
+            if (tree.kept && tree.grant == null && vacate.test(tree.top)) {
+                continue;
+            }
             next(tree).ifPresentOrElse(request -> requests.put(tree, request), () -> remove(tree));
         }
         if (!requests.isEmpty()) {
