@@ -75,12 +75,7 @@ final class ReadDelegations implements Runnable {
         }
     }
 
-    /**
-     * Holds none at first.
-     *
-     * @param cluster executes a batch, and returns its failures as outcomes
-     * @param vacate see {@link Delegations#vacate}
-     */
+    /** {@code cluster} executes a batch, and returns its failures as outcomes. {@code vacate} is {@link Delegations#vacate}. */
     ReadDelegations(
             Function<List<Operation>, List<Outcome>> cluster,
             Predicate<Node> vacate,
