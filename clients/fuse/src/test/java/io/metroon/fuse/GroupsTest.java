@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +47,39 @@ class GroupsTest {
             ChangingGroups model = new ChangingGroups(root.blocking(), new Random(Seeds.one("groups")));
             try (Machine here = Machine.ofUser(node, ada, delegates, Duration.ZERO)) {
                 model.play(here, Effort.of(100, 1_000));
+            }
+        }
+    }
+
+    @Tag("full")
+    @Test
+    void aGroupThatIsLeft_closesADelegatedTreeWithinTheBound_alsoWhileTheFeedHangs() throws IOException {
+        try (InMemoryNode node = InMemoryNode.start();
+                MetroonClient administrator = login(node, "root");
+                MetroonClient ada = login(node, "ada")) {
+            Machine.direct(node).accounts().addUser("root", List.of(), PASSWORD);
+            BlockingMetroonClient root = administrator.blocking();
+            root.accounts().addUser("ada", List.of("own", "team"), PASSWORD);
+            root.createDirectory("/team");
+            root.setAttributes("/team", Attributes.NONE.mode(0770).group("team"));
+            ada.blocking().createDirectory("/team/ada");
+            try (Machine here = Machine.ofUser(node, ada, true, Duration.ZERO)) {
+                here.kernel.mkdir(ROOT, "team/ada/d");
+                here.kernel.writeFile(ROOT, "team/ada/d/f", "text");
+                here.sync();
+                assertThat(here.kernel.readFile(ROOT, "team/ada/d/f")).isEqualTo("text");
+                assertThat(root.leases().list())
+                        .anyMatch(lease -> lease.delegation().isPresent());
+
+                here.feed.hold();
+                root.accounts().changeUser("ada", List.of("own"), null);
+                here.kernel.clock.skip(Identity.BOUND);
+
+                assertThatThrownBy(() -> here.kernel.readFile(ROOT, "team/ada/d/f"))
+                        .hasMessage("EACCES");
+                assertThatThrownBy(() -> here.kernel.list(ROOT, "team/ada/d")).hasMessage("EACCES");
+                assertThatThrownBy(() -> here.kernel.mkdir(ROOT, "team/ada/d/new"))
+                        .hasMessage("EACCES");
             }
         }
     }

@@ -132,7 +132,7 @@ public final class CurrentPaths extends Translating<Caller, Request> {
     public Entry lookup(Caller caller, long directory, byte[] bytes) {
         Node parent = cache.node(directory);
         Octets name = FileSystem.name(bytes);
-        confirmGroups(parent);
+        identity.confirmIfDue();
         Evidence walk = walks.before(caller, parent, name);
         long since = periods.walksUnsureSince();
         try {
@@ -437,22 +437,20 @@ public final class CurrentPaths extends Translating<Caller, Request> {
 
     private <T> T opening(Caller caller, long id, int rights, Need need, Function<Request, T> open) {
         Node node = cache.node(id);
-        return withCurrentGroups(
-                node,
-                () -> arriving(caller, List.of(new End(node, rights)), need, (request, walk) -> {
-                    checks.requireOpenToday(caller, node);
-                    return open.apply(request);
-                }));
+        return withCurrentGroups(() -> arriving(caller, List.of(new End(node, rights)), need, (request, walk) -> {
+            checks.requireOpenToday(caller, node);
+            return open.apply(request);
+        }));
     }
 
     @Override
     public void access(long id, int rights) {
-        withCurrentGroups(cache.node(id), Forwarding.returning(() -> super.access(id, rights)));
+        withCurrentGroups(Forwarding.returning(() -> super.access(id, rights)));
     }
 
     /** Runs a request whose rights the mount may check itself. It never refuses by groups that it has not just confirmed. */
-    private <T> T withCurrentGroups(Node node, Supplier<T> request) {
-        confirmGroups(node);
+    private <T> T withCurrentGroups(Supplier<T> request) {
+        identity.confirmIfDue();
         long changes = identity.changes();
         try {
             return request.get();
@@ -468,13 +466,6 @@ public final class CurrentPaths extends Translating<Caller, Request> {
         }
     }
 
-    /** A delegation has only entries of the user's own, and goes on while the cluster is away. */
-    private void confirmGroups(Node node) {
-        if (reasons.mustAsk(Need.CURRENT, node)) {
-            identity.confirmIfDue();
-        }
-    }
-
     private <T> T creating(Caller caller, NewName name, BiFunction<Request, Evidence, T> create) {
         List<End> ends = List.of(newName(name.directory(), name.name()));
         return names.making(caller, name.directory(), () -> arriving(caller, ends, Need.CURRENT, create));
@@ -485,6 +476,7 @@ public final class CurrentPaths extends Translating<Caller, Request> {
     }
 
     private <T> T arriving(Caller caller, List<End> ends, Need need, BiFunction<Request, Evidence, T> answer) {
+        identity.confirmIfDue();
         Evidence walk = walks.arrived(caller, ends);
         if (!walk.maybeSecond()) {
             files.cancel(caller);
