@@ -198,19 +198,21 @@ public final class Mount {
      * Goes on with the mount of a process that has suspended it or has crashed, with the same settings. After a {@link MetroonException} it can
      * be called again.
      *
-     * @throws IOException if no process can go on. The connection is ended
+     * @throws IOException if this process can't go on. After a crash the connection is ended; a suspended mount stays for another try
      */
     public static Mount resume(
             MetroonClient client, Settings settings, Consumer<String> log, boolean traces, Connection connection)
             throws IOException {
-        Mount mount = new Mount(client, settings, log, traces, readable(connection));
+        SharedState inherited = readable(connection);
+        boolean crashed = !inherited.isSuspended();
+        Mount mount = new Mount(client, settings, log, traces, inherited);
         try {
             mount.takeOver(connection, log);
             return mount;
         } catch (IOException | RuntimeException failed) {
             Optional.ofNullable(mount.volume).ifPresent(Volume::abandon);
             Optional.ofNullable(mount.session).ifPresent(Session::close);
-            if (failed instanceof IOException) {
+            if (failed instanceof IOException && crashed) {
                 connection.end();
             }
             connection.stopServing();
@@ -235,7 +237,7 @@ public final class Mount {
         session = inherited;
         connection = kept;
         Volume made = assemble(inherited, inherited.connect(false, state), root, state);
-        Optional<List<byte[]>> requests = made.resume(log);
+        Optional<List<byte[]>> requests = StandIn.during(kept, state, () -> made.resume(log));
         StandIn.replay(state, made.operations);
         if (requests.isEmpty()) {
             inherited.resend();
@@ -319,6 +321,9 @@ public final class Mount {
         if (suspended) {
             serving.close();
             connection().close();
+            // Frees the cache, since this process may have to resume the mount itself.
+            volume = null;
+            session = null;
         } else {
             TimeUnit.NANOSECONDS.sleep(FIRST_PAUSE.toNanos());
         }
@@ -411,7 +416,7 @@ public final class Mount {
     /** The counters, in the text format of Prometheus. */
     public String counters() {
         Map<String, Number> all = new TreeMap<>(activity.counters());
-        all.putAll(Objects.requireNonNull(volume).counters());
+        Optional.ofNullable(volume).map(Volume::counters).ifPresent(all::putAll);
         all.put("round_trips_total", client.requestsSent());
         return all.entrySet().stream()
                 .map(one -> "metroon_mount_" + one.getKey() + " " + one.getValue() + "\n")
@@ -425,7 +430,10 @@ public final class Mount {
 
     /** Waits until the changes that delegations have answered so far are stored, however long the cluster is away. */
     public void awaitStored() throws LostChangesException {
-        Objects.requireNonNull(volume).awaitStored();
+        Volume parts = volume;
+        if (parts != null) {
+            parts.awaitStored();
+        }
     }
 
     /** Waits until the directory is unmounted, and then sends what is left and ends the lease; or until the mount is suspended. */
@@ -440,7 +448,10 @@ public final class Mount {
      *     serve. Otherwise, or if it returns, the mount ends
      */
     public void awaitEnd(Consumer<Throwable> crash) throws IOException {
-        Session serving = Objects.requireNonNull(session);
+        Session serving = session;
+        if (serving == null) {
+            return;
+        }
         try {
             ended.join();
         } catch (CompletionException broken) {
@@ -468,6 +479,8 @@ public final class Mount {
     public synchronized void close() throws LostChangesException {
         closed = true;
         Optional.ofNullable(connection).ifPresent(Connection::end);
-        Objects.requireNonNull(volume).close();
+        if (!suspended) {
+            Objects.requireNonNull(volume).close();
+        }
     }
 }

@@ -255,7 +255,7 @@ final class Volume {
     /** Ends the delegations of earlier processes. Until then, even a read of the mounted directory may wait for their recall. */
     static void endDelegations(MetroonClient client, Mount.Settings settings, SharedState state) {
         if (settings.delegates()) {
-            if (state.first(SharedState.Kind.HANDOVER).isEmpty()) {
+            if (!state.isSuspended()) {
                 // A grant may still be on its way.
                 boolean unused = new Lanes(client, state).fence();
             }

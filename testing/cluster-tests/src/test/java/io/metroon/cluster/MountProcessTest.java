@@ -141,6 +141,32 @@ class MountProcessTest {
         assertThat(mounts.logs()).contains("calls get EIO after --timeout");
     }
 
+    /** The script asks for the mount as a new process does, and ends when the old one has yielded. */
+    @Test
+    void aNewProcessThatEndsInTheHandover_leavesTheOldOneServing() throws Exception {
+        Program.require("flock");
+        cluster.run("mkdir", "/kept");
+        mounts.mount("/kept", "m", "--delegate");
+        ProcessHandle first = mounts.process("m");
+
+        assertThat(mounts.sh("""
+                keepers=$(echo .metroon/mounts/m-*/keepers-*)
+                mkdir m/d
+                exec 9> m/d/file
+                flock 9
+                for round in 1 2; do
+                    echo $round >&9
+                    flock $keepers/wanted flock $keepers/serving true 9>&-
+                    flock -n m/d/file true || echo locked >&9
+                done
+                cat m/d/file
+                """)).isEqualTo("1\nlocked\n2\nlocked\n");
+        assertThat(mounts.logs()).contains("the old one goes on").doesNotContain("starting another");
+
+        mounts.user.ended(mounts.metroon(List.of("remount", "m")), Mounts.MINUTES_MAX);
+        assertThat(first.onExit()).succeedsWithin(Duration.ofMinutes(1));
+    }
+
     /** The process gets hardly any more address space, and then a burst of requests, for which it needs threads and buffers. */
     @Test
     void aProcessWithoutNativeMemory_isReplaced() throws Exception {

@@ -24,8 +24,9 @@ import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The process that serves a mount. Its state directory has the file {@code pid}, which it writes when the mount is ready
@@ -142,14 +143,15 @@ record MountProcess(MountPoint point, Path state) {
 
     /** Serves a mount in this process until it is unmounted, the process is told to end, or another has {@code wanted} it. */
     void serve(Mount mount, BooleanSupplier wanted, Terminal terminal, Runnable ready) throws IOException {
-        AtomicBoolean ended = new AtomicBoolean();
         CounterFile counters = new CounterFile(counters(), mount::counters);
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
-            if (!ended.get()) {
-                counters.close();
-                stop(mount, terminal);
-            }
-        }));
+        // Emptied at the end, since this process may serve again and needs the heap for that.
+        AtomicReference<@Nullable Runnable> atExit = new AtomicReference<>(() -> {
+            counters.close();
+            stop(mount, terminal);
+        });
+        Runtime.getRuntime()
+                .addShutdownHook(
+                        new Thread(() -> Optional.ofNullable(atExit.get()).ifPresent(Runnable::run)));
         Files.createDirectories(state);
         Files.deleteIfExists(pid());
         try (FileChannel file = FileChannel.open(pid(), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
@@ -166,13 +168,13 @@ record MountProcess(MountPoint point, Path state) {
                         () -> yieldIfWanted(mount, wanted, terminal), 1, 1, TimeUnit.SECONDS);
                 mount.awaitEnd(cause -> crash(cause, terminal));
             } catch (LostChangesException lost) {
-                ended.set(true);
+                atExit.set(null);
                 file.write(StandardCharsets.UTF_8.encode(lost.getMessage() + "\n"));
                 throw lost;
             } finally {
                 timer.shutdown();
             }
-            ended.set(true);
+            atExit.set(null);
             tidyIfLast();
         }
     }

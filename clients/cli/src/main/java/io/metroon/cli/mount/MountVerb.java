@@ -171,6 +171,12 @@ public final class MountVerb implements Callable<Integer> {
             try (ServerLock lock = keepers.lock()) {
                 process.serve(mount, lock::isWanted, terminal, ready);
             }
+            standBy(
+                    mount,
+                    keepers,
+                    process,
+                    kept -> Mount.resume(client, settings, log::line, fuse.traces(), kept),
+                    log);
         }
         return 0;
     }
@@ -190,15 +196,45 @@ public final class MountVerb implements Callable<Integer> {
             if (keepers.isServed()) {
                 Mount.requireResumable(client, path, kept);
             }
+            Mount.Settings settings = settings(target, log, disk);
+            Resumption resumption = left -> Mount.resume(client, settings, log::line, fuse.traces(), left);
+            Mount mount;
             try (ServerLock lock = keepers.lock()) {
-                if (!kept.hasEnded()) {
-                    Mount mount = Mount.resume(client, settings(target, log, disk), log::line, fuse.traces(), kept);
-                    kept.recordToken(token);
-                    process.serve(mount, lock::isWanted, terminal, () -> {});
+                if (kept.hasEnded()) {
+                    return 0;
                 }
+                mount = resumption.of(kept);
+                kept.recordToken(token);
+                process.serve(mount, lock::isWanted, terminal, () -> {});
             }
+            standBy(mount, keepers, process, resumption, log);
         }
         return 0;
+    }
+
+    /** Goes on with a mount, with this process's client and settings. */
+    private interface Resumption {
+        Mount of(Connection kept) throws IOException;
+    }
+
+    /** Serves again each time that the process which wanted the mount ends before it has taken over. */
+    private void standBy(Mount served, Keepers keepers, MountProcess process, Resumption resumption, MountLog log)
+            throws IOException, InterruptedException {
+        for (Mount mount = served; mount.isSuspended(); ) {
+            List<Connection> left = keepers.fetch();
+            if (left.isEmpty()) {
+                return;
+            }
+            try (Connection kept = left.get(0);
+                    ServerLock lock = keepers.lockIfNotTakenOver(kept).orElse(null)) {
+                if (lock == null) {
+                    return;
+                }
+                log.line("the new process has ended before it took over: the old one goes on");
+                mount = resumption.of(kept);
+                process.serve(mount, lock::isWanted, terminal, () -> {});
+            }
+        }
     }
 
     /** After a crash the token's file may be gone or hold another one. So it counts only if the cluster refuses that of the last process. */

@@ -2,23 +2,32 @@ package io.metroon.fuse.keeper;
 
 import io.metroon.fuse.kernel.Connection;
 import io.metroon.fuse.kernel.ProcessLock;
+import io.metroon.fuse.kernel.StandIn;
 import io.metroon.fuse.kernel.UnixSocket;
 import io.metroon.fuse.kernel.UnixSocket.Message;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Holds copies of the mounts' connections until they end, and gives them to who asks. It never reads a request. Thread-safe. */
+/**
+ * Holds copies of the mounts' connections until they end, and gives them to who asks. While no process serves a mount, a {@link StandIn} keeps its
+ * programs from waiting without end. Thread-safe.
+ */
 public final class Keeper {
     private static final long POLL_MILLIS = 200;
+    private static final Duration LOG_PAUSE = Duration.ofMinutes(1);
 
     private final Keepers others;
     private final Path file;
@@ -48,10 +57,15 @@ public final class Keeper {
         Files.createDirectories(
                 others.directory(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         UnixSocket listener = UnixSocket.listen(file);
-        Thread thread = new Thread(() -> serve(listener), "fuse-keeper");
+        inBackground(() -> serve(listener), "fuse-keeper");
+        inBackground(this::standIn, "fuse-stand-in");
+        add(others.fetch());
+    }
+
+    private static void inBackground(Runnable task, String name) {
+        Thread thread = new Thread(task, name);
         thread.setDaemon(true);
         thread.start();
-        add(others.fetch());
     }
 
     private void serve(UnixSocket listener) {
@@ -66,6 +80,35 @@ public final class Keeper {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
             }
         }
+    }
+
+    private void standIn() {
+        Map<Connection, StandIn> standIns = new HashMap<>();
+        long loggedNanos = System.nanoTime() - LOG_PAUSE.toNanos();
+        while (true) {
+            LockSupport.parkNanos(StandIn.TICK.toNanos());
+            List<Connection> all = held();
+            standIns.keySet().retainAll(Set.copyOf(all));
+            for (Connection connection : all) {
+                Optional<String> trouble = tick(standIns.computeIfAbsent(connection, StandIn::new));
+                if (trouble.isPresent() && System.nanoTime() - loggedNanos >= LOG_PAUSE.toNanos()) {
+                    loggedNanos = System.nanoTime();
+                    log("no process serves the mount: " + trouble.get());
+                }
+            }
+        }
+    }
+
+    private static Optional<String> tick(StandIn standIn) {
+        try {
+            return standIn.tick() ? Optional.of("calls get EIO after --timeout") : Optional.empty();
+        } catch (IOException | IllegalStateException failed) {
+            return Optional.of("calls may wait beyond --timeout: " + failed.getMessage());
+        }
+    }
+
+    static void log(String text) {
+        System.err.println(Instant.now().truncatedTo(ChronoUnit.MILLIS) + " " + text);
     }
 
     private Message answer(Message request, List<Connection> live) throws IOException {
@@ -94,7 +137,7 @@ public final class Keeper {
     }
 
     /** Also those that have just ended. */
-    synchronized List<Connection> held() {
+    private synchronized List<Connection> held() {
         return List.copyOf(held.values());
     }
 

@@ -2,6 +2,7 @@ package io.metroon.fuse.keeper;
 
 import io.metroon.fuse.kernel.Connection;
 import io.metroon.fuse.kernel.ProcessLock;
+import io.metroon.fuse.kernel.SharedState;
 import io.metroon.fuse.kernel.UnixSocket;
 import io.metroon.fuse.kernel.UnixSocket.Message;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** The {@link Keeper}s that have their sockets in one directory, as other processes use them. They may be of an earlier release. */
@@ -24,6 +26,7 @@ public record Keepers(Path directory) {
     static final String DEPOSIT = "deposit";
     static final String RESTART = "restart ";
     static final String DONE = "done";
+    private static final long POLL_MILLIS = 100;
 
     /** One copy of each connection that any of them has. */
     public List<Connection> fetch() throws IOException {
@@ -71,6 +74,19 @@ public record Keepers(Path directory) {
         return ProcessLock.isHeld(directory.resolve(ServerLock.WANTED)) || isServed()
                 ? Optional.empty()
                 : Optional.of(lock());
+    }
+
+    /** For a process that has yielded. Waits until another has taken the mount over, or returns the lock when none is left that could. */
+    public Optional<ServerLock> lockIfNotTakenOver(Connection left) throws IOException, InterruptedException {
+        SharedState state = left.state();
+        for (; state.isSuspended() && !left.hasEnded(); TimeUnit.MILLISECONDS.sleep(POLL_MILLIS)) {
+            Optional<ServerLock> lock = tryLock();
+            if (lock.isPresent() && state.isSuspended()) {
+                return lock;
+            }
+            lock.ifPresent(ServerLock::close);
+        }
+        return Optional.empty();
     }
 
     /** Whether no process has served here yet. */

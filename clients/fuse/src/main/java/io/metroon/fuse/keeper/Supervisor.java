@@ -3,29 +3,21 @@ package io.metroon.fuse.keeper;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.metroon.fuse.kernel.Connection;
 import io.metroon.fuse.kernel.MountPoint;
-import io.metroon.fuse.kernel.StandIn;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * A small process that is a {@link Keeper}, runs the command that serves the mounts, and runs it again when it dies while there are any. For a
  * planned restart it runs a second one, which takes over when it has reached the cluster. So each has the first one's user, environment and
- * control group. While none serves a mount, a {@link StandIn} keeps its programs from waiting without end.
+ * control group.
  */
 public final class Supervisor {
     /** Tells the command the directory of its {@link Keepers}. */
@@ -40,7 +32,6 @@ public final class Supervisor {
     private static final int FAILURES_MAX = 10;
 
     private static final Duration STARTED_AFTER = Duration.ofMinutes(1);
-    private static final Duration LOG_PAUSE = Duration.ofMinutes(1);
 
     private final Path directory;
     private final List<String> arguments;
@@ -49,7 +40,8 @@ public final class Supervisor {
     private final List<Child> children = new CopyOnWriteArrayList<>();
     private final File workingDirectory = new File("").getAbsoluteFile();
 
-    @GuardedBy("this") private boolean stopping;
+    @GuardedBy("this")
+    private boolean stopping;
 
     private volatile boolean finished;
 
@@ -90,12 +82,10 @@ public final class Supervisor {
             if (shared) {
                 throw failed;
             }
-            log("the mount will end with its process, since " + words[2] + " takes no socket: " + failed.getMessage());
+            Keeper.log("the mount will end with its process, since " + words[2] + " takes no socket: "
+                    + failed.getMessage());
         }
         Runtime.getRuntime().addShutdownHook(new Thread(() -> supervisor.stop(shared)));
-        Thread standIns = new Thread(supervisor::standIn, "fuse-stand-in");
-        standIns.setDaemon(true);
-        standIns.start();
         int code = supervisor.run(words[0]);
         supervisor.finished = true;
         System.exit(code);
@@ -114,35 +104,11 @@ public final class Supervisor {
             if (isStopping() || keeper.connections().isEmpty() || failures == FAILURES_MAX) {
                 return code;
             }
-            log("the mount's process " + last.process.pid() + " has ended with code " + code + ": starting another");
+            Keeper.log("the mount's process " + last.process.pid() + " has ended with code " + code
+                    + ": starting another");
             TimeUnit.SECONDS.sleep(hasRun ? 0 : 1);
             // The release that took over may be the cause.
             unused = start(failures % 2 == 0 ? launcher : firstLauncher);
-        }
-    }
-
-    private void standIn() {
-        Map<Connection, StandIn> standIns = new HashMap<>();
-        long loggedNanos = System.nanoTime() - LOG_PAUSE.toNanos();
-        while (true) {
-            LockSupport.parkNanos(StandIn.TICK.toNanos());
-            List<Connection> all = keeper.held();
-            standIns.keySet().retainAll(Set.copyOf(all));
-            for (Connection connection : all) {
-                Optional<String> trouble = tick(standIns.computeIfAbsent(connection, StandIn::new));
-                if (trouble.isPresent() && System.nanoTime() - loggedNanos >= LOG_PAUSE.toNanos()) {
-                    loggedNanos = System.nanoTime();
-                    log("no process serves the mount: " + trouble.get());
-                }
-            }
-        }
-    }
-
-    private static Optional<String> tick(StandIn standIn) {
-        try {
-            return standIn.tick() ? Optional.of("calls get EIO after --timeout") : Optional.empty();
-        } catch (IOException | IllegalStateException failed) {
-            return Optional.of("calls may wait beyond --timeout: " + failed.getMessage());
         }
     }
 
@@ -199,16 +165,12 @@ public final class Supervisor {
                 keeper.leave();
             }
         } catch (IOException | InterruptedException failed) {
-            log("no other process keeps the mounts: " + failed.getMessage());
+            Keeper.log("no other process keeps the mounts: " + failed.getMessage());
         }
         synchronized (this) {
             stopping = true;
         }
         children.forEach(child -> child.process.destroy());
         children.forEach(child -> child.process.onExit().join());
-    }
-
-    private static void log(String text) {
-        System.err.println(Instant.now().truncatedTo(ChronoUnit.MILLIS) + " " + text);
     }
 }

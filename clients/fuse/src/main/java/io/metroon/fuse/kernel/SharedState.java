@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -64,7 +65,8 @@ public final class SharedState {
         DEFERRED,
         DAMAGE,
         MANY_USERS,
-        TOKEN
+        TOKEN,
+        WAITING
     }
 
     private final ByteBuffer memory;
@@ -110,6 +112,7 @@ public final class SharedState {
     /** Lets this process write for a moment between two that are attached. */
     synchronized SharedState borrow() {
         attached = true;
+        Arrays.fill(free, 0);
         slots(Kind.FREE).forEach(this::remove);
         return this;
     }
@@ -117,6 +120,11 @@ public final class SharedState {
     /** Later writes are ignored. */
     public synchronized void detach() {
         attached = false;
+    }
+
+    /** Whether a process has left the mount in order, and no other has taken over yet. */
+    public boolean isSuspended() {
+        return !slots(Kind.HANDOVER).isEmpty();
     }
 
     public boolean isAttached() {

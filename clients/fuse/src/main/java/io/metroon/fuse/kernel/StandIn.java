@@ -9,7 +9,11 @@ import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,10 +21,12 @@ import org.jspecify.annotations.Nullable;
  * Then all get EIO. Those that only give something back are recorded for the next process, since the kernel doesn't repeat them.
  *
  * <p>A process that serves has a shared lock of the memfd, and this takes the exclusive one. So only one of them reads requests and writes the
- * state. Version 0.2.0 takes no lock, and records no timeout for its generation.
+ * state. Version 0.2.0 takes no lock, and records no timeout for its generation. A process that has the lock and still waits for the cluster stands in
+ * itself. The record {@code waiting} tells it since when, by the machine's monotonic clock.
  *
  * <pre>
  * timeout  = generation(8) nanos(8)
+ * waiting  = sinceNanos(8)
  * deferred = what(8) nodeOrHandle(8) countOrLockOwner(8)
  * </pre>
  */
@@ -45,8 +51,10 @@ public final class StandIn {
     /** Negative if the last process has told none. */
     private long timeoutNanos = -1;
 
-    private boolean waiting;
-    private long sinceNanos;
+    /** The part of a process's start that may wait for the cluster. */
+    public interface Start<T> {
+        T run() throws IOException;
+    }
 
     public StandIn(Connection connection) {
         this.connection = connection;
@@ -60,32 +68,71 @@ public final class StandIn {
             }
             OptionalInt alone = ProcessLock.tryAlone(connection.path());
             if (alone.isEmpty()) {
-                // The process that has the lock may still fail to start.
-                waiting = waiting && hasRequest(0);
                 return false;
             }
             try {
-                return failIfDue();
+                SharedState state = known == null ? connection.state() : known;
+                known = state;
+                // Without a timeout, a process of 0.2.0 may be writing the state.
+                return hasTimeout(state) && failIfDue(state.borrow());
             } finally {
                 Syscalls.close(alone.getAsInt());
             }
         }
     }
 
-    private boolean failIfDue() throws IOException {
-        SharedState state = known == null ? connection.state() : known;
-        known = state;
+    /** Stands in while this process, which {@linkplain Connection#serve has the state}, does not read requests yet. */
+    public static <T> T during(Connection connection, SharedState state, Start<T> start) throws IOException {
+        StandIn standIn = new StandIn(connection);
+        standIn.takeOver(state);
+        CountDownLatch started = new CountDownLatch(1);
+        CompletableFuture<?> ticks = CompletableFuture.runAsync(
+                () -> standIn.tickUntil(started, state), task -> new Thread(task, "fuse-stand-in").start());
+        try {
+            return start.run();
+        } finally {
+            started.countDown();
+            ticks.join();
+        }
+    }
+
+    private void tickUntil(CountDownLatch started, SharedState state) {
+        try {
+            while (!started.await(TICK.toNanos(), TimeUnit.NANOSECONDS)) {
+                boolean unused = failIfDue(state);
+            }
+        } catch (IOException | InterruptedException failed) {
+            throw new IllegalStateException(failed);
+        }
+    }
+
+    private boolean hasTimeout(SharedState state) {
         if (state.generation() != generation) {
             takeOver(state);
         }
-        long now = System.nanoTime();
-        sinceNanos = waiting ? sinceNanos : now - TICK.toNanos();
-        waiting = timeoutNanos >= 0 && hasRequest(0);
-        if (!waiting || now + TICK.toNanos() - sinceNanos <= timeoutNanos) {
+        return timeoutNanos >= 0;
+    }
+
+    private boolean failIfDue(SharedState state) throws IOException {
+        if (!hasRequest(0)) {
+            endWait(state);
             return false;
         }
-        failAll();
+        long now = System.nanoTime();
+        Optional<Long> recorded = state.first(Kind.WAITING).map(ByteBuffer::getLong);
+        long since = recorded.orElse(now - TICK.toNanos());
+        if (recorded.isEmpty()) {
+            state.add(Kind.WAITING, SharedState.record("", since));
+        }
+        if (now + TICK.toNanos() - since <= timeoutNanos) {
+            return false;
+        }
+        failAll(state);
         return true;
+    }
+
+    private static void endWait(SharedState state) {
+        state.slots(Kind.WAITING).forEach(state::remove);
     }
 
     /** Follows the end of a process. After a crash, the kernel must queue the requests again that it had read. */
@@ -95,7 +142,7 @@ public final class StandIn {
                 .filter(record -> record.getLong() == generation)
                 .map(ByteBuffer::getLong)
                 .orElse(-1L);
-        if (timeoutNanos >= 0 && state.first(Kind.HANDOVER).isEmpty()) {
+        if (timeoutNanos >= 0 && !state.isSuspended()) {
             try (Memory memory = new Memory(Replies.HEADER_BYTES)) {
                 send(memory, 0, Notifications.RESEND);
             }
@@ -110,15 +157,17 @@ public final class StandIn {
     }
 
     /** Ends after a tick at the latest, since the next process may be waiting for the lock. */
-    private void failAll() throws IOException {
-        SharedState state = connection.state().borrow();
+    private void failAll(SharedState state) throws IOException {
         Syscalls.call("fcntl", connection.device, Device.F_SETFL, Device.O_NONBLOCK);
         try (Memory memory = new Memory(Session.SLOT_BYTES)) {
-            for (long began = System.nanoTime(); waiting && System.nanoTime() - began < TICK.toNanos(); ) {
+            for (long began = System.nanoTime(); System.nanoTime() - began < TICK.toNanos(); ) {
                 if (Syscalls.read(connection.device, Pointer.nativeValue(memory), memory.size()) > 0) {
                     fail(memory, state);
                 }
-                waiting = hasRequest(FOLLOW_UP_MILLIS);
+                if (!hasRequest(FOLLOW_UP_MILLIS)) {
+                    endWait(state);
+                    return;
+                }
             }
         }
     }
@@ -167,6 +216,7 @@ public final class StandIn {
 
     /** Gives back what a stand-in has recorded. A release may be repeated after a crash, but no node may be forgotten twice. */
     public static void replay(SharedState state, Operations<Caller> operations) {
+        endWait(state);
         List<Integer> slots = state.slots(Kind.DEFERRED);
         // The end of a process's locks needs a handle that is still open.
         Comparator<ByteBuffer> locksFirst = Comparator.comparing(record -> record.getLong(0) != LOCKS);

@@ -107,12 +107,14 @@ public final class Restartable extends Forwarding<Caller> {
                     + " open files may have lost data or locks, and get EIO");
         } else {
             files.resume(saved.files);
-            state.slots(Kind.HANDOVER).forEach(state::remove);
         }
         files.damage.describe().forEach(log);
         lanes.record();
         List<Long> open = files.openNodes();
-        expiry = CompletableFuture.runAsync(nodes.expire(), threads);
+        Runnable dropNames = nodes.expire();
+        // As late as possible: until now the last process can take the mount back.
+        state.slots(Kind.HANDOVER).forEach(state::remove);
+        expiry = CompletableFuture.runAsync(dropNames, threads);
         threads.execute(() -> open.forEach(this::follow));
         return Optional.ofNullable(saved).map(Saved::requests);
     }
@@ -199,6 +201,7 @@ public final class Restartable extends Forwarding<Caller> {
 
     @Override
     public Entry link(Caller caller, long node, long directory, byte[] name) {
+        files.damage.requireIntact(node);
         return super.link(caller, files.ready(node), writable(directory), name);
     }
 
