@@ -503,6 +503,11 @@ public final class OpenFile implements AutoCloseable {
         return unfenced(() -> take(owner, lock));
     }
 
+    /** Gives this open the {@link #handle} that a lock needs, unless it has one. */
+    public void awaitHandle() {
+        OpenHandle unused = Waits.repeatable(hold());
+    }
+
     private boolean take(FileLocks.Owner owner, RangeLock lock) {
         OpenHandle held = Waits.repeatable(hold());
         CompletableFuture<List<Outcome>> asked = calls.awaited(() -> {

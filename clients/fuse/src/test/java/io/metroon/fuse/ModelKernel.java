@@ -62,6 +62,7 @@ final class ModelKernel implements KernelCache, Host {
     volatile boolean traceable = true;
 
     final ModelClock clock = new ModelClock();
+    volatile Runnable onDroppedAttributes = () -> {};
     final Set<Long> droppedPages = ConcurrentHashMap.newKeySet();
     final Queue<String> pageNotices = new ConcurrentLinkedQueue<>();
 
@@ -105,6 +106,7 @@ final class ModelKernel implements KernelCache, Host {
 
     @Override
     public void dropAttributes(long node) {
+        onDroppedAttributes.run();
         attributes.remove(node);
     }
 

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import io.metroon.client.Attributes;
 import io.metroon.client.BlockingMetroonClient;
@@ -50,6 +51,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -67,6 +69,25 @@ class MountCallsTest {
         try (node) {
             here.close();
         }
+    }
+
+    /** Each holder has closed a copy of its descriptor, as after a fork. A wait for each would take 15 s. */
+    @Tag("full")
+    @Test
+    void aRefusedLock_waitsOnceForAllWhoMayHaveClosed() {
+        rest.createFile("/lock");
+        Operations.Files<Caller> files = here.operations().files();
+        for (int i = 0; i < 300; i++) {
+            long holder = kernel.open(ROOT, "lock", ModelKernel.O_RDONLY).handle();
+            files.lock(holder, new Lock(holder, true, LockType.SHARED, 0, Long.MAX_VALUE, 1));
+            files.flush(holder, 0);
+        }
+        long rival = kernel.open(ROOT, "lock", ModelKernel.O_RDONLY).handle();
+        Lock exclusive = new Lock(rival, true, LockType.EXCLUSIVE, 0, Long.MAX_VALUE, 1);
+
+        assertTimeout(
+                Duration.ofSeconds(14),
+                () -> assertThatThrownBy(() -> files.lock(rival, exclusive)).hasMessage("EAGAIN"));
     }
 
     @Test

@@ -215,9 +215,9 @@ class RestartTest {
         try (Machine here = mount(false)) {
             var log = here.kernel.open(ROOT, "log", ModelKernel.O_WRONLY | ModelKernel.O_CREAT);
             var output = here.kernel.open(ROOT, "out", ModelKernel.O_WRONLY | ModelKernel.O_CREAT);
+            here.kernel.writeFile(ROOT, "beside", "");
             here.kernel.write(output, 0, "result");
             here.restart(true, () -> {});
-            here.kernel.writeFile(ROOT, "beside", "");
             assertThatThrownBy(() -> here.kernel.close(output)).hasMessage("EIO");
             here.restart(true, () -> {});
 
@@ -242,6 +242,60 @@ class RestartTest {
                 default -> here.kernel.writeFile(ROOT, "out", "result");
             }
             here.kernel.writeFile(ROOT, "DONE", "");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false, EROFS", "1, true, EROFS", "2, false, EROFS", "2, true, made"})
+    void aLoss_stopsAllChangesAtOnce_andOnlyForAnUpdateInPlaceTheCloseEndsThat(
+            int access, boolean exists, String afterClose) throws IOException {
+        if (exists) {
+            rest.createFile("/out");
+        }
+        try (Machine here = mount(false)) {
+            var output = here.kernel.open(ROOT, "out", access | ModelKernel.O_CREAT);
+            here.kernel.write(output, 0, "result");
+            here.restart(true, () -> {});
+
+            assertThatThrownBy(() -> here.kernel.rename(ROOT, "out", "published"))
+                    .hasMessage("EROFS");
+            assertThatThrownBy(() -> here.kernel.close(output)).hasMessage("EIO");
+            assertThat(RestartedProgram.outcome(() -> {
+                        here.kernel.mkdir(ROOT, "DONE");
+                        return "made";
+                    }))
+                    .isEqualTo(afterClose);
+        }
+    }
+
+    @Test
+    void aLossInAFileWithoutAName_stopsNobodyElse() throws IOException {
+        try (Machine here = mount(false)) {
+            var scratch = here.kernel.open(ROOT, "scratch", ModelKernel.O_RDWR | ModelKernel.O_CREAT);
+            here.kernel.remove(ROOT, "scratch", false);
+            here.kernel.write(scratch, 0, "lost");
+            here.restart(true, () -> {});
+
+            here.kernel.writeFile(ROOT, "beside", "");
+            assertThatThrownBy(() -> here.kernel.read(scratch)).hasMessage("EIO");
+        }
+    }
+
+    @Test
+    void aFirstLockWhoseAnswerACrashCutsOff_isGrantedWhenTheKernelAsksAgain() throws IOException {
+        rest.createFile("/lock");
+        try (Machine here = mount(false)) {
+            var holder = here.kernel.open(ROOT, "lock", ModelKernel.O_RDONLY);
+            // The grant brings this change, and the process dies when it tells the kernel.
+            here.feed.hold();
+            rest.putContent("/lock", "changed");
+            here.kernel.onDroppedAttributes = here.volume::abandon;
+            lock(here, holder, true, LockType.EXCLUSIVE);
+            here.restart(true, () -> {});
+
+            lock(here, holder, true, LockType.EXCLUSIVE);
+            here.kernel.close(holder);
+            assertThat(isFree(true)).isTrue();
         }
     }
 

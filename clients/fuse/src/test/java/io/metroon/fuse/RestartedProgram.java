@@ -3,6 +3,7 @@ package io.metroon.fuse;
 import static io.metroon.fuse.Machine.ROOT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.metroon.client.Attributes;
 import io.metroon.client.BlockingMetroonClient;
@@ -107,13 +108,17 @@ record RestartedProgram(Machine here, BlockingMetroonClient rest, Random random,
                     assertThat(finish(synced)).isEqualTo("closed");
                     assertThat(rest.readString(stored("/synced"))).isEqualTo("onetwo");
                 },
-                () -> checkBuffered(buffered, crashes),
                 () -> {
                     assertThat(isFree()).isEqualTo(!locks);
                     assertThat(finish(lock)).isEqualTo("closed");
                     assertThat(isFree()).isTrue();
                 }));
         Collections.shuffle(checks, random);
+        if (crashes) {
+            assertThatThrownBy(() -> kernel.write(synced, 3, "later")).hasMessage("EROFS");
+        }
+        // Nothing can be changed until the loss is reported.
+        checks.add(crashes ? 0 : random.nextInt(checks.size()), () -> checkBuffered(buffered, crashes));
         checks.forEach(Runnable::run);
         here.operations().directories().release(listing);
         List.of(nameless, reader, past).forEach(file -> outcome(() -> close(file)));

@@ -27,6 +27,7 @@ import io.metroon.fuse.kernel.Operations.NewName;
 import io.metroon.fuse.kernel.Operations.Opened;
 import io.metroon.fuse.plain.ClusterFeatures.Feature;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -35,6 +36,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -77,6 +79,8 @@ public final class FileHandles implements Operations.Files<Request> {
 
     /** How many releases have ended locks. */
     private final AtomicLong unlocked = new AtomicLong();
+
+    private volatile LongConsumer beforeLock = number -> {};
 
     public record Owner(long id, boolean flock) {}
 
@@ -194,6 +198,11 @@ public final class FileHandles implements Operations.Files<Request> {
 
     public long nextHandle() {
         return handles.incrementAndGet();
+    }
+
+    /** Tells of each open that is about to ask for a lock, when it has its handle in the cluster. */
+    public void beforeLock(LongConsumer listener) {
+        beforeLock = listener;
     }
 
     /** Leaves the lower numbers to earlier processes. */
@@ -386,7 +395,7 @@ public final class FileHandles implements Operations.Files<Request> {
             // Only now, so that the release or the next process ends the locks if this has not.
             handle.owners.remove(new Owner(lockOwner, false));
             if (!handle.owners.isEmpty()) {
-                closing.putIfAbsent(number, new Closing(handle.node));
+                closing.put(number, new Closing(handle.node));
             }
         }
     }
@@ -531,7 +540,12 @@ public final class FileHandles implements Operations.Files<Request> {
         }
         handle.owners.add(new Owner(lock.owner(), lock.flock()));
         Ticket ticket = cache.ticket();
-        if (!pastReleases(number, () -> ask(handle, file -> file.tryLock(range)), granted -> granted)) {
+        Function<OpenFile, Boolean> take = file -> {
+            file.awaitHandle();
+            beforeLock.accept(number);
+            return file.tryLock(range);
+        };
+        if (!pastReleases(number, () -> ask(handle, take), granted -> granted)) {
             throw Errno.EAGAIN.exception();
         }
         bounded.lockGranted();
@@ -551,25 +565,33 @@ public final class FileHandles implements Operations.Files<Request> {
             return answer;
         }
         Node node = node(asking);
-        closing.forEach((number, one) -> {
-            if (one.node == node && number != asking) {
-                awaitRelease(number, one);
-            }
-        });
+        Map<Long, Closing> others = new HashMap<>(closing);
+        others.remove(asking);
+        others.values().removeIf(one -> one.node != node);
+        awaitReleases(others);
         return unlocked.get() == before ? answer : request.get();
     }
 
-    /** Only the close of the last descriptor is followed by a release, and the kernel doesn't tell which that is. So each costs one short wait. */
-    private void awaitRelease(long number, Closing one) {
+    /**
+     * Only the close of the last descriptor is followed by a release. The kernel doesn't tell which that is, and may send later requests first. So
+     * the closes since the last refusal share one short wait. A release that has arrived is awaited to its end.
+     */
+    private void awaitReleases(Map<Long, Closing> closed) {
+        CompletableFuture<?>[] releases =
+                closed.values().stream().map(Closing::released).toArray(CompletableFuture<?>[]::new);
         try {
-            boolean unused = Interrupts.await(one.released, RELEASE_MILLIS);
+            boolean unused = Interrupts.await(CompletableFuture.allOf(releases), RELEASE_MILLIS);
         } catch (InterruptedException gaveUp) {
             throw Errno.EINTR.exception();
         }
-        Closing running = closing.computeIfPresent(number, (same, now) -> open.containsKey(number) ? null : now);
-        if (running != null) {
-            running.released.join();
-        }
+        closed.forEach((number, awaited) -> {
+            // A close during the wait keeps its entry.
+            Closing left = closing.computeIfPresent(
+                    number, (same, now) -> open.containsKey(number) && now.equals(awaited) ? null : now);
+            if (left != null && !open.containsKey(number)) {
+                left.released.join();
+            }
+        });
     }
 
     private static RangeLock range(Lock lock) {

@@ -17,11 +17,12 @@ import java.util.concurrent.ConcurrentHashMap;
  * Stops the programs that would go on without what a crash has lost, since no call of theirs meets a broken descriptor. Thread-safe.
  *
  * <ul>
+ *   <li>A later change could make work look finished that has lost writes. So the mount is read-only until a write or an fsync has reported the
+ *       loss, or the file is emptied or removed. A failed close doesn't count: at a program's exit nobody looks at it. A file without a name is
+ *       no part of what others find, and stops nobody.
  *   <li>A database writes in place, leaves the fsync to another process, and meanwhile reads the file through new opens. So such a file gives
- *       EIO until an fsync has reported the loss. The rest of the mount works, since the database needs it to recover. A writer that holds a
- *       lock needs no such help: it syncs before it unlocks.
- *   <li>A program that only writes a file may see nothing but a failed close, which at its exit nobody looks at. A later change could make its
- *       work look finished. So from that close on the mount is read-only, until the loss is reported or the file is emptied or removed.
+ *       EIO until an fsync has reported the loss. A writer that holds a lock needs no such help: it syncs before it unlocks. The rest of the
+ *       mount works again when the descriptor is released, since the database needs it to recover.
  *   <li>The holder of a lock may never use its descriptor again. So the mount is read-only until a descriptor that has lost a lock is closed.
  * </ul>
  *
@@ -32,7 +33,6 @@ import java.util.concurrent.ConcurrentHashMap;
 final class Damage {
     private static final long IN_PLACE = 1;
     private static final long UNTOLD = 2;
-    private static final long CLOSED = 4;
 
     private final SharedState state;
     private final Map<Long, Integer> slots = new HashMap<>();
@@ -47,13 +47,14 @@ final class Damage {
     }
 
     /** Takes a descriptor as the crash has left it. An append is stored before its call returns, and a write in progress gets EIO. */
-    void lostData(Descriptor one) {
+    void lostData(Descriptor one, boolean hasName) {
         if (!one.has(Descriptor.ANSWERED) || (one.flags & FileHandles.O_APPEND) != 0) {
             return;
         }
-        if (one.isReader() && !one.has(Descriptor.LOCKED)) {
+        if (!hasName || (one.isReader() && !one.has(Descriptor.LOCKED))) {
             change(one.node, IN_PLACE, 0);
-        } else if (!one.isReader() && !one.has(Descriptor.WRITING)) {
+        }
+        if (hasName && !one.has(Descriptor.WRITING)) {
             change(one.node, UNTOLD, 0);
         }
     }
@@ -66,40 +67,36 @@ final class Damage {
 
     /** A write through a broken descriptor has failed. */
     void told(Descriptor one) {
-        change(one.node, 0, UNTOLD | CLOSED);
-    }
-
-    synchronized void closed(Descriptor broken) {
-        if (broken.has(Descriptor.UNSTORED) && has(broken.node, UNTOLD)) {
-            change(broken.node, CLOSED, 0);
-        }
+        change(one.node, 0, UNTOLD);
     }
 
     void released(Descriptor broken) {
-        closed(broken);
+        if (broken.has(Descriptor.UNSTORED) && broken.updatesInPlace()) {
+            told(broken);
+        }
         withoutLock.remove(broken);
     }
 
     /** An fsync of the file has failed, or the file is empty now. */
     void forget(long node) {
         if (marks.containsKey(node)) {
-            change(node, 0, IN_PLACE | UNTOLD | CLOSED);
+            change(node, 0, IN_PLACE | UNTOLD);
         }
     }
 
     /** The file has lost its name. Descriptors and other names may still lead to it. */
     void removed(long node) {
         if (marks.containsKey(node)) {
-            change(node, 0, UNTOLD | CLOSED);
+            change(node, 0, UNTOLD);
         }
     }
 
     /** For an fsync of the mounted directory: EIO if a lost write has made the mount read-only, which ends that. */
     void reportAll() {
-        List<Long> closed =
-                marks.keySet().stream().filter(node -> has(node, CLOSED)).toList();
-        if (!closed.isEmpty()) {
-            closed.forEach(this::removed);
+        List<Long> untold =
+                marks.keySet().stream().filter(node -> has(node, UNTOLD)).toList();
+        if (!untold.isEmpty()) {
+            untold.forEach(this::removed);
             throw Errno.EIO.exception();
         }
     }
@@ -113,14 +110,14 @@ final class Damage {
     /** Precedes a change. */
     void requireWritable() {
         if (!withoutLock.isEmpty()
-                || (!marks.isEmpty() && marks.values().stream().anyMatch(all -> (all & CLOSED) != 0))) {
+                || (!marks.isEmpty() && marks.values().stream().anyMatch(all -> (all & UNTOLD) != 0))) {
             throw Errno.EROFS.exception();
         }
     }
 
     /** Precedes a change that empties or removes a file. */
     void requireDiscardable(long node) {
-        if (!withoutLock.isEmpty() || !has(node, CLOSED)) {
+        if (!withoutLock.isEmpty() || !has(node, UNTOLD)) {
             requireWritable();
         }
     }
@@ -128,7 +125,11 @@ final class Damage {
     /** Lines for the log. */
     List<String> describe() {
         List<String> lines = new ArrayList<>();
-        marks.keySet().forEach(node -> lines.add(inode(node) + " may have lost data, which no fsync has reported"));
+        marks.keySet()
+                .forEach(node -> lines.add(inode(node) + " may have lost data"
+                        + (has(node, UNTOLD)
+                                ? ": the mount is read-only until a write or an fsync has reported that"
+                                : ", which no fsync has reported")));
         withoutLock.forEach(
                 one -> lines.add(inode(one.node) + " has lost a lock: the mount is read-only until it is closed"));
         return lines;

@@ -108,6 +108,11 @@ final class Descriptor {
         return (flags & FileHandles.O_ACCMODE) != 1;
     }
 
+    /** Whether it reads and writes a file that it has neither created nor emptied, as a database does. */
+    boolean updatesInPlace() {
+        return isReader() && (flags & (FileHandles.O_CREAT | FileHandles.O_TRUNC)) == 0;
+    }
+
     boolean has(long mark) {
         return (marks & mark) != 0;
     }

@@ -76,6 +76,8 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
         handles.countFrom(state.firstHandle());
         open.putAll(Descriptor.all(state));
         damage = new Damage(state, open.values());
+        // A lock under a lease that no record names would shut out its own holder after a crash.
+        handles.beforeLock(handle -> update(known(handle)));
         state.first(SharedState.Kind.CLAIM_BYTE)
                 .ifPresentOrElse(
                         record -> guards.databases.inherit(new SqliteWal.Claims(record.getLong(), Map.of())),
@@ -139,7 +141,7 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
                 .filter(one -> one.has(Descriptor.UNSTORED) && !one.has(Descriptor.BROKEN))
                 .map(one -> one.node)
                 .collect(Collectors.toSet());
-        open.values().forEach(damage::lostData);
+        open.values().forEach(one -> damage.lostData(one, !nodes.isGone(one.node)));
         CrashedLeases leases = CrashedLeases.fence(
                 nodes.remote().client,
                 open.values(),
@@ -425,10 +427,6 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
 
     @Override
     public void flush(long handle, long lockOwner) {
-        Descriptor one = open.get(handle);
-        if (one != null && one.has(Descriptor.BROKEN)) {
-            damage.closed(one);
-        }
         unlocking(handle, new FileHandles.Owner(lockOwner, false), () -> super.flush(handle, lockOwner));
     }
 

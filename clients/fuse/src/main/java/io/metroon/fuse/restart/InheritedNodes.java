@@ -63,6 +63,12 @@ public record InheritedNodes(Cache cache, Remote remote, Exports exports, Kernel
         }
     }
 
+    /** Whether the last process knew that a node has no name. */
+    boolean isGone(long id) {
+        Inherited node = cache.inherited(id);
+        return node != null && node.gone();
+    }
+
     /** Whether the cluster has not answered. */
     static boolean isTransient(ErrnoException failure) {
         return failure.errno() == Errno.EIO || failure.errno() == Errno.EINTR;
