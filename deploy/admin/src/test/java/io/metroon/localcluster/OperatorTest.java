@@ -189,6 +189,7 @@ class OperatorTest {
                 case READ_ONLY -> {
                     FaultyDisk disk = new FaultyDisk(cluster.directory(node));
                     disk.turnReadOnly();
+                    writeWithout(node, 3);
                     awaitAlarm(node, "has failed", true);
                     requireNoSpare(node);
                     disk.heal();

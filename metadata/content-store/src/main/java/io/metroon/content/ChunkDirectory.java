@@ -3,15 +3,22 @@ package io.metroon.content;
 import io.metroon.content.ContentStoreException.Kind;
 import io.metroon.namespace.model.Chunk;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -19,7 +26,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.regex.Pattern;
 
 /**
  * Stores chunks as files {@code ab/NAME} in a directory, where {@code ab} is the start of the name. A file with its
@@ -32,10 +38,6 @@ import java.util.regex.Pattern;
 public final class ChunkDirectory {
     private static final String UNFINISHED = "unfinished";
     private static final String DAMAGED = "damaged";
-
-    /** EIO, EUCLEAN and EBADMSG. Java drops the number of an error, and {@code metroon} runs nodes with English messages. */
-    private static final Pattern OF_THE_MEDIUM =
-            Pattern.compile("Input/output error|Structure needs cleaning|Bad message");
 
     /** Eight blocks. A channel would copy each array through such a buffer anyway. */
     private static final ThreadLocal<ByteBuffer> BUFFER = ThreadLocal.withInitial(
@@ -300,8 +302,7 @@ public final class ChunkDirectory {
             return wrongBytes;
         }
         disk.failed(failure);
-        boolean isDamage =
-                OF_THE_MEDIUM.matcher(String.valueOf(failure.getMessage())).find();
+        boolean isDamage = !(failure instanceof ClosedChannelException) && staysUnreadable(path(chunk));
         if (isDamage) {
             markDamaged(chunk);
         }
@@ -309,6 +310,29 @@ public final class ChunkDirectory {
                 isDamage ? Kind.DAMAGED : Kind.UNAVAILABLE,
                 "chunk " + chunk + " can't be read on this node: " + failure,
                 failure);
+    }
+
+    /**
+     * Whether a file's inode or blocks fail a second time. Java drops the number of an error, and its text depends on the locale. But neither
+     * a {@code stat} nor a read of an open file needs a descriptor or a right, so their errors are those of the medium.
+     */
+    private static boolean staysUnreadable(Path file) {
+        try {
+            Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+        } catch (NoSuchFileException | AccessDeniedException e) {
+            return false;
+        } catch (IOException e) {
+            // Otherwise the whole disk may be away.
+            return Files.isDirectory(file.resolveSibling("."));
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            in.transferTo(OutputStream.nullOutputStream());
+            return false;
+        } catch (FileSystemException | ClosedChannelException notOpen) {
+            return false;
+        } catch (IOException e) {
+            return true;
+        }
     }
 
     private static ByteBuffer read(FileChannel channel, long position, ByteBuffer into) throws IOException {

@@ -173,4 +173,15 @@ class ChunkDirectoryTest {
         assertThat(directory.delete(chunk)).isTrue();
         assertThat(directory.delete(chunk)).isFalse();
     }
+
+    @Test
+    void aFileThatOpens_andFailsEachRead_isDamaged_whateverTheErrorIsCalled() throws IOException {
+        Chunk chunk = written(100);
+        Files.delete(file(chunk));
+        // A read of a directory fails. With an entry it has a length on every file system.
+        Files.createDirectories(file(chunk).resolve("entry"));
+
+        fails(Kind.DAMAGED, () -> directory.readWhole(chunk));
+        assertThat(directory.isKnownDamaged(chunk)).isTrue();
+    }
 }

@@ -3,6 +3,7 @@ package io.metroon.testing;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +11,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.UUID;
 
-/** A directory that stands for a disk of a node, with faults that need no root. They meet the node's probe, and its writes of chunks. */
+/** A directory that stands for a disk of a node, with faults that need no root. None reaches the log or the namespace. */
 public record FaultyDisk(Path path) {
     /** An empty disk that a node may take. */
     public static FaultyDisk create(Path path) throws IOException {
@@ -22,8 +23,20 @@ public record FaultyDisk(Path path) {
         return path.resolve("probe");
     }
 
-    /** No file can be created for a probe. Those that exist can be read. */
+    /** Where chunks are written first. In a node's own directory they are below {@code content}. */
+    private Path unfinished() {
+        return path.resolve(Files.isDirectory(path.resolve("content")) ? "content/unfinished" : "unfinished");
+    }
+
+    /** No file can be created for a probe or a chunk. Those that exist can be read. */
     public void turnReadOnly() throws IOException {
+        while (!Files.isRegularFile(unfinished())) {
+            try {
+                Files.createFile(unfinished());
+            } catch (FileAlreadyExistsException folder) {
+                Files.move(unfinished(), path.resolveSibling("unfinished-" + UUID.randomUUID()));
+            }
+        }
         while (!Files.exists(probe().resolve("blocked"))) {
             try {
                 Files.createDirectories(probe().resolve("blocked"));
@@ -33,7 +46,7 @@ public record FaultyDisk(Path path) {
         }
     }
 
-    /** The next probe waits for a pipe. */
+    /** The next probe waits for a pipe. Chunks can still be read and written. */
     public void hang() throws IOException, InterruptedException {
         for (int attempt = 0;
                 new ProcessBuilder("mkfifo", probe().toString()).start().waitFor() != 0;
@@ -47,6 +60,7 @@ public record FaultyDisk(Path path) {
     /** Ends either fault. */
     public void heal() throws IOException {
         if (Files.isDirectory(probe())) {
+            Files.delete(unfinished());
             Files.move(probe(), path.resolveSibling("healed-" + UUID.randomUUID()));
         } else {
             try (FileChannel pipe = FileChannel.open(probe(), StandardOpenOption.READ, StandardOpenOption.WRITE)) {

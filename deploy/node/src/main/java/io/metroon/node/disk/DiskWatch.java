@@ -4,8 +4,11 @@ import io.metroon.content.Transfers;
 import io.metroon.node.status.DiskStatus.State;
 import io.metroon.replica.disk.NoSpaceException;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -143,9 +146,25 @@ final class DiskWatch {
                 : new Verdict(State.FAILED, "has failed: " + message, false);
     }
 
-    /** Whether an error says nothing about the disk. */
+    /**
+     * Whether an error says nothing about the disk. Java drops its number. In any language, it is the process's if a file on no disk fails
+     * alike. The English texts, with which the launcher runs nodes, also tell a shortage that has just passed.
+     */
     static boolean isOfTheProcess(Exception error) {
-        return OF_THE_PROCESS.matcher(String.valueOf(error.getMessage())).find();
+        return OF_THE_PROCESS.matcher(String.valueOf(error.getMessage())).find()
+                || failsAlike(Path.of("/dev/null"), error);
+    }
+
+    static boolean failsAlike(Path other, Exception error) {
+        try {
+            FileChannel.open(other).close();
+            return false;
+        } catch (IOException e) {
+            return e instanceof FileSystemException control
+                    && error instanceof FileSystemException failure
+                    && control.getReason() != null
+                    && control.getReason().equals(failure.getReason());
+        }
     }
 
     private synchronized void ended(Verdict found, boolean isCertain) {

@@ -2,6 +2,7 @@ package io.metroon.node.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchException;
 import static org.awaitility.Awaitility.await;
 
 import io.metroon.content.ContentStoreException;
@@ -206,6 +207,18 @@ class NodeDisksTest {
     }
 
     @Test
+    void anErrorThatAnUnrelatedFileHasToo_isRecognized_whateverItIsCalled() throws IOException {
+        open(1, SECOND);
+        Path sound = Files.createFile(temporary.resolve("sound"));
+        Path looping = Files.createSymbolicLink(temporary.resolve("loop"), temporary.resolve("loop"));
+        Exception error = catchException(() -> Files.readAllBytes(sound.resolve("below")));
+
+        assertThat(DiskWatch.failsAlike(sound.resolve("other"), error)).isTrue();
+        assertThat(DiskWatch.failsAlike(looping, error)).isFalse();
+        assertThat(DiskWatch.failsAlike(sound, error)).isFalse();
+    }
+
+    @Test
     void aProbeThatHangsWhileOtherWritesEnd_leavesTheDiskUnproven_untilItEnds() throws IOException {
         open(1, SECOND);
         CompletableFuture<Boolean> answers = new CompletableFuture<>();
@@ -285,6 +298,7 @@ class NodeDisksTest {
         write(4);
 
         old.turnReadOnly();
+        assertThatThrownBy(() -> write(1)).isInstanceOf(ContentStoreException.class);
         soon().until(() -> disks.prove().join().isEmpty() && state(old) == State.FAILED);
         assertThat(written).noneMatch(disks::has);
         assertThatThrownBy(() -> disks.readWhole(new Chunk(Hashes.of(new byte[1]), 1, 1)))
