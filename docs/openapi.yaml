@@ -1506,6 +1506,32 @@ paths:
           $ref: "#/components/responses/ClusterChange"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/cluster/loss:
+    get:
+      operationId: listLoss
+      tags: [operations]
+      summary: List all files that would be lost if a member left
+      description: A stream of pages as from `/v1/space/check`. The last has `id` or `failure`. With a bucket the answer is 409.
+      parameters:
+        - name: node
+          in: query
+          required: true
+          description: The member
+          schema: {type: integer, minimum: 1}
+      responses:
+        "200":
+          description: The pages
+          content:
+            application/x-ndjson:
+              schema:
+                type: object
+                properties:
+                  chunks: {type: integer, description: All that only this member may have}
+                  files: {type: array, items: {type: object}, description: As in a check}
+                  id: {type: string, description: For `acceptLoss`}
+                  failure: {type: string, description: Why the list is incomplete}
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/cluster/quorums:
     post:
       operationId: setQuorums
@@ -1927,7 +1953,8 @@ components:
       in: query
       description: |
         A member may leave or stop voting only if enough other voters have the chunks that it may have, else 409 `EBUSY`, or 503 while they
-        still look. The refusal names the files that would be lost, and an id. With that id the change is made, unless the loss has changed.
+        still look. The refusal names the files that would be lost, and an id; `/v1/cluster/loss` has both for a long list.
+        With that id the change is made, unless the loss has changed.
       schema: {type: string}
     DryRun:
       name: dryRun

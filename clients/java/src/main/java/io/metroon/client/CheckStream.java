@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Cuts the body of {@code /v1/space/check} into pages. Not thread-safe. */
+/** Cuts the body of {@code /v1/space/check} or {@code /v1/cluster/loss} into pages. Not thread-safe. */
 final class CheckStream extends OutputStream {
     private static final int LINE_BYTES_MAX = 4 << 20;
 
@@ -50,5 +50,14 @@ final class CheckStream extends OutputStream {
                 last.path("bytes").asLong(),
                 last.path("lostChunksWithoutPath").asLong(),
                 List.copyOf(unanswered));
+    }
+
+    /** The end of a list of losses, after its last byte. */
+    Space.Loss loss() {
+        if (!last.has("id")) {
+            throw new UnavailableException(
+                    "the list is incomplete: " + last.path("failure").asText("it broke off"));
+        }
+        return new Space.Loss(last.path("chunks").asLong(), last.path("id").asText());
     }
 }

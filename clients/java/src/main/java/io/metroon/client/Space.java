@@ -67,6 +67,14 @@ public final class Space {
             long lostChunksWithoutPath,
             List<String> unanswered) {}
 
+    /**
+     * The end of the list of what a member's departure would lose.
+     *
+     * @param chunks that only this member may have, also of uploads and deleted files
+     * @param id accepts this list in a {@link ClusterChange.Remove} or {@link ClusterChange.Replace}
+     */
+    public record Loss(long chunks, String id) {}
+
     /** A backup, which is incomplete if it has losses. */
     public record Salvaged(Backup backup, Optional<BackupLosses> losses) {}
 
@@ -140,6 +148,19 @@ public final class Space {
                 .prepared(TARGET + "/check" + query, stream, (revision, bytes) -> stream)
                 .await()
                 .result();
+    }
+
+    /**
+     * Lists all files that would be lost if a member left. Refused with a bucket, and by a node of an earlier release.
+     *
+     * @param files called on a thread of the client, for one file at a time
+     */
+    public Loss lossWithout(int node, Consumer<DamagedFile> files) {
+        CheckStream stream = new CheckStream(page -> page.files().forEach(files));
+        return operations
+                .prepared("/v1/cluster/loss?node=" + node, stream, (revision, bytes) -> stream)
+                .await()
+                .loss();
     }
 
     /** As {@link MetroonClient#backup(OutputStream)}, but leaves out lost chunks instead of failing, if the node can. */

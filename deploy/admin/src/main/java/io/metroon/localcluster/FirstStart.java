@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -171,7 +172,12 @@ public final class FirstStart {
      * @return what was done, a sentence each
      * @throws MetroonException when the cluster refuses, or doesn't answer
      */
-    public List<String> join(MetroonClient client, @Nullable Integer replaced, LossConsent loss, boolean learner)
+    public List<String> join(
+            MetroonClient client,
+            @Nullable Integer replaced,
+            LossConsent loss,
+            boolean learner,
+            Consumer<String> progress)
             throws IOException, LocalClusterException {
         requireFiles();
         requireEmpty();
@@ -189,10 +195,9 @@ public final class FirstStart {
                 config.own().peer().toString(),
                 config.own().http().toString());
         try {
-            ClusterChange.Done done = LossConsent.ask(
-                    client,
-                    replaced == null ? new ClusterChange.Add(newcomer) : loss.replacement(replaced, newcomer),
-                    waiting -> {});
+            ClusterChange.Done done = replaced == null
+                    ? client.blocking().change(new ClusterChange.Add(newcomer))
+                    : loss.leave(client, replaced, agreed -> agreed.replacement(replaced, newcomer), progress);
             return List.of(done.detail(), formatted());
         } catch (MetroonException e) {
             if (!(e instanceof OutcomeUnknownException)) {

@@ -35,7 +35,7 @@ public final class HostQuorumRecovery implements QuorumRecovery {
                 .orElseThrow(() -> LocalClusterException.refused(
                         "ENODATA", config.data() + " has no data of a node, or it can't be read"))
                 .identity();
-        Survivor survivor = new SurvivingNode(store.directory()).assess();
+        Survivor survivor = new SurvivingNode(store.directory()).assess(config::content);
         EpochConfig epoch = survivor.assessment().epoch();
         if (identity.node() != config.node() || !epoch.lists(identity.node(), identity.store())) {
             throw LocalClusterException.refused(

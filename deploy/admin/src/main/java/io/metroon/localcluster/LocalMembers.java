@@ -115,7 +115,12 @@ public final class LocalMembers {
             }
         });
         try {
-            ask(loss.replacement(number, joined.as(role, before.priority())));
+            progress.accept(loss.leave(
+                            client,
+                            number,
+                            agreed -> agreed.replacement(number, joined.as(role, before.priority())),
+                            progress)
+                    .detail());
         } catch (MetroonException e) {
             if (!(e instanceof OutcomeUnknownException)) {
                 directory.whileLocked(() -> putBack(joined.node()));
@@ -158,7 +163,8 @@ public final class LocalMembers {
      */
     public void remove(int number, LossConsent loss) throws IOException, LocalClusterException {
         if (isMember(number)) {
-            ask(loss.removal(number, false));
+            progress.accept(loss.leave(client, number, agreed -> agreed.removal(number, false), progress)
+                    .detail());
         }
         Optional<ClusterFile.Node> here = directory.whileLocked(this::require).node(number);
         if (here.isPresent()) {

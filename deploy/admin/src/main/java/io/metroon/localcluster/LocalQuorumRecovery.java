@@ -2,6 +2,8 @@ package io.metroon.localcluster;
 
 import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.localcluster.QuorumRecovery.Survivor;
+import io.metroon.node.config.ContentSettings;
+import io.metroon.node.config.NodeConfigFile;
 import io.metroon.node.config.NodeDirectory;
 import io.metroon.replica.log.StoreRefusedException;
 import java.io.IOException;
@@ -56,7 +58,10 @@ public final class LocalQuorumRecovery implements QuorumRecovery {
             }
             NodeDirectory home = NodeDirectory.of(directory.path(), node.id());
             try {
-                survivors.add(new SurvivingNode(home).assess());
+                survivors.add(new SurvivingNode(home)
+                        .assess(() -> Files.exists(home.config())
+                                ? NodeConfigFile.read(home.config()).content()
+                                : ContentSettings.DEFAULT));
                 voters += epoch.isVoter(node.id()) ? 1 : 0;
             } catch (StoreRefusedException e) {
                 // A node that lacks only what others can supply can vote once they run.

@@ -1,12 +1,16 @@
 package io.metroon.localcluster;
 
+import io.metroon.cli.cluster.DamageText;
 import io.metroon.client.ClusterChange;
+import io.metroon.client.ErrorCode;
 import io.metroon.client.MetroonClient;
+import io.metroon.client.RefusedException;
 import io.metroon.client.UnavailableException;
-import io.metroon.node.status.Copies;
+import io.metroon.node.status.CountWait;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * What an operator accepts to lose with a member.
@@ -25,18 +29,49 @@ public record LossConsent(boolean anyLoss, String lossId) {
         return new ClusterChange.Replace(node, by, anyLoss, lossId);
     }
 
-    /** Asks for a change, for as long as the members count their chunks. */
+    /** Lets a member leave. A consent to any loss first prints that loss, and accepts no other, if the cluster can list it. */
+    ClusterChange.Done leave(
+            MetroonClient client, int node, Function<LossConsent, ClusterChange> change, Consumer<String> progress) {
+        LossConsent printed = anyLoss ? print(client, node, progress) : this;
+        try {
+            return ask(client, change.apply(printed), progress);
+        } catch (RefusedException e) {
+            if (printed.equals(this) || !e.is(ErrorCode.EINVAL)) {
+                throw e;
+            }
+            // During an upgrade the change may reach a node that knows no ids.
+            return ask(client, change.apply(this), progress);
+        }
+    }
+
+    private LossConsent print(MetroonClient client, int node, Consumer<String> progress) {
+        try {
+            return new LossConsent(
+                    false,
+                    client.blocking()
+                            .space()
+                            .lossWithout(node, file -> progress.accept(DamageText.line(file)))
+                            .id());
+        } catch (RefusedException e) {
+            progress.accept("What is given up can't be listed: " + e.getMessage());
+            return this;
+        }
+    }
+
+    /** Asks for a change, for as long as the members get on with counting their chunks. */
     static ClusterChange.Done ask(MetroonClient client, ClusterChange change, Consumer<String> progress) {
-        for (boolean isFirst = true; ; isFirst = false) {
+        CountWait wait = new CountWait(System::nanoTime);
+        while (true) {
             try {
                 return client.blocking().change(change);
             } catch (UnavailableException e) {
                 if (!e.isInProgress()) {
                     throw e;
+                } else if (!wait.goesOn(String.valueOf(e.getMessage()))) {
+                    throw new UnavailableException(
+                            "nothing was changed, since the count doesn't end: " + e.getMessage());
                 }
-                if (isFirst) {
-                    progress.accept("Waiting: " + Copies.STILL_COUNTING + " ...");
-                }
+                progress.accept("Waiting for " + e.getMessage() + " ...");
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500));
             }
         }

@@ -40,7 +40,7 @@ public final class RemoteMembers {
                     .filter(node -> !node.role().equals("unreachable"))
                     .findFirst()
                     .map(Cluster.Node::url);
-            progress.accept(LossConsent.ask(client, loss.removal(number, false), progress)
+            progress.accept(loss.leave(client, number, agreed -> agreed.removal(number, false), progress)
                     .detail());
         }
         return url.filter(this::isReleased).isPresent()

@@ -1,16 +1,18 @@
 package io.metroon.localcluster;
 
 import io.metroon.consensus.epoch.EpochConfig;
-import io.metroon.content.ChunkDirectory;
 import io.metroon.namespace.dump.RevisionJump;
 import io.metroon.namespace.extent.ChunkSpace;
+import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.store.NamespaceState;
+import io.metroon.node.config.ConfigException;
+import io.metroon.node.config.ContentSettings;
 import io.metroon.node.config.DirectoryLock;
 import io.metroon.node.config.DirectoryMark;
 import io.metroon.node.config.NodeDirectory;
-import io.metroon.node.damage.LossReport;
+import io.metroon.node.content.StoppedChunks;
+import io.metroon.node.damage.LossList;
 import io.metroon.node.disk.DiskMark;
-import io.metroon.node.disk.KnownDisks;
 import io.metroon.node.namespace.KeptNamespaces;
 import io.metroon.node.namespace.ReplicatedNamespace;
 import io.metroon.replica.LossOfQuorumRecovery;
@@ -20,8 +22,11 @@ import io.metroon.replica.log.LogSettings;
 import io.metroon.replica.log.NodeIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 
 /**
@@ -30,43 +35,62 @@ import java.util.List;
  * @param home its directory
  */
 record SurvivingNode(NodeDirectory home) {
+    /** Reads the section {@code content} of the node's settings. */
+    interface Settings {
+        ContentSettings read() throws ConfigException, IOException;
+    }
+
     /** What is kept and lost by continuing with this node. */
-    QuorumRecovery.Survivor assess() throws IOException {
+    QuorumRecovery.Survivor assess(Settings settings) throws IOException {
         NodeIdentity identity = new NodeStore(home)
                 .meta()
                 .orElseThrow(() -> new IOException(home.root() + " can't be read"))
                 .identity();
         return locked(survivor -> {
             Assessment assessment = survivor.assess();
+            String step = identity.node() + "-" + assessment.epoch().epoch() + "-" + assessment.keptUpTo();
             try (ScratchNamespace scratch = new ScratchNamespace(home.store())) {
                 survivor.replay(assessment, new ReplicatedNamespace(scratch.namespace(), Runnable::run, nanos -> {}));
                 return new QuorumRecovery.Survivor(
-                        identity.node(), assessment, lacking(scratch.namespace().state(), identity));
-            } catch (IOException | RuntimeException e) {
+                        identity.node(),
+                        assessment,
+                        lacking(scratch.namespace().state(), identity, settings.read(), step));
+            } catch (ConfigException | IOException | RuntimeException e) {
                 // It may only lack the room for a second namespace, which continuing doesn't need.
                 return new QuorumRecovery.Survivor(
-                        identity.node(), assessment, new QuorumRecovery.Lacking(0, List.of(), List.of(), e.toString()));
+                        identity.node(),
+                        assessment,
+                        new QuorumRecovery.Lacking(0, null, "unchecked-" + step, List.of(), e.toString()));
             }
         });
     }
 
     /** Looks for the file of each chunk, as fsck does. */
-    private QuorumRecovery.Lacking lacking(NamespaceState state, NodeIdentity identity) throws IOException {
-        String cluster = identity.cluster().toString();
-        ChunkSpace space = new ChunkSpace(state.view());
-        if (space.hasMoved(cluster) || Files.exists(home.firstBucket())) {
-            return new QuorumRecovery.Lacking(0, List.of(), List.of(), "");
+    private QuorumRecovery.Lacking lacking(
+            NamespaceState state, NodeIdentity identity, ContentSettings settings, String step) throws IOException {
+        DiskMark owner = new DiskMark(identity.cluster().toString(), identity.node());
+        try (StoppedChunks chunks = new StoppedChunks(home, settings, owner, state)) {
+            LossList list = new LossList(state, step, chunks);
+            List<Chunk> batch = new ArrayList<>();
+            for (Iterator<Chunk> held = new ChunkSpace(state.view()).held().iterator(); held.hasNext(); ) {
+                batch.add(held.next());
+                if (batch.size() == LossList.BATCH_CHUNKS || !held.hasNext()) {
+                    chunks.lostOf(batch).forEach(list::add);
+                    batch.clear();
+                }
+            }
+            Path lines = spool(list);
+            return new QuorumRecovery.Lacking(list.chunks(), lines, list.id(), chunks.unusable(), "");
         }
-        List<String> notes = new ArrayList<>();
-        List<ChunkDirectory> disks = new KnownDisks(home).open(new DiskMark(cluster, identity.node()), notes::add);
-        if (space.bucket().filter(named -> named.cluster().equals(cluster)).isPresent()) {
-            notes.add("chunks were moving to a bucket, which may have some of these");
+    }
+
+    private static Path spool(LossList list) throws IOException {
+        Path file = Files.createTempFile("metroon-lost-", ".txt");
+        file.toFile().deleteOnExit();
+        while (!list.isDone()) {
+            Files.write(file, list.nextLines(), StandardOpenOption.APPEND);
         }
-        LossReport report = new LossReport(state);
-        space.held()
-                .filter(chunk -> disks.stream().noneMatch(disk -> disk.has(chunk)))
-                .forEach(report::add);
-        return new QuorumRecovery.Lacking(report.chunks(), report.lines(Integer.MAX_VALUE), notes, "");
+        return file;
     }
 
     /** Begins an epoch with this node as its only member, after a {@link RevisionJump}. */

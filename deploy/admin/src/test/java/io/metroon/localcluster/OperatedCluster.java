@@ -128,6 +128,10 @@ final class OperatedCluster implements AutoCloseable {
         return List.copyOf(machines.keySet());
     }
 
+    List<NodeConfig.Addresses> addresses() {
+        return machines.values().stream().map(machine -> machine.own).toList();
+    }
+
     Path directory(int node) {
         return root.resolve("node-" + node);
     }

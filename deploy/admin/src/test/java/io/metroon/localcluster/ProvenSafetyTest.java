@@ -3,13 +3,24 @@ package io.metroon.localcluster;
 import static io.metroon.localcluster.OperatedCluster.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.metroon.cli.Main;
+import io.metroon.cli.console.Terminal;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.RefusedException;
 import io.metroon.client.UnavailableException;
+import io.metroon.content.Hashes;
+import io.metroon.content.ObjectStore;
+import io.metroon.localcluster.released.BucketServer;
 import io.metroon.node.config.ContentSettings;
-import io.metroon.node.config.NodeDirectory;
+import io.metroon.node.config.NodeConfig;
+import io.metroon.node.config.NodeConfigFile;
 import io.metroon.testing.FaultyDisk;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -17,11 +28,16 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.security.MessageDigest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -212,18 +228,170 @@ class ProvenSafetyTest {
         assertThat(cluster.directory(1).resolve("store-damage")).content().contains("restore a backup");
     }
 
-    @Test
-    void aSurvivor_namesTheFilesWhoseContentItLacks() throws IOException {
-        start(1);
-        String lost = write();
-        deleteChunks(1);
-        files.write(1, () -> 1, "");
-        cluster.stop(1);
+    /** Files with long names, whose chunks all lie in one of the 256 folders. */
+    private List<String> writeIntoOneFolder(int count) throws CloneNotSupportedException {
+        ByteBuffer bytes = ByteBuffer.allocate(AcknowledgedFiles.BYTES);
+        int tail = bytes.capacity() - Integer.BYTES;
+        MessageDigest head = Hashes.sha256();
+        head.update(bytes.array(), 0, tail);
+        List<String> paths = new ArrayList<>();
+        for (int number = 0; paths.size() < count; number++) {
+            MessageDigest whole = (MessageDigest) head.clone();
+            whole.update(bytes.putInt(tail, number).array(), tail, Integer.BYTES);
+            if (whole.digest()[0] == 0) {
+                String path = "/" + number + "x".repeat(245);
+                soon().until(() -> cluster.call(1, "PUT", "/v1/content" + path, bytes.array())
+                        .ok());
+                paths.add(path);
+            }
+        }
+        soon().until(() ->
+                cluster.nodes().stream().allMatch(node -> cluster.chunks(node).size() == count));
+        return paths;
+    }
 
-        assertThat(new SurvivingNode(new NodeDirectory(cluster.directory(1)))
-                        .assess()
-                        .content()
-                        .files())
-                .containsExactly(lost);
+    /** While all nodes are stopped, so that none repairs another. */
+    private void loseChunksAndStart(int... nodes) throws IOException {
+        cluster.nodes().forEach(cluster::stop);
+        deleteChunks(nodes);
+        IntStream.of(nodes).forEach(cluster::start);
+        IntStream.of(nodes).forEach(cluster::awaitReady);
+    }
+
+    private void awaitOnlyLost(int chunks, int... nodes) {
+        soon().until(
+                        cluster::status,
+                        now -> IntStream.of(nodes)
+                                .mapToObj(node -> OperatedCluster.member(now, node))
+                                .allMatch(node -> node.path("contentLacking").asInt(-1) == 0
+                                        && node.path("contentLost").asInt() == chunks));
+    }
+
+    private MetroonClient client() {
+        return MetroonClient.builder()
+                .endpoints(cluster.uri(1, "").toString())
+                .discovery(false)
+                .timeout(Duration.ofMinutes(1))
+                .build();
+    }
+
+    @Test
+    void manyKnownLosses_blockNothing_afterRestarts_withANewMember_andWithoutAnOldOne() throws Exception {
+        start(3);
+        writeIntoOneFolder(80);
+        loseChunksAndStart(1, 2, 3);
+        awaitOnlyLost(80, 1, 2, 3);
+
+        loseChunksAndStart(1, 2);
+        int added = cluster.add(SETTINGS);
+
+        awaitOnlyLost(80, 1, 2, added);
+        assertThat(cluster.must(added, "DELETE", MEMBERS + 3, "").toString()).doesNotContain("loses");
+    }
+
+    @Test
+    void aLossThatARefusalCannotName_hasItsIdOnlyAtTheEndOfTheWholeList() throws Exception {
+        start(3);
+        List<String> paths = writeIntoOneFolder(80);
+        loseChunksAndStart(1, 2);
+
+        assertThat(cluster.answered(1, "DELETE", MEMBERS + 3, "")
+                        .json()
+                        .path("detail")
+                        .asText())
+                .contains("more files")
+                .doesNotContain("acceptLoss=");
+        try (MetroonClient client = client()) {
+            List<String> listed = new CopyOnWriteArrayList<>();
+            String id = client.blocking()
+                    .space()
+                    .lossWithout(3, file -> listed.add(file.path().toString()))
+                    .id();
+            assertThat(listed).containsExactlyInAnyOrderElementsOf(paths);
+            cluster.must(2, "DELETE", MEMBERS + "3?dryRun=true&acceptLoss=" + id, "");
+
+            cluster.answered(1, "POST", "/v1/link", "{\"from\":\"" + paths.get(0) + "\",\"to\":\"/unlisted\"}");
+            assertThat(cluster.answered(1, "DELETE", MEMBERS + "3?acceptLoss=" + id, "")
+                            .toString())
+                    .contains("not the loss that was accepted");
+
+            List<String> printed = new CopyOnWriteArrayList<>();
+            new LossConsent(true, "")
+                    .leave(
+                            client,
+                            3,
+                            agreed -> {
+                                assertThat(agreed.anyLoss()).isFalse();
+                                assertThat(printed).hasSize(81);
+                                return agreed.removal(3, true);
+                            },
+                            printed::add);
+        }
+    }
+
+    /** What the command prints about the stopped node 1. */
+    private JsonNode recoverQuorum(String... options) throws IOException {
+        Path config = temporary.resolve("node.yaml");
+        NodeConfigFile.write(config, new NodeConfig(1, cluster.directory(1), cluster.addresses()));
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        Terminal terminal = new Terminal(
+                InputStream.nullInputStream(),
+                new PrintStream(out, true, StandardCharsets.UTF_8),
+                System.err,
+                false,
+                false,
+                Map.of(),
+                temporary);
+        Main.run(
+                terminal,
+                Stream.concat(
+                                Stream.of("members", "recover-quorum", "--json", "--config", config.toString()),
+                                Stream.of(options))
+                        .toArray(String[]::new));
+        return new JsonMapper().readTree(out.toByteArray());
+    }
+
+    @Test
+    void aSurvivor_namesTheFilesWhoseContentItLacks_andItsIdAcceptsNoOthers() throws IOException {
+        start(2);
+        String first = write();
+        cluster.nodes().forEach(cluster::stop);
+        String ofNoFile = recoverQuorum().path("lossId").asText();
+        deleteChunks(1);
+
+        JsonNode refused = recoverQuorum("--accept-loss", ofNoFile);
+
+        assertThat(refused.path("lostFiles")).map(JsonNode::asText).containsExactly(first);
+        assertThat(recoverQuorum("--accept-loss", refused.path("lossId").asText())
+                        .path("done")
+                        .toString())
+                .contains("continues alone", first);
+    }
+
+    @Test
+    void aSurvivor_looksIntoItsBucket_andCallsItUnknownIfItCannot() throws Exception {
+        start(2);
+        try (BucketServer s3 = cluster.startBucket()) {
+            String lost = write();
+            String hash = files.hashes().iterator().next();
+            write();
+            cluster.must(1, "POST", "/v1/space/move", "{\"to\":\"" + s3.location() + "\"}");
+            soon().until(() -> cluster.chunks(1).isEmpty() && cluster.chunks(2).isEmpty());
+            cluster.nodes().forEach(cluster::stop);
+            try (ObjectStore objects = ObjectStore.open(s3.location())) {
+                objects.list(hash.substring(0, 2), (name, bytes) -> {
+                    if (name.startsWith(hash)) {
+                        objects.delete(hash.substring(0, 2) + "/" + name);
+                    }
+                });
+            }
+
+            assertThat(recoverQuorum().path("lostFiles")).map(JsonNode::asText).containsExactly(lost);
+
+            Files.writeString(s3.credentials(), "[default]\naws_access_key_id = no\naws_secret_access_key = no\n");
+            JsonNode unknown = recoverQuorum();
+            assertThat(List.of(unknown.at("/survivors/0/chunksLacking"), unknown.path("lostFiles")))
+                    .allMatch(JsonNode::isNull);
+        }
     }
 }

@@ -78,7 +78,7 @@ class SeveralMachinesTest {
                 assertThat(seen(client, 3).role()).isEqualTo("unreachable");
 
                 machines.wipe(3);
-                assertThat(machines.firstStart(3).join(client, 3, LossConsent.NONE, false))
+                assertThat(machines.firstStart(3).join(client, 3, LossConsent.NONE, false, line -> {}))
                         .hasSize(2);
                 machines.start(3);
                 Awaitility.await()
@@ -178,15 +178,15 @@ class SeveralMachinesTest {
             try (MetroonClient client = machines.client(1)) {
                 assertThat(client.blocking().exists("/kept")).isTrue();
                 assertThat(client.blocking().cluster().epoch()).isEqualTo(epoch);
-                machines.firstStart(2).join(client, null, LossConsent.NONE, false);
+                machines.firstStart(2).join(client, null, LossConsent.NONE, false, line -> {});
                 machines.start(2);
                 Awaitility.await()
                         .atMost(TIMEOUT)
                         .until(() -> seen(client, 2).membership().role().equals("voter"));
 
-                machines.firstStart(3).join(client, null, LossConsent.NONE, true);
+                machines.firstStart(3).join(client, null, LossConsent.NONE, true, line -> {});
                 machines.wipe(3);
-                machines.firstStart(3).join(client, 3, LossConsent.NONE, false);
+                machines.firstStart(3).join(client, 3, LossConsent.NONE, false, line -> {});
                 assertThat(seen(client, 3).membership().role()).isEqualTo("learner");
             }
             machines.stop(1);

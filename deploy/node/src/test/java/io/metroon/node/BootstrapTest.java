@@ -57,6 +57,8 @@ class BootstrapTest {
     private final Map<Integer, Running> running = new TreeMap<>();
     private final Map<String, String> acknowledged = new HashMap<>();
 
+    private String learners = "";
+
     private record Running(Vertx vertx, Thread thread, FutureTask<Void> start) {}
 
     private void plan(EpochConfig.Engine engine, Instant until) throws IOException {
@@ -73,8 +75,10 @@ class BootstrapTest {
 
     private void start(int... nodes) throws Exception {
         for (int node : nodes) {
-            NodeSettings settings =
-                    NodeSettings.read(root.resolve(node + ".yaml"), Map.of(), Map.of("METROON_BOOTSTRAP", "true"));
+            NodeSettings settings = NodeSettings.read(
+                    root.resolve(node + ".yaml"),
+                    Map.of(),
+                    Map.of("METROON_BOOTSTRAP", "true", "METROON_LEARNERS", learners));
             Vertx vertx = ConnectionLimit.vertx(settings.config());
             FutureTask<Void> start = new FutureTask<>(() -> {
                 Startup startup = new Startup(settings);
@@ -203,6 +207,25 @@ class BootstrapTest {
 
         FaultyDisk.create(disk.path());
         awaitHealth("UP", 3);
+    }
+
+    @Test
+    void aListedLearner_getsNoVote_asAFirstMemberOrLater() throws Exception {
+        plan(EpochConfig.Engine.PAXOS, Instant.MAX);
+        learners = "1";
+        start(1, 2, 3);
+        awaitHealth("UP", 1, 2, 3);
+        assertThat(send(1, "GET", "/v1/cluster?self", "").body()).contains("\"member\":\"learner\"");
+        stop(1);
+        wipe(1);
+        write(2);
+        await().until(() -> send(2, "DELETE", "/v1/cluster/members/1", "").statusCode() == 404);
+
+        start(1);
+
+        awaitHealth("UP", 1);
+        assertThat(send(1, "GET", "/v1/cluster?self", "").body()).contains("\"member\":\"learner\"");
+        requireAll(1);
     }
 
     @Test

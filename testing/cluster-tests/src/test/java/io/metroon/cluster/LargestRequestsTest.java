@@ -186,6 +186,7 @@ class LargestRequestsTest {
                 padded("POST", "/v1/space/sweep", "{'part':255}", 0),
                 new Form("POST", "/v1/space/take-over"),
                 new Form("GET", "/v1/space/check"),
+                new Form("GET", "/v1/cluster/loss?node=1"),
                 new Form("GET", "/v1/cluster"),
                 padded(
                         "POST",

@@ -17,7 +17,7 @@ public final class DamageText {
     }
 
     /** Control characters are replaced: any user can choose a name that an operator then reads. */
-    static String line(DamagedFile file) {
+    public static String line(DamagedFile file) {
         return String.format(
                 Locale.ROOT,
                 "%-8s %10s  %s%s",

@@ -5,6 +5,7 @@ import io.metroon.cli.console.Output;
 import io.metroon.client.Cluster;
 import io.metroon.client.ClusterChange;
 import io.metroon.client.MetroonClient;
+import io.metroon.client.Space;
 import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,6 +20,7 @@ import picocli.CommandLine.Parameters;
         },
         subcommands = {
             MembersVerb.ListVerb.class,
+            MembersVerb.LossVerb.class,
             MembersVerb.Promote.class,
             MembersVerb.RoleVerb.class,
             MembersVerb.Priority.class,
@@ -67,6 +69,37 @@ public final class MembersVerb {
                     node.role(),
                     node.membership().priority(),
                     node.ready() ? "yes" : "no"));
+        }
+    }
+
+    /** {@code members loss}. */
+    @Command(
+            name = "loss",
+            description = "List all files that only this member may have, and the id for --accept-loss.")
+    static final class LossVerb implements Runnable {
+        @Mixin
+        private ClusterOptions cluster;
+
+        @Mixin
+        private Output print;
+
+        @Parameters(paramLabel = "NODE", description = "Number of the node.")
+        private int node;
+
+        @Override
+        public void run() {
+            try (MetroonClient client = cluster.connect()) {
+                Space.Loss loss = client.blocking().space().lossWithout(node, file -> {
+                    print.json(json -> DamageText.fill(json, file));
+                    print.line(DamageText.line(file));
+                });
+                print.json(json -> json.put("chunks", loss.chunks()).put("id", loss.id()));
+                print.line("Without node " + node
+                        + (loss.chunks() == 0
+                                ? " nothing is lost"
+                                : ", " + loss.chunks() + " chunks are lost. To accept that: --accept-loss "
+                                        + loss.id()));
+            }
         }
     }
 

@@ -8,10 +8,12 @@ final class LossOptions {
     @Option(
             names = "--accept-loss",
             paramLabel = "ID",
-            description = "Lose the files that a refusal has listed with this id, and no others.")
+            description = "Lose the files that were listed with this id, and no others.")
     private String lossId = "";
 
-    @Option(names = "--give-up-content", description = "Lose whatever only that member has. Prefer --accept-loss.")
+    @Option(
+            names = "--give-up-content",
+            description = "List what only that member has, and lose it at once. Prefer --accept-loss.")
     private boolean giveUpContent;
 
     LossConsent consent() {

@@ -1,5 +1,6 @@
 package io.metroon.localcluster.command;
 
+import com.fasterxml.jackson.databind.node.NullNode;
 import io.metroon.localcluster.HostQuorumRecovery;
 import io.metroon.localcluster.LocalClusterException;
 import io.metroon.localcluster.LocalQuorumRecovery;
@@ -12,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -23,7 +25,7 @@ import picocli.CommandLine.Option;
         name = "recover-quorum",
         description = {
             "The last resort when a quorum is lost permanently.",
-            "One survivor continues alone. Shows what is lost by that, and does it only with --give-up.",
+            "One survivor continues alone. Shows what is lost by that, and does it only with --accept-loss or --give-up.",
             "All nodes must be stopped. Restoring a backup may be better.",
             "With --config, looks only at the node of this machine. Continue with the one that is in the highest epoch, and"
                     + " of those with the one that has the highest revision."
@@ -53,7 +55,13 @@ public final class MembersRecoverQuorumCommand extends LocalCommand {
             description = "The survivor that continues (default: the one with the newest data).")
     private @Nullable Integer node;
 
-    @Option(names = "--give-up", description = "Do it, and lose what the list shows.")
+    @Option(
+            names = "--accept-loss",
+            paramLabel = "ID",
+            description = "Do it, if the loss is still the one that was listed with this id.")
+    private String lossId = "";
+
+    @Option(names = "--give-up", description = "Do it at once, and list the files that are lost.")
     private boolean givesUp;
 
     @Override
@@ -72,17 +80,24 @@ public final class MembersRecoverQuorumCommand extends LocalCommand {
                 .filter(survivor -> node == null || node == survivor.node())
                 .findFirst()
                 .orElseThrow(() -> LocalClusterException.usage("node " + node + " is not a survivor"));
-        if (!givesUp) {
-            out.result(new Loss(survivors, chosen));
-            throw LocalClusterException.refused(
-                    "EPERM", "nothing was changed; --give-up does it, and it can't be undone");
+        String id = chosen.content().id();
+        try (Stream<String> files = chosen.content().files()) {
+            if (lossId.isEmpty() ? !givesUp : !lossId.equals(id)) {
+                Loss loss = new Loss(survivors, chosen, files);
+                out.result(loss::lines, loss::json);
+                throw LocalClusterException.refused(
+                        "EPERM",
+                        (lossId.isEmpty() ? "" : "this is not the loss that was accepted, and ")
+                                + "nothing was changed; --accept-loss " + id
+                                + " or --give-up does it, and it can't be undone");
+            }
+            long epoch = recovery.proceed(chosen);
+            Stream<String> done = Stream.concat(
+                    Stream.of("Node " + chosen.node() + " continues alone, in epoch " + epoch + ", with "
+                            + holdings(chosen)),
+                    Stream.concat(files.map(file -> "  lost: " + file), Stream.of(recovery.next())));
+            out.result(() -> done, () -> Map.of("done", done.iterator()));
         }
-        long epoch = recovery.proceed(chosen);
-        List<String> done = new ArrayList<>();
-        done.add("Node " + chosen.node() + " continues alone, in epoch " + epoch + ", with " + holdings(chosen));
-        chosen.content().files().forEach(file -> done.add("  lost: " + file));
-        done.add(recovery.next());
-        out.result(new Report.Lines("done", done));
     }
 
     private static String holdings(Survivor survivor) {
@@ -109,9 +124,8 @@ public final class MembersRecoverQuorumCommand extends LocalCommand {
         return losses;
     }
 
-    private record Loss(List<Survivor> survivors, Survivor chosen) implements Report {
-        @Override
-        public List<String> lines() {
+    private record Loss(List<Survivor> survivors, Survivor chosen, Stream<String> files) {
+        Stream<String> lines() {
             List<String> lines = new ArrayList<>();
             for (Survivor survivor : survivors) {
                 lines.add("Node " + survivor.node() + " holds " + holdings(survivor) + ", in epoch "
@@ -119,30 +133,26 @@ public final class MembersRecoverQuorumCommand extends LocalCommand {
             }
             lines.add("Continuing with node " + chosen.node() + " alone loses:");
             givesUp(chosen).forEach(loss -> lines.add("  - " + loss));
-            chosen.content().files().forEach(file -> lines.add("      " + file));
-            return lines;
+            return Stream.concat(lines.stream(), files.map(file -> "      " + file));
         }
 
-        @Override
-        public Map<String, Object> json() {
+        Map<String, Object> json() {
             Map<String, Object> json = new LinkedHashMap<>();
-            json.put(
-                    "survivors",
-                    survivors.stream()
-                            .map(survivor -> Map.of(
-                                    "node",
-                                    survivor.node(),
-                                    "epoch",
-                                    survivor.assessment().epoch().epoch(),
-                                    "keptUpTo",
-                                    survivor.assessment().keptUpTo(),
-                                    "chunksLacking",
-                                    survivor.content().chunks()))
-                            .toList());
+            json.put("survivors", survivors.stream().map(Loss::json).toList());
             json.put("node", chosen.node());
             json.put("givesUp", givesUp(chosen));
-            json.put("lostFiles", chosen.content().files());
+            json.put("lostFiles", chosen.content().unchecked().isEmpty() ? files.iterator() : NullNode.getInstance());
+            json.put("lossId", chosen.content().id());
             return json;
+        }
+
+        private static Map<String, Object> json(Survivor survivor) {
+            QuorumRecovery.Lacking content = survivor.content();
+            return Map.of(
+                    "node", survivor.node(),
+                    "epoch", survivor.assessment().epoch().epoch(),
+                    "keptUpTo", survivor.assessment().keptUpTo(),
+                    "chunksLacking", content.unchecked().isEmpty() ? content.chunks() : NullNode.getInstance());
         }
     }
 }

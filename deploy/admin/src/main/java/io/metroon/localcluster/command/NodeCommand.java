@@ -41,7 +41,12 @@ import picocli.CommandLine.ScopeType;
             NodeExit.FAILED + ":had to stop: a disk failed, or an invariant was violated",
             NodeExit.NOT_YET + ":this machine doesn't have the node's address, perhaps not yet"
         },
-        subcommands = {NodeCommand.Init.class, NodeCommand.Join.class, NodeCommand.ShrinkVerb.class})
+        subcommands = {
+            NodeCommand.Init.class,
+            NodeCommand.Join.class,
+            NodeCommand.ShrinkVerb.class,
+            NodeCommand.DisksVerb.class
+        })
 public final class NodeCommand implements Callable<Integer>, MetroonCommand {
     @Option(
             names = "--config",
@@ -75,13 +80,13 @@ public final class NodeCommand implements Callable<Integer>, MetroonCommand {
         @Option(names = "--if-needed", description = "Do nothing if the directory is formatted for this node already.")
         private boolean ifNeeded;
 
-        abstract List<String> format(FirstStart start) throws IOException, LocalClusterException;
+        abstract List<String> format(FirstStart start, Output out) throws IOException, LocalClusterException;
 
         @Override
         final void run(Output out) throws IOException, LocalClusterException {
             FirstStart start = new FirstStart(node.settings.read(node.config));
             boolean done = ifNeeded && start.isDone();
-            out.result(new Report.Lines("done", done ? List.of("The node is formatted already") : format(start)));
+            out.result(new Report.Lines("done", done ? List.of("The node is formatted already") : format(start, out)));
         }
     }
 
@@ -95,7 +100,7 @@ public final class NodeCommand implements Callable<Integer>, MetroonCommand {
             })
     static final class Init extends Format {
         @Override
-        List<String> format(FirstStart start) throws IOException, LocalClusterException {
+        List<String> format(FirstStart start, Output out) throws IOException, LocalClusterException {
             return List.of(start.init());
         }
     }
@@ -125,9 +130,9 @@ public final class NodeCommand implements Callable<Integer>, MetroonCommand {
         private LossOptions loss = new LossOptions();
 
         @Override
-        List<String> format(FirstStart start) throws IOException, LocalClusterException {
+        List<String> format(FirstStart start, Output out) throws IOException, LocalClusterException {
             try (MetroonClient client = cluster.connect()) {
-                return start.join(client, replaced, loss.consent(), learner);
+                return start.join(client, replaced, loss.consent(), learner, out::progress);
             }
         }
     }
@@ -160,6 +165,30 @@ public final class NodeCommand implements Callable<Integer>, MetroonCommand {
                 List<Integer> members = Shrink.run(vertx, settings, Duration.ofSeconds(drainSeconds), out::progress);
                 out.result(new Report.Lines(
                         "members", members.stream().map(String::valueOf).toList()));
+            } catch (ConfigException | InterruptedException e) {
+                throw LocalClusterException.refused("EINVAL", String.valueOf(e.getMessage()));
+            } finally {
+                vertx.close();
+            }
+        }
+    }
+
+    /** {@code metroon node disks}. */
+    @Command(
+            name = "disks",
+            description =
+                    "Print the disks for content that the nodes use or still drain. Runs where \"node shrink\" does.")
+    @SuppressWarnings("NullAway.Init") // picocli sets the field
+    static final class DisksVerb extends LocalCommand {
+        @ParentCommand
+        private NodeCommand node;
+
+        @Override
+        void run(Output out) throws IOException, LocalClusterException {
+            NodeSettings settings = node.settings.read(node.config);
+            Vertx vertx = NodeRun.vertx(settings.config());
+            try {
+                out.result(new Report.Lines("disks", Shrink.disksInUse(vertx, settings)));
             } catch (ConfigException | InterruptedException e) {
                 throw LocalClusterException.refused("EINVAL", String.valueOf(e.getMessage()));
             } finally {

@@ -1,12 +1,16 @@
 package io.metroon.localcluster.command;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.metroon.cli.console.Progress;
 import io.metroon.localcluster.LocalClusterException;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * A command's output: results on standard output, as text or one JSON object; everything else on standard error.
@@ -21,6 +25,20 @@ record Output(PrintWriter out, PrintWriter err, io.metroon.cli.console.Output op
             out.println(write(report.json()));
         } else {
             report.lines().forEach(out::println);
+        }
+        out.flush();
+    }
+
+    /** For a result that may not fit the heap. Only one of the two is read; an iterator in the JSON becomes an array. */
+    void result(Supplier<Stream<String>> lines, Supplier<Map<String, Object>> json) throws IOException {
+        if (options.isJson()) {
+            new JsonMapper()
+                    .writer()
+                    .without(JsonGenerator.Feature.AUTO_CLOSE_TARGET)
+                    .writeValue(out, json.get());
+            out.println();
+        } else {
+            lines.get().forEach(out::println);
         }
         out.flush();
     }

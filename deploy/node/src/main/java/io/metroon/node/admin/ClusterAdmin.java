@@ -6,6 +6,7 @@ import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.consensus.epoch.MembershipChange;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.ServiceException;
+import io.metroon.node.damage.Pages;
 import io.metroon.node.namespace.ReplicatedNamespace;
 import io.metroon.replica.Replica;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -56,6 +58,16 @@ public class ClusterAdmin {
         return (revision, timeout) -> byEpoch.computeIfAbsent(
                 epoch().epoch(),
                 epoch -> Objects.requireNonNull(guard).require(node, consent, epoch, revision, timeout));
+    }
+
+    /** What begins the list of the files that a departure would lose, among all that are acknowledged now. */
+    CompletableFuture<Callable<Pages>> loss(int node, Duration timeout) {
+        return replica()
+                .readIndex(timeout)
+                .<Callable<Pages>>thenApply(
+                        index -> () -> Objects.requireNonNull(guard).list(node, Math.max(index, epoch().startsAfter())))
+                .exceptionallyCompose(
+                        failure -> CompletableFuture.failedFuture(ReplicatedNamespace.translate(failure)));
     }
 
     /** Only runs a check. */

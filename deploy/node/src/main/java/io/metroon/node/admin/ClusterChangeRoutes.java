@@ -38,12 +38,14 @@ final class ClusterChangeRoutes {
     private static final int PRIORITY_MAX = 100;
     private static final int CUT_SECONDS_MAX = 60;
     private static final int EPOCH_MAX = 999_999_999;
+    private static final int NODE_MAX = 999_999_999;
     private static final String EPOCH = "epoch";
     private static final String GIVE_UP_CONTENT = "giveUpContent";
     private static final String ACCEPT_LOSS = "acceptLoss";
     private static final String DRY_RUN = "dryRun";
 
     private final ClusterAdmin admin;
+    private final PageStreams losses = new PageStreams();
 
     ClusterChangeRoutes(ClusterAdmin admin) {
         this.admin = admin;
@@ -56,6 +58,8 @@ final class ClusterChangeRoutes {
                         .changes(HttpMethod.PUT, Json.MEDIA_TYPE, this::replace)
                         .changes(HttpMethod.PATCH, Json.MEDIA_TYPE, this::set)
                         .changes(HttpMethod.DELETE, Json.MEDIA_TYPE, this::remove),
+                Resource.at(Access.OPERATOR, "/v1/cluster/loss")
+                        .reads(HttpMethod.GET, PageStreams.MEDIA_TYPE, this::loss),
                 Resource.at(Access.OPERATOR, "/v1/cluster/quorums")
                         .changes(HttpMethod.POST, Json.MEDIA_TYPE, this::quorums),
                 Resource.at(Access.OPERATOR, "/v1/cluster/leader")
@@ -117,6 +121,14 @@ final class ClusterChangeRoutes {
         return parameters.flag(DRY_RUN, false)
                 ? call.here(admin.rehearse(check, call.timeout())).map(this::done)
                 : change(call, change, check, onlyIn(parameters), ofMember(node));
+    }
+
+    private Future<Response> loss(Exchange call) {
+        int node = call.parameters().only(Set.of("node")).integer("node", 1, NODE_MAX, 0);
+        if (node == 0) {
+            throw HttpErrors.invalid("\"node\" is needed: the member that would leave");
+        }
+        return call.here(admin.loss(node, call.timeout())).compose(begin -> losses.stream(call, begin));
     }
 
     private Future<Response> quorums(Exchange call) {

@@ -2,8 +2,11 @@ package io.metroon.node.admin;
 
 import io.metroon.content.Transfers;
 import io.metroon.gateway.http.HttpErrors;
+import io.metroon.gateway.http.ProblemException;
+import io.metroon.node.content.DepartureCensus;
 import io.metroon.node.content.NodeContent;
 import io.metroon.node.damage.Departure;
+import io.metroon.node.damage.Pages;
 import io.metroon.node.status.ClusterView;
 import io.metroon.node.status.Copies;
 import java.io.IOException;
@@ -12,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A look may outlast the request that starts it, which is told to come again. Later requests are told so at once, so that no client runs out
  * of time while it waits, and is left with an unknown outcome. All that may be slow is part of the look. One runs at a time, and its result
- * serves one request. Thread-safe; never blocks.
+ * serves one request. Thread-safe.
  */
 public final class DepartureGuard {
     /** Enough to fetch the chunks that a node has just missed. */
@@ -57,7 +61,12 @@ public final class DepartureGuard {
 
     private record Question(int leaving, long epoch, boolean anyLoss) {}
 
-    private record Look(Question question, CompletableFuture<Seen> result) {}
+    private record Look(Question question, CompletableFuture<Seen> result, AtomicLong progress) {
+        /** Its text changes for as long as the look gets on. */
+        ProblemException inProgress() {
+            return HttpErrors.inProgress(Copies.STILL_COUNTING + ", after " + progress + " chunks and entries");
+        }
+    }
 
     /** {@code byReports} is why the reports of the members don't let it leave, where only they can tell. */
     private record Seen(Departure departure, Copies copies, Optional<String> byReports, long nanos) {}
@@ -78,14 +87,14 @@ public final class DepartureGuard {
                 askedNanos = now;
             }
             if (known.question.epoch >= epoch && now - askedNanos < KEEP_NANOS) {
-                return CompletableFuture.failedFuture(HttpErrors.inProgress(Copies.STILL_COUNTING));
+                return CompletableFuture.failedFuture(known.inProgress());
             }
             known.result.cancel(false);
         } else if (known != null && known.question.equals(question) && isRecent(known, now)) {
             last = null;
             return known.result.thenApply(seen -> judge(seen, leaving, consent));
         }
-        Look look = new Look(question, new CompletableFuture<>());
+        Look look = new Look(question, new CompletableFuture<>(), new AtomicLong());
         last = look;
         askedNanos = now;
         long settled = now + Math.max(SETTLE_NANOS_MIN, Math.min(SETTLE_NANOS_MAX, timeout.toNanos() / 2));
@@ -98,7 +107,7 @@ public final class DepartureGuard {
                         false, timeout.toNanos() / 4 * (timeout.compareTo(AMPLE) < 0 ? 1 : 3), TimeUnit.NANOSECONDS)
                 .thenCompose(isDone -> {
                     if (!isDone || !claim(look)) {
-                        throw HttpErrors.inProgress(Copies.STILL_COUNTING);
+                        throw look.inProgress();
                     }
                     return look.result.thenApply(seen -> judge(seen, leaving, consent));
                 });
@@ -123,19 +132,16 @@ public final class DepartureGuard {
     }
 
     private Seen see(Look look, long revision, long settledNanos) throws IOException {
-        long began = System.nanoTime();
         int leaving = look.question.leaving;
         boolean anyLoss = look.question.anyLoss;
         Copies copies = copies();
         if (copies.cannotLeave(leaving)) {
             return new Seen(Departure.FREE, copies, Optional.empty(), System.nanoTime());
         }
-        Departure found = content.weighDeparture(
-                copies,
-                leaving,
-                revision,
-                settledNanos,
-                () -> !look.result.isDone() && !(anyLoss && System.nanoTime() - began > NAMING_NANOS));
+        DepartureCensus census = content.census(copies, leaving, revision);
+        Departure found = census.againstQuorum()
+                .map(Departure::noQuorum)
+                .orElseGet(() -> content.isOnDisks() ? weigh(census, look, settledNanos) : Departure.FREE);
         Optional<String> byReports = Optional.empty();
         if (!anyLoss && found.noQuorum().isEmpty() && !content.isOnDisks()) {
             // While chunks move to a bucket, any disk may have the only copy of one.
@@ -149,6 +155,30 @@ public final class DepartureGuard {
             copies = copies();
         }
         return new Seen(found, copies, byReports, System.nanoTime());
+    }
+
+    private static Departure weigh(DepartureCensus census, Look look, long settledNanos) {
+        long began = System.nanoTime();
+        try {
+            return census.weigh(settledNanos, progress -> {
+                look.progress.set(progress);
+                return !look.result.isDone() && !(look.question.anyLoss && System.nanoTime() - began > NAMING_NANOS);
+            });
+        } catch (IOException e) {
+            return Departure.uncounted(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Begins the whole list of what the departure of a member would lose. {@code revision} is applied here. Blocks. */
+    Pages list(int leaving, long revision) {
+        Copies copies = copies();
+        DepartureCensus census = content.census(copies, leaving, revision);
+        if (copies.member(leaving).isEmpty()) {
+            throw HttpErrors.absent("node " + leaving + " is no member");
+        } else if (!content.isOnDisks()) {
+            throw HttpErrors.busy("the content is in another store than the disks, or on its way there");
+        }
+        return new LossPages(() -> census.count(System.nanoTime() + SETTLE_NANOS_MIN, progress -> true));
     }
 
     private Copies copies() {
@@ -181,10 +211,12 @@ public final class DepartureGuard {
                         ? " the cluster " + found.describeLoss()
                         : " too few voters have " + found.scarceChunks() + " chunks, but no file is lost")
                 + ". Of the others, " + others.describe();
+        String override = found.moreFiles() == 0
+                ? "accept this (--accept-loss " + found.lossId() + ", acceptLoss=" + found.lossId() + ")"
+                : "get the whole list, and the id that accepts it (\"metroon members loss " + leaving
+                        + "\", /v1/cluster/loss?node=" + leaving + ")";
         throw others.isCounting()
                 ? HttpErrors.notReady(why)
-                : HttpErrors.busy(
-                        why + ". Start them and wait until they have everything, or accept this (--accept-loss "
-                                + found.lossId() + ", acceptLoss=" + found.lossId() + ")");
+                : HttpErrors.busy(why + ". Start them and wait until they have everything, or " + override);
     }
 }

@@ -97,7 +97,9 @@ public final class PeerMembersFacade implements Facade {
             return new Member(
                     node,
                     StoreId.parse(String.valueOf(given.text("store"))),
-                    lost.map(Member::role).filter(Member.Role.LEARNER::equals).orElse(Member.Role.JOINING),
+                    lost.map(Member::role)
+                            .filter(Member.Role.LEARNER::equals)
+                            .orElse(given.flag("learner", false) ? Member.Role.LEARNER : Member.Role.JOINING),
                     lost.map(Member::priority).orElse(0),
                     Address.parse(String.valueOf(given.text("peer"))).toString(),
                     Address.parse(String.valueOf(given.text("http"))).toString());

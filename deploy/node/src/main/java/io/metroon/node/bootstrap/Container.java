@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The keys and peers of a node in a container: from the files of {@code metroon config new}, or else from {@link ClusterSecrets}. */
@@ -32,7 +33,8 @@ final class Container {
     }
 
     /** Null if the node was given its certificates. */
-    @Nullable OwnCertificates certificates() {
+    @Nullable
+    OwnCertificates certificates() {
         return certificates;
     }
 
@@ -40,10 +42,14 @@ final class Container {
     Discovery.Plan plan() throws ConfigException, IOException {
         if (secrets != null && certificates != null) {
             certificates.keepCurrent(PeerKeys.NO_CLUSTER);
-            return new Discovery.Plan(secrets.secret(), null, this::nodes);
+            return new Discovery.Plan(secrets.secret(), null, this::nodes, learners());
         }
         Founding founding = Founding.read(settings.file().resolveSibling(Founding.NAME));
-        return new Discovery.Plan(founding.secret(), founding, this::nodes);
+        return new Discovery.Plan(founding.secret(), founding, this::nodes, learners());
+    }
+
+    Set<Integer> learners() throws IOException {
+        return variables.learners();
     }
 
     /** A {@code node.yaml} doesn't know the nodes that came and went after it was made. */

@@ -26,6 +26,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -70,8 +71,9 @@ final class Discovery {
      * What a node knows of its cluster beforehand.
      *
      * @param founding absent if a new cluster draws its identity
+     * @param learners the nodes that are not to vote
      */
-    record Plan(String secret, @Nullable Founding founding, Nodes nodes) {
+    record Plan(String secret, @Nullable Founding founding, Nodes nodes, Set<Integer> learners) {
         PeerKeys keys(Vertx vertx, NodeConfig config) throws IOException {
             return new PeerKeys(
                     config.node(),
@@ -142,11 +144,11 @@ final class Discovery {
         return found(members);
     }
 
-    private static Member member(NodeConfig.Addresses node, StoreId store) {
+    private Member member(NodeConfig.Addresses node, StoreId store) {
         return new Member(
                 node.node(),
                 store,
-                Member.Role.VOTER,
+                plan.learners().contains(node.node()) ? Member.Role.LEARNER : Member.Role.VOTER,
                 0,
                 node.peer().toString(),
                 node.http().toString());
@@ -157,6 +159,9 @@ final class Discovery {
         if (files != null && Instant.now().isAfter(files.initUntil())) {
             return Optional.of("for a peer with data. All are empty, but " + Founding.NAME
                     + " is too old to found a cluster: make new files with \"metroon config new\"");
+        }
+        if (members.stream().noneMatch(Member::isVoter)) {
+            return Optional.of("for a voter: METROON_LEARNERS lists all nodes");
         }
         int first = members.stream().mapToInt(Member::node).min().orElseThrow();
         if (first != config.node()) {
@@ -200,6 +205,7 @@ final class Discovery {
         target.addParam("store", store.toString());
         target.addParam("peer", config.own().peer().toString());
         target.addParam("http", config.own().http().toString());
+        target.addParam("learner", Boolean.toString(plan.learners().contains(config.node())));
         return target.toString();
     }
 

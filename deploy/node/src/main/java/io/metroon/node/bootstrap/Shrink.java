@@ -1,6 +1,7 @@
 package io.metroon.node.bootstrap;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.consensus.epoch.Member;
 import io.metroon.node.bootstrap.MembersClient.Answer;
 import io.metroon.node.bootstrap.MembersClient.Running;
@@ -13,11 +14,13 @@ import io.metroon.node.config.NodeDirectory;
 import io.metroon.node.config.NodeSettings;
 import io.metroon.node.peer.Peer;
 import io.metroon.node.status.ClusterStatus;
+import io.metroon.node.status.CountWait;
 import io.metroon.node.status.PeerStatusClient;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -49,6 +52,28 @@ public final class Shrink {
      */
     public static List<Integer> run(Vertx vertx, NodeSettings settings, Duration drain, Consumer<String> progress)
             throws ConfigException, IOException, InterruptedException {
+        return of(vertx, settings, progress).run(drain);
+    }
+
+    /**
+     * The disks for content that the listed nodes use or still drain, as lines of node and path. An orchestrator may take away any other.
+     *
+     * @throws IOException if a node doesn't answer
+     */
+    public static List<String> disksInUse(Vertx vertx, NodeSettings settings)
+            throws ConfigException, IOException, InterruptedException {
+        Shrink nodes = of(vertx, settings, line -> {});
+        List<String> lines = new ArrayList<>();
+        for (NodeConfig.Addresses node : nodes.staying) {
+            retry(() -> nodes.status(new Peer(node.node(), node.http())).disks().stream()
+                    .filter(disk -> !disk.log())
+                    .forEach(disk -> lines.add(node.node() + " " + disk.path())));
+        }
+        return lines;
+    }
+
+    private static Shrink of(Vertx vertx, NodeSettings settings, Consumer<String> progress)
+            throws ConfigException, IOException {
         ContainerSettings variables = settings.container();
         if (variables == null
                 || variables.hosts().isEmpty()
@@ -58,21 +83,23 @@ public final class Shrink {
         }
         Container container = new Container(settings, variables);
         return new Shrink(
-                        new MembersClient(vertx, container.plan().keys(vertx, settings.config())),
-                        container.nodes(),
-                        progress)
-                .run(drain);
+                new MembersClient(vertx, container.plan().keys(vertx, settings.config())), container.nodes(), progress);
     }
 
     private List<Integer> run(Duration drain) throws IOException, InterruptedException {
         retry(this::current);
-        List<Peer> leaving = current().epoch().members().stream()
+        EpochConfig epoch = current().epoch();
+        List<Peer> leaving = epoch.members().stream()
                 .filter(member -> member.node() > staying.size())
                 .map(member -> new Peer(member.node(), Address.parse(member.httpAddress())))
                 .toList();
         if (!leaving.isEmpty()) {
             for (NodeConfig.Addresses node : staying) {
-                retry(() -> requireVoter(new Peer(node.node(), node.http())));
+                if (epoch.member(node.node())
+                        .filter(member -> member.role() == Member.Role.LEARNER)
+                        .isEmpty()) {
+                    retry(() -> requireVoter(new Peer(node.node(), node.http())));
+                }
             }
             List<Peer> running = leaving.stream().filter(this::drains).toList();
             TimeUnit.MILLISECONDS.sleep(drain.toMillis());
@@ -148,12 +175,13 @@ public final class Shrink {
 
     private static void retry(Step step) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + STEP_WITHIN.toNanos();
+        CountWait count = new CountWait(System::nanoTime);
         while (true) {
             try {
                 step.run();
                 return;
             } catch (IOException e) {
-                if (e instanceof MembersClient.InProgressException) {
+                if (e instanceof MembersClient.InProgressException && count.goesOn(String.valueOf(e.getMessage()))) {
                     deadline = System.nanoTime() + STEP_WITHIN.toNanos();
                 } else if (System.nanoTime() - deadline > 0) {
                     throw e;

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -115,7 +116,11 @@ public final class Startup {
             Founding files = new Founding(permitted.get().cluster(), Instant.MAX);
             discover(
                     vertx,
-                    new Discovery.Plan(files.secret(), files, container == null ? config::members : container::nodes));
+                    new Discovery.Plan(
+                            files.secret(),
+                            files,
+                            container == null ? config::members : container::nodes,
+                            container == null ? Set.of() : container.learners()));
         } else if (container != null && !directory.isFormatted()) {
             discover(vertx, container.plan());
         }

@@ -7,8 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -21,12 +23,13 @@ public final class ContainerSettings {
 
     private static final String BOOTSTRAP = "METROON_BOOTSTRAP";
     private static final String HOSTS = "METROON_HOSTS";
+    private static final String LEARNERS = "METROON_LEARNERS";
     private static final String NAMES = "METROON_NAMES";
     private static final String FILE = "_FILE";
 
     static final List<String> VARIABLES = Stream.concat(
                     Stream.of(BOOTSTRAP),
-                    Stream.of(HOSTS, NAMES, ROOT_PASSWORD, ROOT_ACCESS_KEY, ROOT_SECRET_KEY)
+                    Stream.of(HOSTS, LEARNERS, NAMES, ROOT_PASSWORD, ROOT_ACCESS_KEY, ROOT_SECRET_KEY)
                             .flatMap(name -> Stream.of(name, name + FILE)))
             .toList();
 
@@ -89,6 +92,18 @@ public final class ContainerSettings {
 
     private static NodeConfig.Addresses addresses(int node, String host) {
         return new NodeConfig.Addresses(node, new Address(host, HTTP_PORT), new Address(host, PEER_PORT));
+    }
+
+    /** The nodes that get no vote when they start with an empty directory. */
+    public Set<Integer> learners() throws IOException {
+        Set<Integer> learners = new HashSet<>();
+        for (String node : list(LEARNERS)) {
+            if (!node.matches("[1-9]\\d{0,8}")) {
+                throw new IOException(LEARNERS + " lists numbers of nodes, not " + node);
+            }
+            learners.add(Integer.valueOf(node));
+        }
+        return learners;
     }
 
     /** Further names for the node's certificate. */

@@ -67,6 +67,11 @@ public record NodeDirectory(Path root) {
         return root.resolve("store-damage");
     }
 
+    /** The record of the chunks that no member has. */
+    public Path lostChunks() {
+        return root.resolve("lost-chunks");
+    }
+
     /** How far the scrub of chunks has come. */
     public Path scrubPosition() {
         return root.resolve("scrub-position");

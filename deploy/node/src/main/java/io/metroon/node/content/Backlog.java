@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * without such parts, the node is complete up to the revision before the oldest in the queues.
  *
  * <p>A chunk that no member has is <em>lost</em>. It is looked for again, but doesn't count as lacking, or one such chunk would hide all that the
- * node does have. That verdict holds for one epoch, since a new member may bring a copy. Thread-safe; does no I/O.
+ * node does have. That verdict holds until a new member comes, which may bring a copy. Thread-safe; does no I/O.
  */
 final class Backlog implements ChunkListener {
     static final int PARTS = 256;
@@ -70,6 +70,10 @@ final class Backlog implements ChunkListener {
             return new Gap(1, chunk.length());
         }
 
+        Gap minus(Gap other) {
+            return new Gap(chunks - other.chunks, bytes - other.bytes);
+        }
+
         Gap plus(Gap other) {
             return new Gap(chunks + other.chunks, bytes + other.bytes);
         }
@@ -89,20 +93,13 @@ final class Backlog implements ChunkListener {
         long scan;
 
         boolean hasGap() {
-            return scanned.chunks + added.chunks > 0 || !lost.chunks.isEmpty();
+            return scanned.chunks + added.chunks + lost.gap.chunks > 0;
         }
     }
 
-    /** Chunks of one part that no member of an epoch has. */
-    record Lost(long epoch, Set<Chunk> chunks) {
-        static final Lost NONE = new Lost(0, Set.of());
-
-        /** For each part; any more count as lacking. */
-        static final int CHUNKS_MAX = QUEUE_MAX / PARTS;
-
-        Gap gap() {
-            return chunks.stream().map(Gap::of).reduce(Gap.NONE, Gap::plus);
-        }
+    /** The chunks of one part that the members with these store ids don't have. */
+    record Lost(Set<String> deniers, Gap gap) {
+        static final Lost NONE = new Lost(Set.of(), Gap.NONE);
     }
 
     Backlog(int queueMax) {
@@ -245,16 +242,9 @@ final class Backlog implements ChunkListener {
 
     /** A chunk in use has a damaged file. */
     synchronized void damaged(Chunk chunk) {
-        if (!isQueued(chunk)
-                && partOf(chunk).added.chunks == 0
-                && !partOf(chunk).lost.chunks.contains(chunk)) {
+        if (!isQueued(chunk) && partOf(chunk).added.chunks == 0) {
             addToGap(chunk);
         }
-    }
-
-    synchronized boolean isLost(Chunk chunk, long epoch) {
-        Lost lost = partOf(chunk).lost;
-        return lost.epoch == epoch && lost.chunks.contains(chunk);
     }
 
     /** Whether the disk should have a chunk that is in use. */
@@ -327,14 +317,14 @@ final class Backlog implements ChunkListener {
 
     // ---- for the operator ----
 
-    synchronized ContentProgress progress(long bytesPerSecond, long epoch) {
+    /** {@code members} are store ids. */
+    synchronized ContentProgress progress(long bytesPerSecond, Collection<String> members) {
         Gap lacking = Gap.NONE;
         long lost = 0;
         for (Part part : parts) {
-            lacking = lacking.plus(part.scanned)
-                    .plus(part.added)
-                    .plus(part.lost.epoch == epoch ? Gap.NONE : part.lost.gap());
-            lost += part.lost.epoch == epoch ? part.lost.chunks.size() : 0;
+            boolean isLost = part.lost.deniers.containsAll(members);
+            lacking = lacking.plus(part.scanned).plus(part.added).plus(isLost ? Gap.NONE : part.lost.gap);
+            lost += isLost ? part.lost.gap.chunks : 0;
         }
         if (lacking.chunks == 0 && absent.isEmpty() && !isCounted()) {
             return ContentProgress.UNKNOWN;

@@ -10,8 +10,8 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.Deque;
-import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Fetches chunks from other members, within a bound of bytes. Concurrent requests for the same chunk share one fetch.
  *
- * <p>A fetch first asks the member that last sent a chunk. It asks the next one when that one has no intact copy, or has answered no request
+ * <p>A fetch first asks the member that last sent a chunk, but a voter asks learners last: they may be far away.
+ * It asks the next one when that one has no intact copy, or has answered no request
  * at all for a while. So a member that hangs costs that time once, and a slow link doesn't carry each chunk twice. Thread-safe.
  */
 final class ChunkFetches {
@@ -50,6 +51,22 @@ final class ChunkFetches {
         }
     }
 
+    /** The cause of a fetch that no member has served. All have denied having the chunk, except the silent ones. */
+    static final class NotSent extends Exception {
+        private static final long serialVersionUID = 1;
+
+        private final transient Set<Peer> silent;
+
+        private NotSent(Set<Peer> silent) {
+            super("silent members: " + silent, null, false, false);
+            this.silent = silent;
+        }
+
+        Set<Peer> silent() {
+            return silent;
+        }
+    }
+
     /** What is known of a member. */
     private static final class Source {
         final AtomicInteger requests = new AtomicInteger();
@@ -70,7 +87,7 @@ final class ChunkFetches {
      *
      * @param store stores the bytes before the fetch completes, and returns them
      */
-    Future<byte[]> fetch(Chunk chunk, List<Peer> from, Function<byte[], Future<byte[]>> store) {
+    Future<byte[]> fetch(Chunk chunk, Members from, Function<byte[], Future<byte[]>> store) {
         Promise<byte[]> promise = Promise.promise();
         Future<byte[]> running = underWay.putIfAbsent(chunk, promise.future());
         if (running != null) {
@@ -92,15 +109,15 @@ final class ChunkFetches {
         private final Chunk chunk;
         private final Deque<Peer> unasked;
         private final AtomicInteger undecided;
-        private final AtomicInteger silent = new AtomicInteger();
+        private final Set<Peer> silent = ConcurrentHashMap.newKeySet();
         private final Promise<byte[]> result = Promise.promise();
 
-        Fetch(Chunk chunk, List<Peer> from) {
+        Fetch(Chunk chunk, Members from) {
             this.chunk = chunk;
-            unasked = new ConcurrentLinkedDeque<>(from);
-            undecided = new AtomicInteger(from.size());
+            unasked = new ConcurrentLinkedDeque<>(from.others());
+            undecided = new AtomicInteger(unasked.size());
             Peer first = lastSender;
-            if (first != null && unasked.remove(first)) {
+            if (first != null && (!from.votes() || from.voters().contains(first)) && unasked.remove(first)) {
                 unasked.addFirst(first);
             }
         }
@@ -114,7 +131,9 @@ final class ChunkFetches {
             Peer peer = unasked.poll();
             if (peer != null && !result.future().isComplete()) {
                 ask(peer).onSuccess(result::tryComplete).onFailure(failure -> {
-                    silent.addAndGet(hasNone(failure) ? 0 : 1);
+                    if (!hasNone(failure)) {
+                        silent.add(peer);
+                    }
                     undecided.decrementAndGet();
                     askNext();
                 });
@@ -145,12 +164,14 @@ final class ChunkFetches {
         }
 
         private ContentStoreException failure() {
-            return silent.get() == 0
-                    ? new ContentStoreException(Kind.MISSING, "chunk " + chunk + " has no intact copy on any node")
+            return silent.isEmpty()
+                    ? new ContentStoreException(
+                            Kind.MISSING, "chunk " + chunk + " has no intact copy on any node", new NotSent(silent))
                     : new ContentStoreException(
                             Kind.UNAVAILABLE,
-                            "chunk " + chunk + " is not on this node, and " + silent
-                                    + " of the nodes that may have it did not answer");
+                            "chunk " + chunk + " is not on this node, and " + silent.size()
+                                    + " of the nodes that may have it did not answer",
+                            new NotSent(silent));
         }
     }
 

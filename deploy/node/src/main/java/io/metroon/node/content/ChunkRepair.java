@@ -2,20 +2,28 @@ package io.metroon.node.content;
 
 import io.metroon.content.ContentStore.Sweep;
 import io.metroon.content.ContentStoreException;
+import io.metroon.content.Transfers;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.node.disk.DiskRoom;
+import io.metroon.node.peer.Peer;
 import io.metroon.node.status.ContentProgress;
+import io.vertx.core.AsyncResult;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +50,10 @@ final class ChunkRepair {
     private final Backlog backlog;
     private final NodeHoldings holdings;
     private final ContentCounts counts;
-    private final LongSupplier epoch;
+    private final LossInquiry losses;
+    /** Fetches end on event loops, which must not wait for a disk. */
+    private final Queue<Scan> finished = new ConcurrentLinkedQueue<>();
+
     private final long sweepNanos;
     private final CopyRate rate = new CopyRate();
     private final Semaphore fetches = new Semaphore(EmbeddedContentStore.REPAIRS_MAX);
@@ -57,9 +68,9 @@ final class ChunkRepair {
             Backlog backlog,
             NodeHoldings holdings,
             ContentCounts counts,
-            LongSupplier epoch,
+            LossInquiry losses,
             long sweepMillis) {
-        this.epoch = epoch;
+        this.losses = losses;
         this.store = store;
         this.backlog = backlog;
         this.holdings = holdings;
@@ -69,7 +80,7 @@ final class ChunkRepair {
     }
 
     ContentProgress progress() {
-        return backlog.progress(rate.bytesPerSecond(), epoch.getAsLong());
+        return backlog.progress(rate.bytesPerSecond(), losses.members().values());
     }
 
     /**
@@ -110,7 +121,9 @@ final class ChunkRepair {
     /** Somebody could not read a chunk from this disk. Blocks. */
     void unreadable(Chunk chunk) {
         if (store.disks().isKnownDamaged(chunk)) {
-            backlog.damaged(chunk);
+            if (!losses.isKnownLost(chunk)) {
+                backlog.damaged(chunk);
+            }
         } else if (holdings.usesDisks() && holdings.holds(chunk) && backlog.expects(chunk) && lacks(chunk)) {
             LOG.warn("the file of chunk {} has vanished from this node; all chunks are counted again", chunk);
             backlog.vanished(chunk);
@@ -145,7 +158,7 @@ final class ChunkRepair {
         List<Backlog.Queued> due = backlog.toFetch(PUT_DELAY);
         for (Backlog.Queued queued : due) {
             if (lacks(queued.chunk())) {
-                fetch(queued.chunk(), result -> backlog.fetched(queued, result.lacking() > 0));
+                fetch(queued.chunk(), result -> backlog.fetched(queued, result.failed()));
             } else {
                 backlog.fetched(queued, false);
             }
@@ -199,7 +212,14 @@ final class ChunkRepair {
         Sweep found = store.compare(part, holdings, scan::absent);
         counts.swept(part, found);
         scan.finishOne();
+        endScans();
         return found.kept() + found.waiting() + found.lacking();
+    }
+
+    private void endScans() throws IOException {
+        for (Scan scan = finished.poll(); scan != null; scan = finished.poll()) {
+            scan.end();
+        }
     }
 
     /** A scan of one part. It ends when the comparison and each of its fetches have finished. */
@@ -208,9 +228,11 @@ final class ChunkRepair {
         private final boolean fetching;
         private final long number;
         private final AtomicInteger unfinished = new AtomicInteger(1);
-        private final Backlog.Lost lost = new Backlog.Lost(epoch.getAsLong(), new HashSet<>());
+        private final Map<Integer, String> members = losses.members();
+        private final Set<Chunk> knownLost = ConcurrentHashMap.newKeySet();
+        private final List<Chunk> unsent = new ArrayList<>();
+        private final Set<Peer> silent = new HashSet<>();
         private Backlog.Gap left = Backlog.Gap.NONE;
-        private long missing;
 
         Scan(int part, boolean fetching) {
             this.part = part;
@@ -225,44 +247,50 @@ final class ChunkRepair {
             if (backlog.expects(chunk)) {
                 unreadable(chunk);
             }
-            unfinished.incrementAndGet();
+            if (losses.isKnownLost(chunk)) {
+                knownLost.add(chunk);
+            }
             if (fetching) {
+                unfinished.incrementAndGet();
                 fetch(chunk, result -> finish(chunk, result));
             } else {
-                finish(chunk, Sweep.LACKING);
+                leave(chunk);
             }
             return Sweep.LACKING;
         }
 
-        private synchronized void finish(Chunk chunk, Sweep result) {
-            if (result.lacking() == 0) {
+        private synchronized void leave(Chunk chunk) {
+            left = left.plus(Backlog.Gap.of(chunk));
+        }
+
+        private synchronized void finish(Chunk chunk, AsyncResult<Void> result) {
+            if (result.succeeded()) {
+                knownLost.remove(chunk);
                 backlog.narrowGap(chunk);
             } else {
-                // A member that has said that it has no copy gets none by being down.
-                boolean isLost = result.missing() > 0 || backlog.isLost(chunk, lost.epoch());
-                missing += isLost ? 1 : 0;
-                if (isLost && lost.chunks().size() < Backlog.Lost.CHUNKS_MAX) {
-                    lost.chunks().add(chunk);
-                } else {
-                    left = left.plus(Backlog.Gap.of(chunk));
+                leave(chunk);
+                if (Transfers.failure(result.cause()).getCause() instanceof ChunkFetches.NotSent notSent) {
+                    unsent.add(chunk);
+                    silent.addAll(notSent.silent());
                 }
             }
             finishOne();
         }
 
-        synchronized void finishOne() {
+        void finishOne() {
             if (unfinished.decrementAndGet() == 0) {
-                if (fetching || left.chunks() + missing == 0) {
-                    counts.missing(part, missing);
-                }
-                // They count as lacking until the alarm about them stands.
-                boolean isTold = counts.missingIn(part) >= lost.chunks().size();
-                backlog.endScan(part, number, isTold ? left : left.plus(lost.gap()), isTold ? lost : Backlog.Lost.NONE);
+                finished.add(this);
             }
+        }
+
+        void end() throws IOException {
+            Backlog.Lost lost = losses.decide(part, members, knownLost, unsent, silent);
+            counts.lost(part, lost.gap().chunks());
+            backlog.endScan(part, number, left.minus(lost.gap()), lost);
         }
     }
 
-    private void fetch(Chunk chunk, Consumer<Sweep> onResult) throws IOException {
+    private void fetch(Chunk chunk, Consumer<AsyncResult<Void>> onResult) throws IOException {
         acquire(1);
         store.repair(chunk).onComplete(done -> {
             if (done.succeeded()) {
@@ -270,7 +298,7 @@ final class ChunkRepair {
                 rate.add(chunk.length());
             }
             lastFailure = done.succeeded() ? "" : String.valueOf(done.cause().getMessage());
-            onResult.accept(EmbeddedContentStore.outcome(done));
+            onResult.accept(done);
             fetches.release();
         });
     }
@@ -278,6 +306,7 @@ final class ChunkRepair {
     private void awaitFetches() throws IOException {
         acquire(EmbeddedContentStore.REPAIRS_MAX);
         fetches.release(EmbeddedContentStore.REPAIRS_MAX);
+        endScans();
     }
 
     private void acquire(int permits) throws InterruptedIOException {

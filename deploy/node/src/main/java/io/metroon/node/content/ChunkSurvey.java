@@ -23,6 +23,8 @@ import io.vertx.core.http.HttpMethod;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** {@code /peer/v1/survey}: a node asks another what it knows of some chunks. Internal, as {@link ChunkFacade} is. Thread-safe. */
@@ -31,6 +33,7 @@ final class ChunkSurvey {
 
     private static final String PATH = "/peer/v1/survey";
     private static final String READ = "metroon-survey-read";
+    private static final String AWAY = "metroon-survey-away";
     private static final String MEDIA_TYPE = "application/octet-stream";
     private static final int CONNECTIONS_MAX = 2;
     private static final long TIMEOUT_MILLIS = 10_000;
@@ -38,16 +41,23 @@ final class ChunkSurvey {
     private final PeerClient client;
     private final OwnDisk disk;
     private final ContentStore.Holdings holdings;
+    private final LostChunks lost;
 
     /** What a node says of a chunk. An answer has the first letter for each chunk. */
     enum State {
         /** Its disk has a file without known damage. */
         PRESENT,
         ABSENT,
+        /** Absent, and the members that the question names have said so too. */
+        LOST,
         /** A disk that may have it has failed. An earlier release takes this answer for silence. */
         UNKNOWN,
         /** No state from the node's on uses it. */
         GARBAGE;
+
+        boolean hasNone() {
+            return this == ABSENT || this == LOST;
+        }
 
         private byte letter() {
             return (byte) name().charAt(0);
@@ -61,7 +71,8 @@ final class ChunkSurvey {
         }
     }
 
-    ChunkSurvey(Vertx vertx, PeerKeys keys, OwnDisk disk, ContentStore.Holdings holdings) {
+    ChunkSurvey(Vertx vertx, PeerKeys keys, OwnDisk disk, ContentStore.Holdings holdings, LostChunks lost) {
+        this.lost = lost;
         this.disk = disk;
         this.holdings = holdings;
         client = new PeerClient(vertx, keys, CONNECTIONS_MAX, TIMEOUT_MILLIS);
@@ -86,22 +97,31 @@ final class ChunkSurvey {
         }
     }
 
+    /** This node's answer, also for the members with these store ids. Blocks. */
+    State own(Chunk chunk, Set<String> away) {
+        State here = own(chunk, false);
+        return here == State.ABSENT && !away.isEmpty() && lost.isDeniedBy(chunk, away) ? State.LOST : here;
+    }
+
     Facade facade(PeerGuard guard) {
         return () -> List.of(Resource.at(Access.PEER, PATH).changes(HttpMethod.POST, MEDIA_TYPE, call -> {
             guard.require(call);
             boolean read = call.headers().contains(READ);
+            String named = call.headers().get(AWAY);
+            Set<String> away = named == null ? Set.of() : Set.copyOf(List.of(named.split(",", -1)));
             return call.body(Chunk.entryBytes(CHUNKS_MAX), ErrorCode.E2BIG)
-                    .compose(body -> call.onWorker(() -> answer(body, read)));
+                    .compose(body ->
+                            call.onWorker(() -> answer(body, chunk -> read ? own(chunk, true) : own(chunk, away))));
         }));
     }
 
-    private Response answer(Buffer body, boolean read) {
+    private static Response answer(Buffer body, Function<Chunk, State> own) {
         if (body.length() % Chunk.entryBytes(1) != 0) {
             throw HttpErrors.invalid("the body is no list of chunks");
         }
         Buffer letters = Buffer.buffer();
         for (ByteReader in = new ByteReader(body.getBytes(), 0); !in.atEnd(); ) {
-            letters.appendByte(own(Chunk.read(in), read).letter());
+            letters.appendByte(own.apply(Chunk.read(in)).letter());
         }
         return Response.whole(Response.OK, MEDIA_TYPE, letters);
     }
@@ -113,14 +133,18 @@ final class ChunkSurvey {
 
     /** The same; with {@code read} the node verifies each file, so ask for few bytes. */
     Future<List<State>> ask(Peer peer, List<Chunk> chunks, boolean read) {
+        return send(peer, chunks, read ? Map.of(READ, "true") : Map.of());
+    }
+
+    /** Asks a node also what the members with these store ids have told it. */
+    Future<List<State>> ask(Peer peer, List<Chunk> chunks, Set<String> away) {
+        return send(peer, chunks, away.isEmpty() ? Map.of() : Map.of(AWAY, String.join(",", away)));
+    }
+
+    private Future<List<State>> send(Peer peer, List<Chunk> chunks, Map<String, String> headers) {
         ByteWriter body = new ByteWriter(Chunk.entryBytes(chunks.size()));
         chunks.forEach(chunk -> chunk.write(body));
-        return client.send(
-                        peer,
-                        HttpMethod.POST,
-                        PATH,
-                        read ? Map.of(READ, "true") : Map.of(),
-                        Buffer.buffer(body.toBytes()))
+        return client.send(peer, HttpMethod.POST, PATH, headers, Buffer.buffer(body.toBytes()))
                 .expecting(reply ->
                         reply.statusCode() == Response.OK && reply.body().length() == chunks.size())
                 .map(reply -> IntStream.range(0, chunks.size())

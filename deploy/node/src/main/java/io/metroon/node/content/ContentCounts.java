@@ -44,16 +44,16 @@ public final class ContentCounts {
 
     /** Only two attempts in a row count: another node may have applied a deletion that this one has not. */
     synchronized void missing(int part, long chunks) {
-        long twice = Math.min(chunks, missingOnce[part]);
-        if (twice > 0 && missing() == 0) {
-            LOG.error("chunks of files are on no node; \"metroon fsck\" names the files");
-        }
-        missingTwice[part] = twice;
+        lost(part, Math.min(chunks, missingOnce[part]));
         missingOnce[part] = chunks;
     }
 
-    synchronized long missingIn(int part) {
-        return missingTwice[part];
+    /** So many chunks of a part are known to be nowhere. */
+    synchronized void lost(int part, long chunks) {
+        if (chunks > 0 && missing() == 0) {
+            LOG.error("chunks of files are on no node; \"metroon fsck\" names the files");
+        }
+        missingTwice[part] = chunks;
     }
 
     synchronized long missing() {

@@ -8,33 +8,35 @@ import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.store.NamespaceState;
 import io.metroon.node.content.ChunkSurvey.State;
 import io.metroon.node.damage.Departure;
-import io.metroon.node.damage.LossReport;
+import io.metroon.node.damage.LossList;
 import io.metroon.node.peer.Peer;
 import io.metroon.node.status.ClusterStatus;
 import io.metroon.node.status.Copies;
 import io.vertx.core.Future;
-import java.nio.ByteBuffer;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
- * Looks at the disks of the members before one of them leaves. It relies on nothing that they remember: each probes its disks, and looks for
+ * Looks at the disks of the members before one of them leaves. It counts no copy from memory: each probes its disks, and looks for
  * the file of each chunk. A chunk counts against the step only if the leaving member may have it. For one caller. Blocks.
  */
-final class DepartureCensus {
-    private static final int FILE_BYTES_MAX = 16 << 10;
+public final class DepartureCensus {
+    private static final int NAMED_CHARS_MAX = 4 << 10;
     private static final int SETTLING_MAX = 16 * ChunkSurvey.CHUNKS_MAX;
     private static final int PIECE_CHUNKS = ChunkSurvey.CHUNKS_MAX / 8;
     private static final long SETTLE_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -43,17 +45,25 @@ final class DepartureCensus {
     private final Copies copies;
     private final int leaving;
     private final long revision;
+    private final long needed;
     private final Map<Integer, Peer> answering = new HashMap<>();
     private final SortedSet<Integer> silent = new TreeSet<>();
     private final List<Chunk> settling = new ArrayList<>();
-    private final LossReport report;
+    private final LossList list;
+    private final Set<String> leavingStore;
     private final NamespaceState state;
     private long scarceChunks;
-    private long lossId;
+    private long counted;
 
-    /** What it needs of the node. {@code isLost} knows the chunks of which every member has said that it has no copy. */
-    record Parts(
-            Namespace namespace, OwnReplica replica, ChunkSurvey survey, NodeExams exams, Predicate<Chunk> isLost) {}
+    /** What it needs of the node. */
+    record Parts(Namespace namespace, OwnReplica replica, ChunkSurvey survey, NodeExams exams) {}
+
+    /** What the departure does to a chunk. */
+    private enum Fate {
+        UNHARMED,
+        SCARCE,
+        LOST
+    }
 
     /** {@code revision} is applied here. */
     DepartureCensus(Parts parts, Copies copies, int leaving, long revision) {
@@ -61,8 +71,12 @@ final class DepartureCensus {
         this.copies = copies;
         this.leaving = leaving;
         this.revision = revision;
+        needed = copies.neededWithout(leaving);
         state = parts.namespace.state();
-        report = new LossReport(state);
+        leavingStore = copies.member(leaving)
+                .map(node -> Set.of(node.membership().store()))
+                .orElse(Set.of());
+        list = new LossList(state, "without " + leavingStore, this::lostOf);
         for (Peer peer : parts.replica.members().others()) {
             if (copies.member(peer.node()).filter(ClusterStatus.Node::answers).isPresent()) {
                 answering.put(peer.node(), peer);
@@ -70,14 +84,8 @@ final class DepartureCensus {
         }
     }
 
-    /**
-     * Takes the census.
-     *
-     * @param onDisks whether the chunks are on disks. Otherwise it only probes those
-     * @param settledNanos until then, copies that are on their way may still arrive
-     * @param isWanted whether to go on counting
-     */
-    Departure take(boolean onDisks, long settledNanos, BooleanSupplier isWanted) throws ContentStoreException {
+    /** Probes the disks. Returns why the other voters could not go on; empty if they could. */
+    public Optional<String> againstQuorum() throws ContentStoreException {
         SortedMap<Integer, String> failed = parts.exams.ofDisks(answering.values().stream()
                 .filter(peer -> peer.node() != leaving)
                 .toList());
@@ -87,33 +95,57 @@ final class DepartureCensus {
             // It is no better than they are, and must be replaceable beside a full node.
             failed.values().removeIf(finding -> finding.startsWith(NodeExams.NO_WRITES));
         }
-        String noQuorum = copies.againstQuorumWithout(leaving, failed).orElse("");
-        if (onDisks && noQuorum.isEmpty() && !countAll(settledNanos, isWanted)) {
-            return Departure.uncounted("the count was cut short");
-        } else if (scarceChunks > 0 && !silent.isEmpty()) {
-            // Silence is no absence: a list would name sound files.
-            return Departure.uncounted("node " + silent.first() + " stopped answering");
-        }
-        return new Departure(
-                noQuorum,
-                "",
-                scarceChunks,
-                report.chunks(),
-                report.lines(FILE_BYTES_MAX),
-                HexFormat.of().toHexDigits(lossId));
+        return copies.againstQuorumWithout(leaving, failed);
     }
 
-    /** Returns whether it got to the end. */
-    private boolean countAll(long settledNanos, BooleanSupplier isWanted) throws ContentStoreException {
+    /** Counts the chunks as {@link #count} does, and names the first files. */
+    public Departure weigh(long settledNanos, LongPredicate goesOn) throws IOException {
+        count(settledNanos, goesOn);
+        List<String> named = new ArrayList<>();
+        long files = 0;
+        long chars = 0;
+        while (!list.isDone()) {
+            for (String line : list.nextLines()) {
+                files++;
+                chars += line.length();
+                if (chars <= NAMED_CHARS_MAX) {
+                    named.add(line);
+                }
+            }
+            require(list.isDone() || goesOn.test(counted + list.entries()));
+        }
+        return new Departure("", "", scarceChunks, list.chunks(), named, files - named.size(), list.id());
+    }
+
+    private static void require(boolean goesOn) throws IOException {
+        if (!goesOn) {
+            throw new IOException("the count was cut short");
+        }
+    }
+
+    /** Silence is no absence: a list would name sound files. */
+    private void requireAnswers() throws IOException {
+        if (scarceChunks > 0 && !silent.isEmpty()) {
+            throw new IOException("node " + silent.first() + " stopped answering");
+        }
+    }
+
+    /**
+     * Counts the chunks, and returns the list of what would be lost, before its first page.
+     *
+     * @param settledNanos until then, copies that are on their way may still arrive
+     * @param goesOn hears how many chunks and entries were looked at
+     * @throws IOException if a member stops answering, or the count is not to go on
+     */
+    public LossList count(long settledNanos, LongPredicate goesOn) throws IOException {
         List<Chunk> batch = new ArrayList<>();
         for (Iterator<Chunk> held = new ChunkSpace(state.view()).held().iterator(); held.hasNext(); ) {
             batch.add(held.next());
             if (batch.size() == ChunkSurvey.CHUNKS_MAX || !held.hasNext()) {
                 count(batch, settling.size() >= SETTLING_MAX);
+                counted += batch.size();
                 batch.clear();
-                if (held.hasNext() && !isWanted.getAsBoolean()) {
-                    return false;
-                }
+                require(!held.hasNext() || goesOn.test(counted));
             }
         }
         while (!settling.isEmpty()) {
@@ -125,33 +157,58 @@ final class DepartureCensus {
                 count(again.subList(from, Math.min(again.size(), from + ChunkSurvey.CHUNKS_MAX)), isLast);
             }
         }
-        return true;
+        requireAnswers();
+        return list;
     }
 
     private void count(List<Chunk> chunks, boolean isLast) throws ContentStoreException {
         Map<Integer, List<State>> answers = ask(chunks);
-        long needed = copies.neededWithout(leaving);
         for (int index = 0; index < chunks.size(); index++) {
             Chunk chunk = chunks.get(index);
-            State ofLeaving = parts.isLost.test(chunk) ? State.ABSENT : State.UNKNOWN;
-            boolean isGarbage = false;
-            int anywhere = 0;
-            int onVoters = 0;
-            for (ClusterStatus.Node member : copies.members()) {
-                List<State> states = answers.getOrDefault(member.number(), List.of());
-                State said = states.isEmpty() ? null : states.get(index);
-                isGarbage |= said == State.GARBAGE;
-                if (member.number() == leaving) {
-                    ofLeaving = said == null ? ofLeaving : said;
-                } else if (said == null ? isTooOldToAsk(member) : said == State.PRESENT) {
-                    anywhere++;
-                    onVoters += member.votes() ? 1 : 0;
+            Fate fate = fate(chunk, answers, index);
+            if (fate != Fate.UNHARMED && !isLast) {
+                settling.add(chunk);
+            } else if (fate != Fate.UNHARMED) {
+                scarceChunks++;
+                if (fate == Fate.LOST) {
+                    list.add(chunk);
                 }
             }
-            if (onVoters < needed && !isGarbage && parts.namespace.holds(chunk)) {
-                weigh(chunk, ofLeaving != State.ABSENT, anywhere == 0, isLast);
+        }
+    }
+
+    private Set<Chunk> lostOf(List<Chunk> chunks) throws IOException {
+        Map<Integer, List<State>> answers = ask(chunks);
+        requireAnswers();
+        return IntStream.range(0, chunks.size())
+                .filter(index -> fate(chunks.get(index), answers, index) == Fate.LOST)
+                .mapToObj(chunks::get)
+                .collect(Collectors.toSet());
+    }
+
+    private Fate fate(Chunk chunk, Map<Integer, List<State>> answers, int index) {
+        State ofLeaving = State.UNKNOWN;
+        boolean wasLost = false;
+        int anywhere = 0;
+        int onVoters = 0;
+        for (ClusterStatus.Node member : copies.members()) {
+            List<State> states = answers.getOrDefault(member.number(), List.of());
+            State said = states.isEmpty() ? State.UNKNOWN : states.get(index);
+            wasLost |= said == State.LOST;
+            if (said == State.GARBAGE) {
+                return Fate.UNHARMED;
+            } else if (member.number() == leaving) {
+                ofLeaving = said;
+            } else if (states.isEmpty() ? isTooOldToAsk(member) : said == State.PRESENT) {
+                anywhere++;
+                onVoters += member.votes() ? 1 : 0;
             }
         }
+        boolean takesNone = ofLeaving.hasNone() || (ofLeaving == State.UNKNOWN && wasLost && anywhere == 0);
+        if (takesNone || onVoters >= needed || !parts.namespace.holds(chunk)) {
+            return Fate.UNHARMED;
+        }
+        return anywhere == 0 ? Fate.LOST : Fate.SCARCE;
     }
 
     /** A release without a survey still tells up to where it has everything. */
@@ -159,30 +216,17 @@ final class DepartureCensus {
         return member.disks().isEmpty() && member.content().completeUpTo() >= revision;
     }
 
-    private void weigh(Chunk chunk, boolean isAtStake, boolean isNowhereElse, boolean isLast) {
-        if (isAtStake && !isLast) {
-            settling.add(chunk);
-            return;
-        }
-        scarceChunks += isAtStake ? 1 : 0;
-        if (isNowhereElse) {
-            // Also if the leaving member has no copy, so that the id is the same whether it runs or not.
-            lossId += ByteBuffer.wrap(chunk.hash()).getLong() + chunk.deadlineMillis();
-            if (isAtStake) {
-                report.add(chunk);
-            }
-        }
-    }
-
     /** A member that fails to answer gets a second chance, and is then left out. The leaving one and an earlier release get none. */
     private Map<Integer, List<State>> ask(List<Chunk> chunks) throws ContentStoreException {
         Map<Integer, Future<List<State>>> asked = new HashMap<>();
-        answering.forEach(
-                (node, peer) -> asked.put(node, parts.survey.ask(peer, chunks).otherwise(List.of())));
+        answering.forEach((node, peer) ->
+                asked.put(node, parts.survey.ask(peer, chunks, leavingStore).otherwise(List.of())));
         Map<Integer, List<State>> answers = new HashMap<>();
         answers.put(
                 parts.replica.node(),
-                chunks.stream().map(chunk -> parts.survey.own(chunk, false)).toList());
+                chunks.stream()
+                        .map(chunk -> parts.survey.own(chunk, leavingStore))
+                        .toList());
         for (Map.Entry<Integer, Future<List<State>>> node : asked.entrySet()) {
             int number = node.getKey();
             List<State> states = Transfers.await(node.getValue().toCompletionStage());
@@ -203,7 +247,7 @@ final class DepartureCensus {
         List<State> states = new ArrayList<>();
         for (int from = 0; from < chunks.size(); from += PIECE_CHUNKS) {
             List<State> piece = Transfers.await(parts.survey
-                    .ask(peer, chunks.subList(from, Math.min(chunks.size(), from + PIECE_CHUNKS)))
+                    .ask(peer, chunks.subList(from, Math.min(chunks.size(), from + PIECE_CHUNKS)), leavingStore)
                     .otherwise(List.of())
                     .toCompletionStage());
             if (piece.isEmpty()) {

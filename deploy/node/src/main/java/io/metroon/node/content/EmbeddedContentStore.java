@@ -156,7 +156,7 @@ final class EmbeddedContentStore implements ContentStore {
         // A chunk that can't be stored here can still be read.
         return reads.fetch(
                 chunk,
-                members.get().others(),
+                members.get(),
                 bytes -> write(clientThreads, chunk, bytes, DiskRoom.Purpose.REPAIR)
                         .otherwise(bytes));
     }
@@ -171,10 +171,7 @@ final class EmbeddedContentStore implements ContentStore {
         } else if (!hasFile && refusal.isPresent()) {
             return Future.failedFuture(refusal.get());
         }
-        return repairs.fetch(
-                        chunk,
-                        members.get().others(),
-                        bytes -> write(repairThreads, chunk, bytes, DiskRoom.Purpose.REPAIR))
+        return repairs.fetch(chunk, members.get(), bytes -> write(repairThreads, chunk, bytes, DiskRoom.Purpose.REPAIR))
                 .recover(failure -> disks.areAllThere() ? Future.failedFuture(failure) : salvage(chunk, failure))
                 .mapEmpty();
     }
@@ -187,7 +184,7 @@ final class EmbeddedContentStore implements ContentStore {
                 .compose(bytes -> write(repairThreads, chunk, bytes, DiskRoom.Purpose.REPAIR));
     }
 
-    static Sweep outcome(AsyncResult<Void> repair) {
+    private static Sweep outcome(AsyncResult<Void> repair) {
         if (repair.succeeded()) {
             return Sweep.FETCHED;
         }

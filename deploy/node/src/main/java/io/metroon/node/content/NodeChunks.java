@@ -14,20 +14,15 @@ import io.metroon.namespace.Feature;
 import io.metroon.namespace.extent.ChunkSpace;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.model.Chunk;
-import io.metroon.namespace.model.ContentChange;
 import io.metroon.namespace.store.NamespaceState;
-import io.metroon.node.config.ContentSettings;
 import io.metroon.node.config.NodeConfig;
 import io.metroon.node.config.NodeDirectory;
 import io.metroon.node.disk.DiskRoom;
 import io.metroon.node.disk.NodeDisks;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -102,7 +97,7 @@ final class NodeChunks implements ContentStore {
         for (int firstByte = 0; firstByte < Backlog.PARTS && !diskMayHaveChunks; firstByte++) {
             diskMayHaveChunks = !disks.disks().list(firstByte).isEmpty();
         }
-        local = local();
+        local = Placement.Local.of(new NodeDirectory(config.data()), config.content(), replica.cluster());
         plain = local.external() ? provider().open(settings()) : disks;
         Placement first = decide();
         SharedStore checked = null;
@@ -118,33 +113,17 @@ final class NodeChunks implements ContentStore {
         opened = open(first, checked, 0);
     }
 
-    private Placement.Local local() throws IOException {
-        Path file = new NodeDirectory(config.data()).firstBucket();
-        String founded = Files.exists(file) ? Files.readString(file).strip() : "";
-        if (config.content().store().equals(ContentSettings.EMBEDDED)) {
-            return new Placement.Local("", founded, false);
-        }
-        Optional<String> bucket = provider().location(settings());
-        return new Placement.Local(bucket.orElse(""), founded, bucket.isEmpty());
-    }
-
     private ContentStoreProvider provider() throws IOException {
         return ContentStoreProvider.named(config.content().store());
     }
 
     private Map<String, String> settings() {
-        Map<String, String> settings = new TreeMap<>(config.content().settings());
-        settings.put(ContentStoreProvider.CLUSTER, replica.cluster());
-        return settings;
+        return Placement.Local.settings(config.content(), replica.cluster());
     }
 
     private Placement decide() {
         NamespaceState state = namespace.state();
-        String logged = new ChunkSpace(state.view())
-                .bucket()
-                .filter(named -> named.cluster().equals(replica.cluster()))
-                .map(ContentChange.UseBucket::location)
-                .orElse("");
+        String logged = Placement.logged(state, replica.cluster());
         boolean moved = !logged.isEmpty() && (movedUnlogged || isMoveLogged());
         return Placement.of(
                 local,

@@ -15,7 +15,6 @@ import io.metroon.node.config.ListedDisks;
 import io.metroon.node.config.NodeConfig;
 import io.metroon.node.config.NodeDirectory;
 import io.metroon.node.damage.ContentChecks;
-import io.metroon.node.damage.Departure;
 import io.metroon.node.disk.DiskRoom;
 import io.metroon.node.disk.NodeDisks;
 import io.metroon.node.peer.PeerGuard;
@@ -35,7 +34,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -105,12 +103,12 @@ public final class NodeContent {
         store = new NodeChunks(config, replica, founder, namespace, disks, blocking);
         holdings =
                 new NodeHoldings(namespace, replica, settings, store::placement, clockMillis, directory.keepChunks());
-        repair = new ChunkRepair(disks, backlog, holdings, counts, replica::epoch, sweepMillis);
-        ChunkSurvey survey = new ChunkSurvey(vertx, keys, disk, holdings);
+        LostChunks lost = new LostChunks(directory.lostChunks());
+        ChunkSurvey survey = new ChunkSurvey(vertx, keys, disk, holdings, lost);
+        repair = new ChunkRepair(disks, backlog, holdings, counts, new LossInquiry(replica, survey, lost), sweepMillis);
         exams = new NodeExams(vertx, keys, replica, nodeDisks);
         checks = CopyCensus.checks(namespace, replica, store, survey, holdings, exams);
-        census = new DepartureCensus.Parts(
-                namespace, replica, survey, exams, chunk -> backlog.isLost(chunk, replica.epoch()));
+        census = new DepartureCensus.Parts(namespace, replica, survey, exams);
         relief = new FullDiskRelief(disk, survey, replica, holdings, counts);
 
         BucketPeers peers = new BucketPeers(vertx, keys, replica::members);
@@ -186,19 +184,13 @@ public final class NodeContent {
         duties.repeat("drain", Math.min(DISKS_MILLIS, sweepMillis), () -> {
             do {
                 nodeDisks.use(listed.current());
-            } while (nodeDisks.tend(this::hasEveryChunk, this::unreadable)
+            } while (nodeDisks.tend(() -> progress().lacksNothing(), this::unreadable)
                     && !Thread.currentThread().isInterrupted());
         });
         duties.repeat("packing", sweepMillis, packer::round);
         if (config.content().scrubBytesPerSecond() > 0) {
             duties.repeat("scrub", sweepMillis, new Scrubber(config, store, holdings, counts)::round);
         }
-    }
-
-    /** A chunk that counts as lost may be on a disk that has failed since. */
-    private boolean hasEveryChunk() {
-        ContentProgress now = progress();
-        return now.lacksNothing() && now.chunksLost() == 0;
     }
 
     /** Does a round of what the placement needs, and waits for the next. */
@@ -306,11 +298,10 @@ public final class NodeContent {
         return holdings.usesDisks();
     }
 
-    /** See {@link DepartureCensus}. Blocks. */
-    public Departure weighDeparture(
-            Copies copies, int leaving, long revision, long settledNanos, BooleanSupplier isWanted) throws IOException {
-        return new DepartureCensus(census, copies, leaving, revision)
-                .take(store.follow().isOnDisks(), settledNanos, isWanted);
+    /** Begins to weigh the departure of a member. {@code revision} is applied here. Blocks. */
+    public DepartureCensus census(Copies copies, int leaving, long revision) {
+        store.follow();
+        return new DepartureCensus(census, copies, leaving, revision);
     }
 
     public SpaceAdmin admin() {

@@ -33,7 +33,7 @@ import java.util.function.Supplier;
 
 /**
  * {@code /peer/v1/exam}: a node has another look at its disks or its namespace, now. Internal, as {@link ChunkFacade} is. A node of an
- * earlier release can't, and passes. Thread-safe.
+ * earlier release can't. It passes, unless it was to read its namespace. Thread-safe.
  */
 final class NodeExams {
     /** How the finding about a damaged namespace begins. */
@@ -109,11 +109,18 @@ final class NodeExams {
 
     private CompletionStage<String> ask(Peer peer, String exam) {
         return client.send(peer, HttpMethod.POST, PATH + '/' + exam, Map.of(), Buffer.buffer())
-                .map(reply -> reply.statusCode() == Response.OK
-                        ? reply.body().toString()
-                        : reply.statusCode() == NOT_FOUND ? "" : SILENT)
+                .map(reply -> finding(exam, reply))
                 .otherwise(SILENT)
                 .toCompletionStage();
+    }
+
+    static String finding(String exam, PeerClient.Reply reply) {
+        if (reply.statusCode() == NOT_FOUND) {
+            return exam.startsWith(READ)
+                    ? "runs an earlier release, which can't verify its namespace and small files"
+                    : "";
+        }
+        return reply.statusCode() == Response.OK ? reply.body().toString() : SILENT;
     }
 
     /** The rest of a sentence that begins with this node; empty if all is well. An exam that takes long is asked for again by its name. */

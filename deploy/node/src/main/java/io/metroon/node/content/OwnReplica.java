@@ -13,8 +13,10 @@ import io.metroon.replica.health.DiskSpace;
 import io.metroon.replica.log.NodeIdentity;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** What the content code needs to know of this node's replica, which opens later than the store. Thread-safe. */
@@ -55,6 +57,13 @@ final class OwnReplica {
     /** The revision of the last change of members. */
     long epochStart() {
         return opened().map(open -> open.epoch().startsAfter()).orElse(0L);
+    }
+
+    /** The store ids of the members, by node; none until the replica is open. */
+    Map<Integer, String> stores() {
+        return opened().stream()
+                .flatMap(open -> open.epoch().members().stream())
+                .collect(Collectors.toMap(Member::node, member -> member.store().toString()));
     }
 
     /** The members that this node hears from. */

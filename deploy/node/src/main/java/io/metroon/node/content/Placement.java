@@ -1,6 +1,17 @@
 package io.metroon.node.content;
 
+import io.metroon.content.ContentStoreProvider;
 import io.metroon.content.SharedStore;
+import io.metroon.namespace.extent.ChunkSpace;
+import io.metroon.namespace.model.ContentChange;
+import io.metroon.namespace.store.NamespaceState;
+import io.metroon.node.config.ContentSettings;
+import io.metroon.node.config.NodeDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Where a node stores chunks. The log names the place. A node's settings say how to reach it, and never override it.
@@ -27,7 +38,35 @@ record Placement(Kind kind, String location, String logged, String disagreement)
      * @param founded the bucket that {@code up --bucket} or a restore gave to all first members; empty for none
      * @param external whether {@code node.yaml} names the store of a third party
      */
-    record Local(String configured, String founded, boolean external) {}
+    record Local(String configured, String founded, boolean external) {
+        static Local of(NodeDirectory home, ContentSettings content, String cluster) throws IOException {
+            String founded = Files.exists(home.firstBucket())
+                    ? Files.readString(home.firstBucket()).strip()
+                    : "";
+            if (content.store().equals(ContentSettings.EMBEDDED)) {
+                return new Local("", founded, false);
+            }
+            Optional<String> bucket =
+                    ContentStoreProvider.named(content.store()).location(settings(content, cluster));
+            return new Local(bucket.orElse(""), founded, bucket.isEmpty());
+        }
+
+        /** What the provider of a store gets. */
+        static Map<String, String> settings(ContentSettings content, String cluster) {
+            Map<String, String> settings = new TreeMap<>(content.settings());
+            settings.put(ContentStoreProvider.CLUSTER, cluster);
+            return settings;
+        }
+    }
+
+    /** The URL of a cluster's bucket in a state; empty for none. */
+    static String logged(NamespaceState state, String cluster) {
+        return new ChunkSpace(state.view())
+                .bucket()
+                .filter(named -> named.cluster().equals(cluster))
+                .map(ContentChange.UseBucket::location)
+                .orElse("");
+    }
 
     /**
      * Decides.

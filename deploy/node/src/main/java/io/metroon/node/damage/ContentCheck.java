@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * without a path. It walks the tree only if it has found damage. A check of another path, and one with more damage than it can remember,
  * examines chunks as the walk meets them. For one caller at a time. Blocks.
  */
-public final class ContentCheck {
+public final class ContentCheck implements Pages {
     private static final int BATCH_CHUNKS = 1_000;
 
     private final long revision;
@@ -83,11 +83,13 @@ public final class ContentCheck {
         walking = !path.isRoot();
     }
 
+    @Override
     public boolean isDone() {
         return done;
     }
 
     /** Does a bounded amount of work, and returns a line of JSON, as {@code /v1/space/check} sends it. */
+    @Override
     public Buffer next() {
         try {
             return page(step());

@@ -5,13 +5,12 @@ import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.query.ChunkWalk;
 import io.metroon.namespace.store.NamespaceState;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Names the files of chunks that are lost, or would be, as they are in one state. For one caller at a time. Blocks. */
+/** Names the files of chunks that are lost, as they are in one state. For one caller at a time. Blocks. */
 public final class LossReport {
     /** Six times as much in JSON, if every byte needs an escape. */
     private static final int NAME_BYTES_MAX = 128 << 10;
@@ -48,35 +47,6 @@ public final class LossReport {
             }
         }
         return !walk.isDone() && nameBytes <= NAME_BYTES_MAX;
-    }
-
-    public long chunks() {
-        return chunks;
-    }
-
-    /** Searches to the end. Returns a line for each file, up to a bound, and one for what is left out. */
-    public List<String> lines(int bytesMax) {
-        while (chunks > 0 && search()) {
-            // Each step is bounded.
-        }
-        List<String> lines = new ArrayList<>();
-        int left = bytesMax;
-        for (DamagedFiles.Damaged file : named) {
-            // Any user can choose a name that an operator then reads.
-            String line = new String(file.name().path(), StandardCharsets.UTF_8).replaceAll("\\p{Cc}", "?")
-                    + (file.name().trashId() == 0 ? "" : " (in the trash)");
-            left -= line.length();
-            if (left >= 0) {
-                lines.add(line);
-            }
-        }
-        boolean isCut = nameBytes > NAME_BYTES_MAX || chunks > lost.size();
-        if (isCut || lines.size() < named.size()) {
-            lines.add((isCut ? "at least " : "") + (named.size() - lines.size()) + " more files");
-        } else if (lines.isEmpty() && chunks > 0) {
-            lines.add("no file with a path, only uploads and deleted files");
-        }
-        return lines;
     }
 
     /** The report of {@code docs/formats/backup.md}, below 1 MiB. */

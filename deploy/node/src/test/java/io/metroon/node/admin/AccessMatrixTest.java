@@ -368,6 +368,7 @@ final class AccessMatrixTest {
         matrix.put("POST /v1/space/move", new Ask(Row.CHANGE, "/v1/space/move", "{\"to\":\"s3://files/one\"}"));
         matrix.put("POST /v1/space/take-over", new Ask(Row.CHANGE, "/v1/space/take-over", ""));
         matrix.put("POST /v1/space/sweep", new Ask(Row.CHANGE, "/v1/space/sweep", "{\"part\":0}"));
+        matrix.put("GET /v1/cluster/loss", new Ask(Row.READ, "/v1/cluster/loss?node=2", ""));
         matrix.put("GET /v1/space/check", new Ask(Row.READ, "/v1/space/check", ""));
         matrix.put("GET /v1/backup", new Ask(Row.READ, "/v1/backup", ""));
         matrix.put("GET /health/live", new Ask(Row.PUBLIC, "/health/live", ""));

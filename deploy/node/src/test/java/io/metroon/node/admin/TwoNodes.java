@@ -7,7 +7,13 @@ import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.consensus.epoch.Member;
 import io.metroon.consensus.epoch.MembershipChange;
 import io.metroon.consensus.epoch.StoreId;
+import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.machine.Retained;
+import io.metroon.namespace.model.Limits;
+import io.metroon.namespace.store.MemoryRunFiles;
+import io.metroon.namespace.store.NamespaceStore;
+import io.metroon.node.damage.LossList;
+import io.metroon.node.damage.Pages;
 import io.metroon.node.status.ClusterStatus;
 import io.metroon.node.status.ClusterStatus.Membership;
 import io.metroon.node.status.ClusterView;
@@ -18,6 +24,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -103,5 +111,13 @@ final class TwoNodes extends ClusterAdmin implements ClusterView {
         timeout = waits;
         return CompletableFuture.completedFuture(new AdminOutcome(
                 verdict, verdict == Verdict.DONE ? "epoch 2 began after slot 42" : "repair the others first"));
+    }
+
+    @Override
+    CompletableFuture<Callable<Pages>> loss(int node, Duration timeout) {
+        Namespace empty =
+                new Namespace(new NamespaceStore(new MemoryRunFiles(), Runnable::run, Long.MAX_VALUE), Limits.DEFAULT);
+        return CompletableFuture.completedFuture(
+                () -> new LossPages(() -> new LossList(empty.state(), "", Set::copyOf)));
     }
 }

@@ -50,7 +50,7 @@ class BacklogTest {
                 case 2 -> step("fetch", () -> fetch(random.nextInt(4) > 0));
                 default -> step("scan", () -> scan(random.nextInt(PARTS_USED), random.nextInt(4) > 0));
             }
-            long completeUpTo = backlog.progress(0, 1).completeUpTo();
+            long completeUpTo = backlog.progress(0, Set.of()).completeUpTo();
             assertThat(held.entrySet().stream()
                             .filter(chunk -> chunk.getValue() <= completeUpTo && !disk.contains(chunk.getKey())))
                     .isEmpty();
@@ -60,7 +60,7 @@ class BacklogTest {
         check().run();
         fetch(true).run();
         IntStream.range(0, PARTS_USED).forEach(part -> scan(part, true).run());
-        assertThat(backlog.progress(0, 1)).isEqualTo(ContentProgress.complete(revision));
+        assertThat(backlog.progress(0, Set.of())).isEqualTo(ContentProgress.complete(revision));
     }
 
     private void step(String thread, Supplier<Runnable> begin) {

@@ -26,6 +26,7 @@ class ChunkFetchesTest {
 
     private final List<Promise<byte[]>> unanswered = new CopyOnWriteArrayList<>();
     private volatile Future<byte[]> ofSecond = Future.succeededFuture(BYTES);
+    private Members members = new Members(List.of(FIRST, SECOND), List.of(), true);
     private int chunks;
 
     private Future<byte[]> get(Peer peer, Chunk chunk) {
@@ -38,7 +39,7 @@ class ChunkFetchesTest {
     }
 
     private Future<byte[]> fetch(ChunkFetches fetches) {
-        return fetches.fetch(new Chunk(Hashes.of(BYTES), 1, ++chunks), List.of(FIRST, SECOND), Future::succeededFuture);
+        return fetches.fetch(new Chunk(Hashes.of(BYTES), 1, ++chunks), members, Future::succeededFuture);
     }
 
     private static ContentStoreException none() {
@@ -77,5 +78,20 @@ class ChunkFetchesTest {
         assertThat(unanswered).hasSize(1);
         unanswered.get(0).complete(BYTES);
         assertThat(probe.await()).isEqualTo(BYTES);
+    }
+
+    @Test
+    void aLearnerThatHasSentAChunk_isStillAskedAfterTheVoters(Vertx vertx) {
+        members = new Members(List.of(SECOND), List.of(FIRST), true);
+        ChunkFetches fetches = new ChunkFetches(vertx, this::get, 0, ChunkFetches.Mode.READ);
+        ofSecond = Future.failedFuture(none());
+        Future<byte[]> onlyThere = fetch(fetches);
+        unanswered.remove(0).complete(BYTES);
+        assertThat(onlyThere.await()).isEqualTo(BYTES);
+
+        ofSecond = Future.succeededFuture(BYTES);
+
+        assertThat(fetch(fetches).await()).isEqualTo(BYTES);
+        assertThat(unanswered).isEmpty();
     }
 }

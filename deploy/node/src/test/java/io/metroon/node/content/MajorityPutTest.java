@@ -69,4 +69,13 @@ class MajorityPutTest {
         asked.get(8).complete();
         assertThat(needsIt.succeeded()).isTrue();
     }
+
+    @Test
+    void aLearnerThatHangs_delaysNoPut_andHoldsEightChunks() {
+        for (int i = 0; i < 100; i++) {
+            assertThat(put(List.of(keeps, alsoKeeps, fails), List.of(hangs)).succeeded())
+                    .isTrue();
+        }
+        assertThat(asked).hasSize(8);
+    }
 }

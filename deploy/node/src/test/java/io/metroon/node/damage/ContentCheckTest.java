@@ -21,6 +21,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -103,5 +106,26 @@ class ContentCheckTest {
 
         assertThat(pages).isGreaterThan(1);
         assertThat(report.encode()).hasSizeLessThan(1 << 20).asString().contains("\"more\":true");
+    }
+
+    private String idOfLoss(int remembered) throws IOException {
+        Predicate<Chunk> isLost = chunk -> chunk.deadlineMillis() < NOW + 60_000 + 3 * 600;
+        LossList list = new LossList(
+                namespace.state(),
+                "step",
+                chunks -> chunks.stream().filter(isLost).collect(Collectors.toSet()),
+                remembered);
+        damage.keySet().stream().filter(isLost).forEach(list::add);
+        List<String> lines = new ArrayList<>();
+        while (!list.isDone()) {
+            lines.addAll(list.nextLines());
+        }
+        assertThat(Set.copyOf(lines)).hasSize(600).hasSameSizeAs(lines);
+        return list.id();
+    }
+
+    @Test
+    void theListOfALoss_isWhole_andHasOneId_howeverLittleIsRemembered() throws IOException {
+        assertThat(idOfLoss(5)).isEqualTo(idOfLoss(DamagedFiles.CHUNKS_MAX));
     }
 }
