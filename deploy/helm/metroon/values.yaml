@@ -7,6 +7,9 @@ imagePullSecrets: []
 # Node N runs in the pod RELEASE-N. Three survive the loss of one, and five that of two.
 nodes: 3
 
+# Those of them that join without a vote, such as [4]. See docs/operations/second-site.md.
+learners: []
+
 # Deprecated, and has no effect: a node with an empty volume asks its peers.
 start: init
 

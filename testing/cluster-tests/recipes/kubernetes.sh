@@ -59,6 +59,30 @@ other_volumes() {
     says 40Gi kubectl get pvc data-metroon-3 -o 'jsonpath={.spec.resources}'
 }
 
+disks_page() { shell "$(block disks 'Package, image and chart' "$1" | sed 's/rollout status/& --timeout 10m/')"; }
+
+disks() {
+    large_file "$(url)" before-disks
+    writing "$(url)" 20 disks_page 1
+    for n in 1 2 3; do within 120 has_disks "$(url)" $n /srv/metroon/a; done
+    writing "$(url)" 20 disks_page 3
+    says 'Result: sound' kubectl exec metroon-1 -- metroon fsck --read
+    kubectl delete statefulset metroon --cascade=orphan
+    refused 'still uses the disk a' change --set-json 'storage.disks=[]'
+}
+
+# One restart of the nodes serves both.
+drain_and_learner() {
+    kubectl create -f - <<<'{"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "data-metroon-4"},
+        "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "20Gi"}}}}'
+    change --set 'nodes=4,learners={4}' --set-json 'storage.disks=[{"name":"a","size":"40Gi","drain":true}]' --wait --timeout 15m
+    within 60 says 'Learner 4 is behind by 0 s' kubectl exec metroon-1 -- metroon status
+    for n in 1 2 3; do within 120 has_disks "$(url)" $n /var/lib/metroon; done
+    kubectl delete statefulset metroon --cascade=orphan
+    change --set-json 'storage.disks=[]'
+    all_there "$(url)"
+}
+
 five_nodes_and_three() {
     local before
     before=$(pods)

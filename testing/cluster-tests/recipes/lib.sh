@@ -77,6 +77,15 @@ has_voters() {
     ask "$1/v1/cluster" | jq -e ".nodes | length == $2 and all(.ready and .member == \"voter\" and .contentLacking == 0)"
 }
 
+# has_disks URL NODE PATHS: these are its disks for content, separated by blanks. They are sound, and none drains.
+has_disks() {
+    ask "$1/v1/cluster" | jq -e --arg paths "$3" ".nodes[$2 - 1] | .contentLacking == 0 and
+        (.disks | all(.state == \"sound\" and (.draining | not)) and (map(select(.content).path) | sort | join(\" \")) == \$paths)"
+}
+
+# large_file URL NAME: has a chunk, as few of a writer's files do.
+large_file() { head -c 200000 /dev/urandom | ask "$1/v1/content/$2" -T - -o /dev/null; }
+
 # archived URL: waits until the archive has everything.
 archived() {
     local revision

@@ -1,7 +1,8 @@
 #!/bin/sh
 # Runs before an installation, an upgrade and a rollback, with the new image and values. Makes the secrets that are missing, refuses what
-# would cost the quorum, and removes the members that are to go. A template could do none of this for tools that render without a cluster.
+# would cost the quorum or a disk in use, and removes the members that are to go. A template could do none of this for tools that render without a cluster.
 #   RELEASE, NAMESPACE, NODES, MAINTENANCE     CHECKSUM  of the pod template     CLUSTER_SECRET, LOGIN_SECRET  the user's own, if any
+#   DISKS  the names of storage.disks
 set -eu
 umask 077
 account=/var/run/secrets/kubernetes.io/serviceaccount
@@ -79,8 +80,10 @@ make_secrets() {
 # Kubernetes restarts the pods from the highest number down. It waits for those above, but not for one below that is down.
 require_safe_restarts() {
     stay=$((NODES < before ? NODES : before))
-    ready=0 down='' below=''
+    voters=0 ready=0 down='' below=''
     for n in $(seq "$stay"); do
+        case ,${METROON_LEARNERS-}, in *,$n,*) continue ;; esac
+        voters=$((voters + 1))
         if api "$core/pods/$RELEASE-$n" && ! grep -q '^    "deletionTimestamp"' /tmp/answer &&
             tr -d ' \n' </tmp/answer | grep -qE '"type":"Ready",[^}]*"status":"True"'; then
             ready=$((ready + 1)) below=$down
@@ -88,10 +91,24 @@ require_safe_restarts() {
             down="$down $RELEASE-$n"
         fi
     done
-    majority=$((stay / 2 + 1))
-    if [ -n "$below" ] && [ $ready -ge $majority ] && [ $((stay - $(echo "$below" | wc -w) - 1)) -lt $majority ]; then
+    majority=$((voters / 2 + 1))
+    if [ -n "$below" ] && [ $ready -ge $majority ] && [ $((voters - $(echo "$below" | wc -w) - 1)) -lt $majority ]; then
         refuse "this change restarts the nodes, which would cost the quorum while these are not ready:$below. Repair them first"
     fi
+}
+
+# All nodes would lose the same disk, and with it the same chunks.
+require_drained_disks() {
+    for n in $(seq "$before"); do
+        api "$core/pods/$RELEASE-$n" || continue
+        mounted=$(sed -n "s/.*\"claimName\": *\"disk-\([a-z0-9]*\)-$RELEASE-$n\".*/\1/p" /tmp/answer)
+        for disk in $mounted; do
+            case " $DISKS" in *" $disk "*) continue ;; esac
+            [ -e /tmp/disks ] || metroon node disks >/tmp/disks 2>/tmp/said || refuse "the disk $disk may still have chunks. $(cat /tmp/said)"
+            ! grep -qx "$n /srv/metroon/$disk" /tmp/disks ||
+                refuse "node $n still uses the disk $disk. Keep it with \"drain: true\" until \"metroon status\" no longer shows it"
+        done
+    done
 }
 
 # A removed node must not come back with its old log.
@@ -99,6 +116,8 @@ require_no_old_volumes() {
     old=
     for n in $(seq $((before + 1)) "$NODES"); do
         api "$core/persistentvolumeclaims/data-$RELEASE-$n" || continue
+        # A claim that was made beforehand, to place a node, has no volume yet.
+        ! grep -q '"phase": *"Pending"' /tmp/answer || continue
         # Without a quorum these volumes may be what the cluster lacks.
         [ -s /tmp/members ] || metroon node shrink >/tmp/members || return 0
         grep -qx "$n" /tmp/members || old="$old data-$RELEASE-$n"
@@ -120,6 +139,7 @@ fi
 
 make_secrets
 said=$(metroon config show 2>&1) || refuse "$said"
+require_drained_disks
 [ $restarts = no ] || [ "$MAINTENANCE" = true ] || require_safe_restarts
 if [ "$NODES" -lt "$before" ]; then
     metroon node shrink 2>/tmp/said || refuse "nodes can't be lowered to $NODES now. $(cat /tmp/said)"

@@ -62,6 +62,9 @@ resources:
 {{- $names := list .Release.Name (trimSuffix ".svc" $service) $service (print $service "." (.Values.clusterDomain | default "cluster.local")) }}
 {{- $env := dict "METROON_JAVA_OPTS" .Values.javaOptions "METROON_S3_PORT" (.Values.s3.port | default "") }}
 {{- $_ := set $env "METROON_NAMES" (concat $names ((.Values.tls).names | default list) | join ",") }}
+{{- with .Values.learners }}
+{{- $_ := set $env "METROON_LEARNERS" (join "," .) }}
+{{- end }}
 {{- if (.Values.tls).existingSecret }}
 {{- $_ := merge $env (dict "METROON_HTTP_TLS_CERTIFICATE" "/etc/metroon/http.pem" "METROON_HTTP_TLS_KEY" "/etc/metroon/http.pem") }}
 {{- end }}

@@ -71,6 +71,7 @@ spec:
             - {name: RELEASE, value: {{ .Release.Name | quote }}}
             - {name: NAMESPACE, value: {{ .Release.Namespace | quote }}}
             - {name: NODES, value: {{ .Values.nodes | quote }}}
+            - {name: DISKS, value: "{{ range .Values.storage.disks }}{{ .name }} {{ end }}"}
             - {name: MAINTENANCE, value: {{ .Values.maintenance | default false | quote }}}
             - {name: CHECKSUM, value: {{ include "metroon.template" . | sha256sum | quote }}}
             - {name: CLUSTER_SECRET, value: {{ .Values.existingSecret | default "" | quote }}}

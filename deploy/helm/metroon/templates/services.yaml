@@ -12,6 +12,10 @@ metadata:
   {{- end }}
 spec:
   type: {{ (.Values.service).type | default "ClusterIP" }}
+  {{- if .Values.learners }}
+  # Keeps clients in their zone, since a learner may be far away.
+  trafficDistribution: PreferClose
+  {{- end }}
   selector:
     {{- include "metroon.labels" . | nindent 4 }}
   ports:

@@ -34,6 +34,12 @@ class KubernetesTest {
     }
 
     @Test
+    @Tag("one-worker")
+    void disksAreAddedReplacedAndDrained_andALearnerJoins() throws Exception {
+        Engine.play("kubernetes", Map.of("WORKERS", "1"), "installation disks drain_and_learner");
+    }
+
+    @Test
     @Tag("volumes")
     void volumesOfTheLastRelease_outliveTheUpgradeRestartsAndCrashes() throws Exception {
         assumeTrue(Program.mountsOutliveCrashes(), "needs Linux 6.9");
