@@ -2158,6 +2158,7 @@ components:
               label: {type: string}
               secondsLeft: {type: integer, description: Absent if it has no end}
               jobUser: {type: string, description: For whom a job token acts; absent for other tokens}
+              accessKeyId: {type: string, description: Only of a key for S3 with a chosen id}
     TokenRequest:
       type: object
       additionalProperties: false

@@ -55,7 +55,13 @@ await inBrowser(pictures, {}, async ({ page, view, link, button }) => {
   assert.deepEqual(await visitor.evaluate(() => [document.documentElement.tagName, document.documentElement.id]), ["svg", ""]);
 
   await page.bringToFront();
+  const chosen = { accessKeyId: "OLDKEY", secretAccessKey: "an old secret", label: "the old app" };
+  const made = await page.request.post(new URL("/v1/s3/keys", url).href, { data: chosen, headers: { Authorization: `Basic ${btoa(`root:${password}`)}` } });
+  assert.equal(made.status(), 201);
   await button(`Revoke ${id}`).click();
+  await button("Revoke").click();
+  await page.getByRole("cell", { name: chosen.label, exact: true }).waitFor();
+  await button("Revoke OLDKEY").click();
   await button("Revoke").click();
   await page.getByText("No keys.").waitFor();
   await visitor.bringToFront();

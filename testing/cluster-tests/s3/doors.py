@@ -7,6 +7,7 @@ and a prefix that S3 has deleted is gone for it, while the mount keeps the direc
 Arguments: the mounted bucket, its URL for content, the seed, the number of steps, and the command metroon.
 """
 
+import base64
 import hashlib
 import json
 import os
@@ -56,6 +57,19 @@ def in_parts(key, body):
     s3.complete_multipart_upload(MultipartUpload={"Parts": [{"PartNumber": 1, "ETag": part["ETag"]}]}, **upload)
 
 
+def by_form(key, body):
+    form = s3.generate_presigned_post(bucket, key)
+    fields = {name: value.encode() for name, value in form["fields"].items()} | {"file": body}
+    parts = b"".join(f'--line\r\nContent-Disposition: form-data; name="{name}"\r\n\r\n'.encode() + value + b"\r\n" for name, value in fields.items())
+    urllib.request.urlopen(urllib.request.Request(form["url"], parts + b"--line--\r\n", {"Content-Type": "multipart/form-data; boundary=line"})).close()
+
+
+def set_acl(path, text):
+    url = f"{rest}/{urllib.parse.quote(str(path))}".replace("/content/", "/fs/")
+    body = json.dumps({"xattrs": {"system.acl": text and base64.b64encode(text.encode()).decode()}}).encode()
+    urllib.request.urlopen(urllib.request.Request(url, body, {"Content-Type": "application/json"}, method="PATCH")).close()
+
+
 def read(key):
     doors = [lambda: s3.get_object(Bucket=bucket, Key=key)["Body"].read(), (mounted / key).read_bytes, lambda: by_rest("GET", key)]
     try:
@@ -103,10 +117,15 @@ def configure():
 
 
 def close_or_open(key):
-    way = draw.randrange(4)
+    way = draw.randrange(5)
     if way == 0:
         s3.put_object_acl(Bucket=bucket, Key=key, ACL="private")
         assert not is_public(key), key
+    elif way == 2:
+        path = draw.choice([Path(key), *Path(key).parents[:-1]])
+        set_acl(path, "user::rwx\nuser:bob:---\ngroup::r-x\nother::r-x")
+        assert not is_public(key), key
+        set_acl(path, None)
     elif way == 1 and "/" in key:
         (mounted / key).parent.chmod(draw.choice([0o700, 0o755, 0o755]))
     else:
@@ -181,7 +200,7 @@ def change(key, other):
         closed &= acl != "public-read"
         published.update([key] if acl == "public-read" else [])
     elif kind == 1:
-        in_parts(key, body)
+        draw.choice([in_parts, by_form])(key, body)
     elif kind == 2:
         in_mount(key).write_bytes(body)
         os.utime(mounted / key, (1e9, 1e9))

@@ -280,11 +280,23 @@ public final class Authenticator {
 
     /** The valid token of a key for S3, which checks the secret itself. Completes on this event loop. */
     public Future<Optional<Token>> key(String id) {
+        return key(id, true);
+    }
+
+    /**
+     * The same for a login. Almost any text can be a chosen id, so for a client with many wrong logins only this node is asked about those. It may
+     * miss a key that was made a moment ago.
+     */
+    public Future<Optional<Token>> keyOfLogin(String id, String client) {
+        return key(id, failures.hasFewTokens(client));
+    }
+
+    private Future<Optional<Token>> key(String id, boolean asksForChosen) {
         long number = AccessKeys.token(id);
         Context context = Vertx.currentContext();
         AccountQuery about = new AccountQuery.Credentials("", number, number == 0 ? id : "");
         return stored(about, LOCAL, context)
-                .compose(here -> here.token() != null || (number == 0 && !AccessKeys.isChoosable(id))
+                .compose(here -> here.token() != null || (number == 0 && !(asksForChosen && AccessKeys.isChoosable(id)))
                         ? Future.succeededFuture(here)
                         : stored(about, LINEARIZABLE, context))
                 .map(found -> Optional.ofNullable(found.token()));
@@ -292,9 +304,11 @@ public final class Authenticator {
 
     /** Records a wrong login of such a protocol, unless the client has had too many. */
     public void refused(String user, String client) {
-        if (service.hasUsers() && failures.hasFewTokens(client)) {
+        if (failures.hasFewTokens(client)) {
             failures.addToken(client);
-            AuditLog.refusedLogin(user, client);
+            if (service.hasUsers()) {
+                AuditLog.refusedLogin(user, client);
+            }
         }
     }
 

@@ -95,9 +95,14 @@ public record ContentWrite(
     }
 
     /** The rest of an {@link ObjectChange.Put}. The info is asked for when all bytes have arrived. */
-    public record AsObject(ObjectKey key, Supplier<ObjectInfo> info, ObjectMatch match) {
+    public record AsObject(
+            ObjectKey key, Supplier<ObjectInfo> info, ObjectMatch match, ObjectQuery.@Nullable Publisher granted) {
+        public AsObject(ObjectKey key, Supplier<ObjectInfo> info, ObjectMatch match) {
+            this(key, info, match, null);
+        }
+
         Command put(byte[] bytes, @Nullable UploadId upload, List<Chunk> chunks) {
-            return new Command.OnObjects(new ObjectChange.Put(key, bytes, upload, chunks, info.get(), match));
+            return new Command.OnObjects(new ObjectChange.Put(key, bytes, upload, chunks, info.get(), match), granted);
         }
     }
 

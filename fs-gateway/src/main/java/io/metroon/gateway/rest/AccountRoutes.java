@@ -183,6 +183,9 @@ final class AccountRoutes {
         if (token.isOfJob()) {
             json.writeStringField("jobUser", token.jobUser());
         }
+        if (!token.keyId().isEmpty()) {
+            json.writeStringField("accessKeyId", token.keyId());
+        }
         writeEnd(json, token, clockMillis);
         json.writeEndObject();
     }

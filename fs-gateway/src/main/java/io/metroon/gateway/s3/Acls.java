@@ -11,6 +11,7 @@ import io.metroon.namespace.model.object.ObjectPolicy;
 import io.metroon.namespace.model.object.ObjectQuery;
 import io.metroon.namespace.model.object.ObjectSetting;
 import io.vertx.core.Future;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -131,6 +132,7 @@ final class Acls {
 
     private static ObjectAcl inDocument(S3Call call, byte[] body, String owner) {
         ObjectAcl acl = ObjectAcl.PRIVATE;
+        Set<String> ofOwner = new HashSet<>();
         for (XmlTree grant : XmlTree.parse(body, "AccessControlPolicy")
                 .required("AccessControlList")
                 .children()) {
@@ -139,9 +141,16 @@ final class Acls {
                     && grant.required("Permission").text().equals("READ")) {
                 call.requirePublicReads();
                 acl = ObjectAcl.PUBLIC_READ;
-            } else if (!grantee.text("ID").equals(Optional.of(owner))) {
+            } else if (grantee.text("ID").equals(Optional.of(owner))) {
+                ofOwner.add(grant.required("Permission").text());
+            } else {
                 throw unsupportedGrant();
             }
+        }
+        if (!ofOwner.isEmpty()
+                && !ofOwner.contains("FULL_CONTROL")
+                && !ofOwner.containsAll(Set.of("READ", "READ_ACP", "WRITE_ACP"))) {
+            throw S3Error.NOT_IMPLEMENTED.because("the owner always has FULL_CONTROL");
         }
         return acl;
     }

@@ -60,7 +60,7 @@ record BucketPolicy(String bucket) {
             throw S3Error.MALFORMED_POLICY.because("a policy needs a Statement");
         }
         List<Statement> statements = each(all).stream().map(this::statement).toList();
-        return statements.isEmpty() ? null : new ObjectSetting.Value(document, List.of(), List.of(), statements);
+        return statements.isEmpty() ? null : ObjectSetting.Value.ofPolicy(document, statements);
     }
 
     private Statement statement(JsonNode written) {

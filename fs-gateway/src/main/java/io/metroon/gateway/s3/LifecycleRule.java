@@ -43,19 +43,17 @@ record LifecycleRule(
     /** Accepted, and has nothing to do, as in a bucket of AWS without versions. */
     private static final String OF_VERSIONS = "NoncurrentVersionExpiration";
 
-    /**
-     * Marks the rules that are stored from level 14 on. No key begins with a slash, so a prefix with one matches nothing: without it, it would match keys
-     * that S3 keeps. Earlier rules drop the slash, as they always have.
-     */
-    private static final List<String> EXACT_PREFIXES = List.of("/");
-
     static ObjectSetting.Value stored(byte[] document, boolean exactPrefixes) {
-        return new ObjectSetting.Value(withIds(document), exactPrefixes ? EXACT_PREFIXES : List.of(), List.of());
+        return ObjectSetting.Value.ofRules(withIds(document), exactPrefixes);
     }
 
+    /**
+     * No key begins with a slash, so a prefix with one matches nothing: without it, it would match keys that S3 keeps. Rules from before level 14 drop
+     * the slash, as they always have.
+     */
     static List<LifecycleRule> of(ObjectSetting.Value stored) {
         return parse(stored.document()).stream()
-                .map(rule -> stored.readable().equals(EXACT_PREFIXES) ? rule : rule.withoutLeadingSlash())
+                .map(rule -> stored.exactPrefixes() ? rule : rule.withoutLeadingSlash())
                 .toList();
     }
 

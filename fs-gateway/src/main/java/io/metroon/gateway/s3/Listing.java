@@ -216,41 +216,16 @@ final class Listing {
         return Objects.requireNonNull(upload.info()).upload();
     }
 
-    /** Not even the marker of such a page may tell of a user's upload. */
-    private Future<Reply.ObjectPage> uploadsOfStrangers(String prefix, String afterKey, String afterId, long most) {
-        return page(
-                        call,
-                        most,
-                        limit -> new ObjectQuery.Uploads(request.bucketPath(), prefix, afterKey, afterId, ENTRIES_MAX))
-                .compose(page -> {
-                    List<ObjectEntry> all = page.entries().stream()
-                            .filter(upload -> ObjectKey.isOfStranger(idOf(upload)))
-                            .toList();
-                    if (all.isEmpty() && page.next() != null) {
-                        return uploadsOfStrangers(
-                                prefix,
-                                page.next(),
-                                idOf(page.entries().get(page.entries().size() - 1)),
-                                most);
-                    }
-                    List<ObjectEntry> shown = all.stream().limit(most).toList();
-                    boolean more = page.next() != null || shown.size() < all.size();
-                    return Future.succeededFuture(new Reply.ObjectPage(
-                            shown, more ? shown.get(shown.size() - 1).key() : null));
-                });
-    }
-
     Future<Response> uploads() {
         long most = request.number("max-uploads", ENTRIES_MAX);
         String prefix = request.parameter("prefix");
         String afterKey = request.parameter("key-marker");
         String afterId = request.parameter("upload-id-marker");
-        Future<Reply.ObjectPage> found = request.isSigned()
-                ? page(
-                        call,
-                        most,
-                        limit -> new ObjectQuery.Uploads(request.bucketPath(), prefix, afterKey, afterId, limit))
-                : uploadsOfStrangers(prefix, afterKey, afterId, most);
+        Future<Reply.ObjectPage> found = page(
+                call,
+                most,
+                limit -> new ObjectQuery.Uploads(
+                        request.bucketPath(), prefix, afterKey, afterId, limit, !request.isSigned()));
         return found.map(page -> {
             Xml xml = common(
                             Xml.of("ListMultipartUploadsResult")

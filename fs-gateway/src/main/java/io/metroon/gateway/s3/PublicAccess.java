@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Answers a request that has no rights of its own. The first query finds who has published the key, and the request then has that user's rights and
- * quota. A read checks again that the key is public, in the state that it reads. The request counts towards the limits of its own address or user.
+ * quota. The read or change of a key checks again that it is public. The request counts towards the limits of its own address or user.
  *
  * @param namespace without a caller
  * @param stranger the request with its own rights
@@ -64,7 +64,7 @@ record PublicAccess(NamespaceService namespace, S3Call stranger, Throwable refus
                 : S3Gate.afterwards(
                         http,
                         as(Caller.ROOT, null).page(wanted),
-                        found -> operation.answer(as(publisher(found), action.writes() ? null : wanted)));
+                        found -> operation.answer(as(publisher(found), wanted)));
         return answer.recover(failure -> Future.failedFuture(
                 S3Error.ACCESS_DENIED.isCauseOf(failure) || S3Error.INVALID_ACCESS_KEY.isCauseOf(failure)
                         ? refusal

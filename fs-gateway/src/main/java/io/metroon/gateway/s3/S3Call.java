@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * A request with the rights of a user, and the namespace in S3's terms: refusals are thrown as its errors.
  *
  * @param signature absent unless one may cover the body
- * @param granted absent unless the user is not the sender, but has published what the request reads
+ * @param granted absent unless the user is not the sender, but has published what the request reads or writes
  */
 record S3Call(
         S3Request request,
@@ -124,7 +124,7 @@ record S3Call(
 
     Future<Reply> change(ObjectChange change) {
         return exchange.requireNoBody()
-                .compose(none -> exchange.execute(new Command.OnObjects(change), Buffer.buffer()))
+                .compose(none -> exchange.execute(new Command.OnObjects(change, granted), Buffer.buffer()))
                 .map(answer -> accepted(answer.reply(), false));
     }
 
@@ -178,7 +178,8 @@ record S3Call(
     }
 
     private ContentWrite write(ObjectKey key, Supplier<ObjectInfo> info, ObjectMatch match) {
-        return exchange.contentWrite(key.path(), Condition.NONE).asObject(new ContentWrite.AsObject(key, info, match));
+        return exchange.contentWrite(key.path(), Condition.NONE)
+                .asObject(new ContentWrite.AsObject(key, info, match, granted));
     }
 
     /** To a read, a file or symlink in the way of a key means that it is absent. */

@@ -207,7 +207,7 @@ public final class S3Gate implements Gate, Facade {
             require(signature, new byte[0], "", client);
             return Future.succeededFuture(Optional.empty());
         }
-        return authenticator.key(id).map(found -> {
+        return authenticator.keyOfLogin(id, client).map(found -> {
             if (found.isEmpty()) {
                 authenticator.refused("", client);
                 throw S3Error.INVALID_ACCESS_KEY.because("the key is unknown, expired or revoked");

@@ -51,10 +51,11 @@ record SignatureV2(String keyId, String signature, List<String> texts) implement
         return new SignatureV2(parts.group(1), parts.group(2), texts(request, ownDate ? "" : request.header("date")));
     }
 
-    /** Also with an offset, as {@code date -R} prints it. */
+    /** Also with an offset, as {@code date -R} prints it. As in MinIO, the weekday is not checked. */
     private static Instant time(String date) {
         try {
-            return DateTimeFormatter.RFC_1123_DATE_TIME.parse(date.replace("UTC", "GMT"), Instant::from);
+            return DateTimeFormatter.RFC_1123_DATE_TIME.parse(
+                    date.replaceFirst("^\\w+, ", "").replace("UTC", "GMT"), Instant::from);
         } catch (DateTimeException e) {
             throw S3Error.ACCESS_DENIED.because("Date must be a time such as Fri, 02 Jan 2026 03:04:05 GMT");
         }

@@ -8,12 +8,12 @@ import { pathIn, textOf } from "./paths.js";
 
 const { article, button, div, h2, input, label, p, section, td, th } = tags;
 
-/** A key is a token with this label, which the user's own follows. */
+/** A key is a token with this label, which a chosen id and the user's own label follow. */
 const MARK = /^s3( |$)/;
 const DAY_SECONDS = 86_400;
 const COLUMNS = { "Access key": "", Label: "", User: "", Rights: "", Ends: "", Actions: "actions" };
 
-const idOf = (/** @type {Json} */ token) => `MT${String(token.id).padStart(18, "0")}`;
+const idOf = (/** @type {Json} */ token) => token.accessKeyId ?? `MT${String(token.id).padStart(18, "0")}`;
 
 /** @param {{onMade: (key: Json) => void, onClose: () => void}} props */
 function Create({ onMade, onClose }) {
@@ -56,7 +56,7 @@ export function Keys() {
     const revoke = () => setDialog(h(Change, { title, action: "Revoke", change, onClose }, p(null, "Its programs, links and forms stop working at once.")));
     return [
       th({ scope: "row" }, idOf(token)),
-      td({ class: "name" }, token.label.replace(MARK, "")),
+      td({ class: "name" }, token.label.replace(MARK, "").replace(token.accessKeyId ?? "", "").trim()),
       td(null, token.user),
       td({ class: "name" }, `${token.readOnly ? "reads" : "reads and writes"} ${textOf(pathIn(token)) || "/"}`),
       td(null, token.secondsLeft === undefined ? "never" : date(Date.now() + token.secondsLeft * 1000)),

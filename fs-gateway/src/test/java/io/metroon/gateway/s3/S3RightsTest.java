@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.metroon.gateway.Answer;
 import io.metroon.gateway.DirectoryContentStore;
+import io.metroon.gateway.RawConnection;
 import io.metroon.gateway.RunningGateway;
 import io.metroon.gateway.content.ContentConfig;
 import io.metroon.gateway.http.HttpDate;
@@ -28,6 +29,8 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,6 +39,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -444,6 +448,22 @@ class S3RightsTest {
         assertThat(unsigned("GET /web/replaced").body()).isEqualTo("old");
     }
 
+    @Test
+    void whatARemovedRuleHasDeleted_staysAfterARollback(Vertx vertx) {
+        ada.ask("PUT /web/logs/invoice").ok();
+        ada.send("PUT /web?lifecycle", RULE.replace("<Days>2</Days>", "<Date>2020-01-01T00:00:00Z</Date>"))
+                .ok();
+        asRoot("POST /v1/snapshots/web?name=s", "");
+        expire(vertx);
+        assertThat(ada.ask("GET /web").all("Key")).isEmpty();
+        ada.ask("DELETE /web?lifecycle").ok();
+
+        rollBack();
+        expire(vertx);
+
+        ada.ask("GET /web/logs/invoice").ok();
+    }
+
     private String whyNotPublic(String key) {
         return asRoot("GET /v1/s3/public?key=web/" + key, "")
                 .json()
@@ -515,12 +535,13 @@ class S3RightsTest {
     }
 
     private void configure(ObjectSetting.Kind kind, ObjectSetting.Value value) {
+        change(new ObjectChange.Configure(FilePath.parse("/web"), kind, value));
+    }
+
+    private void change(ObjectChange change) {
         gateway.service
                 .as(new Caller("ada", List.of()))
-                .execute(
-                        new Command.OnObjects(new ObjectChange.Configure(FilePath.parse("/web"), kind, value)),
-                        null,
-                        Duration.ofMinutes(1))
+                .execute(new Command.OnObjects(change), null, Duration.ofMinutes(1))
                 .toCompletableFuture()
                 .join();
     }
@@ -609,7 +630,7 @@ class S3RightsTest {
         move("dir", "logs/dir");
         as("ada", "PUT /v1/fs/web/logs/copied", "{'mtime':'2001-01-01T00:00:00Z'}");
         ada.ask("PUT /web/logs/new").ok();
-        as("ada", "PATCH /v1/fs/web/logs/new", "{'mtime':'2001-01-01T00:00:00Z'}");
+        asRoot("PATCH /v1/fs/web/logs/new", "{'mtime':'2001-01-01T00:00:00Z'}");
         as("ada", "PATCH /v1/fs/web/logs/touched", "{'mtime':'2100-01-01T00:00:00Z'}");
         chmod("logs/old", "0664");
         ada.send("PUT /web?lifecycle", RULE).ok();
@@ -738,6 +759,35 @@ class S3RightsTest {
                 .containsOnly("403 AccessDenied");
     }
 
+    @Test
+    void sharingABucketLater_reachesTheDirectoriesOfEarlierPuts_andSoDoesUnsharing() {
+        Stream.of("d/e/f", "d/e/g", "chosen/d/f", "used/f")
+                .forEach(key -> ada.ask("PUT /web/" + key).ok());
+        chmod("chosen", "0755");
+        as("ada", "PUT /v1/fs/web/used/g", "{}");
+
+        chmod("", "0777");
+        Stream.of("PUT /web/d/e/f", "PUT /web/d/e/", "PUT /web/d/new/f", "DELETE /web/d/e/f", "POST /web/d/f?uploads")
+                .forEach(request -> bob.ask(request).ok());
+        bob.send("PUT /web/d/large", "x".repeat(200_000)).ok();
+        requireDeniedToBob("PUT /web/chosen/g", "PUT /web/chosen/d/g", "PUT /web/used/h");
+        ada.ask("PUT /web/later/f").ok();
+
+        chmod("", "1777");
+        bob.ask("PUT /web/d/e/bobs").ok();
+        requireDeniedToBob("PUT /web/d/e/g", "DELETE /web/later/f");
+
+        chmod("", "0755");
+        requireDeniedToBob("PUT /web/d/e/h", "PUT /web/later/g", "DELETE /web/later/f");
+        ada.ask("DELETE /web/d/new/f").ok();
+    }
+
+    private void requireDeniedToBob(String... requests) {
+        for (String request : requests) {
+            assertThat(bob.ask(request).outcome()).as(request).isEqualTo("403 AccessDenied");
+        }
+    }
+
     private static String statement(String effect, String action, String resource, String more) {
         return ("{'Effect':'" + effect + "','Principal':'*','Action':'s3:" + action + "','Resource':'arn:aws:s3:::web"
                         + resource + "'" + more + '}')
@@ -813,6 +863,103 @@ class S3RightsTest {
     }
 
     @Test
+    void anAnonymousWrite_isRefused_ifItsKeyIsClosedBeforeItsBodyEnds() {
+        String tags = "<Tagging><TagSet/></Tagging>";
+        setPolicy(statement("Allow", "Put*", "/*", ""));
+        ada.send("PUT /web/f", "kept", "x-amz-tagging", "a=1").ok();
+
+        assertThat(slowly("PUT /web/open", "text", () -> {})).isEqualTo(200);
+        assertThat(slowly("PUT /web/f", "text", () -> chmod("f", "0600"))).isEqualTo(403);
+        chmod("f", "0644");
+        assertThat(slowly("PUT /web/f?tagging", tags, () -> chmod("f", "0600"))).isEqualTo(403);
+        assertThat(slowly(
+                        "PUT /web/g",
+                        "x".repeat(200_000),
+                        () -> ada.ask("DELETE /web?policy").ok()))
+                .isEqualTo(403);
+
+        assertThat(ada.ask("GET /web").all("Key")).containsExactly("f", "open");
+        assertThat(ada.ask("GET /web/f").body()).isEqualTo("kept");
+    }
+
+    /** The status of a request without a key, whose body follows after the node has let it in and something else has happened. */
+    private int slowly(String request, String body, Runnable meanwhile) {
+        try (RawConnection stranger = new RawConnection(ada.port())) {
+            stranger.say(request + " HTTP/1.1\nHost: localhost\nExpect: 100-continue\nContent-Length: " + body.length()
+                    + "\n\n");
+            assertThat(stranger.hear().status()).isEqualTo(100);
+            meanwhile.run();
+            return stranger.say(body).hear().status();
+        }
+    }
+
+    @Test
+    void aRequestThatTakesTooLongToMatch_isDenied() {
+        String costly = String.join("/", Collections.nCopies(4, "a".repeat(250)));
+        Stream.of("short", costly).forEach(key -> ada.ask("PUT /web/" + key).ok());
+        String denial = statement("Deny", "GetObject", "/*" + "?".repeat(500) + 'b', "");
+
+        setPolicy(statement("Allow", "GetObject", "/*", ""), String.join(",", Collections.nCopies(20, denial)));
+        unsigned("GET /web/short").ok();
+        requireDenied("GET /web/" + costly);
+
+        String usual = statement("Deny", "GetObject", "/*/private/*.png", "");
+        setPolicy(statement("Allow", "GetObject", "/*", ""), String.join(",", Collections.nCopies(100, usual)));
+        unsigned("GET /web/" + costly).ok();
+    }
+
+    @Test
+    @Tag("full")
+    void aStrangersListOfUploads_costsNoFurtherRead_forThoseOfUsers() {
+        setPolicy(statement("Allow", "*", "", ""));
+        int before = gateway.service.queriesSeen();
+        unsigned("GET /web?uploads").ok();
+        int reads = gateway.service.queriesSeen() - before;
+        ObjectKey key = ObjectKey.of(FilePath.parse("/web"), "f");
+        for (int i = 0; i <= Listing.ENTRIES_MAX; i++) {
+            change(new ObjectChange.Begin(key, "f".repeat(24) + HexFormat.of().toHexDigits(i), Map.of()));
+        }
+
+        before = gateway.service.queriesSeen();
+        assertThat(unsigned("GET /web?uploads").ok().all("IsTruncated")).containsExactly("false");
+        assertThat(gateway.service.queriesSeen() - before).isEqualTo(reads);
+    }
+
+    @Test
+    void afterTenUnknownKeysOfAClient_aNodeAsksOnlyItself() {
+        List<Integer> reads = new ArrayList<>();
+        for (int i = 0; i < 12; i++) {
+            int before = gateway.service.queriesSeen();
+            assertThat(new SigningClient(ada.port(), "UNKNOWN" + i, "any secret")
+                            .ask("GET /")
+                            .outcome())
+                    .isEqualTo("403 InvalidAccessKeyId");
+            reads.add(gateway.service.queriesSeen() - before);
+        }
+
+        assertThat(reads).endsWith(2, 1, 1);
+        ada.ask("GET /").ok();
+    }
+
+    @Test
+    void anAclThatLimitsTheOwner_isRefused() {
+        ada.ask("PUT /web/f").ok();
+        String acl =
+                "<AccessControlPolicy><AccessControlList><Grant><Grantee><ID>ada</ID></Grantee><Permission>READ</Permission></Grant></AccessControlList></AccessControlPolicy>";
+
+        assertThat(ada.send("PUT /web/f?acl", acl).outcome()).isEqualTo("501 NotImplemented");
+        ada.send("PUT /web/f?acl", acl.replace("READ", "FULL_CONTROL")).ok();
+    }
+
+    @Test
+    void inTheDateOfSignature2_theWeekdayIsIgnored() {
+        String head = "GET / HTTP/1.1\r\nHost: localhost\r\nAuthorization: AWS " + ada.id() + ":any\r\n";
+        assertThat(ada.send(head + "Date: Tue, 07 Jul 2010 21:53:04 GMT\r\n\r\n")
+                        .outcome())
+                .isEqualTo("403 RequestTimeTooSkewed");
+    }
+
+    @Test
     void aSuperuser_choosesTheKeyAndSecretOfAnyUser() {
         String wanted = "{'user':'bob','accessKeyId':'MONITOR','secretAccessKey':'an old secret'}";
         String[] asAda = {"Authorization", "Basic " + base64("ada:long password")};
@@ -836,6 +983,8 @@ class S3RightsTest {
         assertThat(gateway.sendJson("POST", "/v1/s3/keys", wanted.replace('\'', '"'), asRoot)
                         .problem())
                 .endsWith("EEXIST");
+        assertThat(as("bob", "GET /v1/tokens", "").json().findValuesAsText("accessKeyId"))
+                .containsExactly("MONITOR");
         as("bob", "DELETE /v1/s3/keys/MONITOR", "");
         assertThat(chosen.ask("GET /").outcome()).isEqualTo("403 InvalidAccessKeyId");
     }

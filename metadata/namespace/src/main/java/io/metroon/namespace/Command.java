@@ -8,6 +8,7 @@ import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.UploadId;
 import io.metroon.namespace.model.object.ObjectChange;
+import io.metroon.namespace.model.object.ObjectQuery;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -506,8 +507,16 @@ public sealed interface Command {
         }
     }
 
-    /** Changes the tree as S3 does. */
-    record OnObjects(ObjectChange change) implements Command, Operation {
+    /**
+     * Changes the tree as S3 does.
+     *
+     * @param granted present for a stranger: refused unless a policy of the caller still allows this
+     */
+    record OnObjects(ObjectChange change, ObjectQuery.@Nullable Publisher granted) implements Command, Operation {
+        public OnObjects(ObjectChange change) {
+            this(change, null);
+        }
+
         @Override
         public <R> R dispatch(Handler<R> handler) {
             return handler.handle(this);

@@ -133,9 +133,10 @@ final class CommandLevel implements Command.Handler<Integer> {
     @Override
     public Integer handle(Command.OnObjects command) {
         ObjectChange change = command.change();
-        if (change instanceof ObjectChange.Configure set
-                && set.value() != null
-                && !set.value().statements().isEmpty()) {
+        if (command.granted() != null
+                || (change instanceof ObjectChange.Configure set
+                        && set.value() != null
+                        && set.value().isExtended())) {
             return Feature.POLICIES.level();
         }
         boolean later = change instanceof ObjectChange.Label

@@ -38,7 +38,11 @@ class MinioComparisonTest {
     void start() throws Exception {
         assumeTrue(Files.isExecutable(Path.of(PROGRAMS, "minio")), "minio is not installed");
         cluster.up("--s3-port", "" + port);
-        key = S3Key.create(cluster, port);
+        // An ordinary user, so that modes and ACLs count.
+        cluster.run("user", "add", "root", "--timeout", "60");
+        cluster.run("user", "add", "app", "--no-password");
+        cluster.run("chown", "app", "/");
+        key = S3Key.create(cluster, port, "--for", "app");
         begin(
                 "MINIO_ROOT_USER=minio MINIO_ROOT_PASSWORD=minio-secret MINIO_CI_CD=on MINIO_BROWSER=off MINIO_UPDATE=off "
                         + "exec minio server --quiet --address 127.0.0.1:" + minioPort + " \"$HOME/minio\"");

@@ -9,9 +9,11 @@ import java.util.Map;
 
 /** A key of a cluster, for programs that reach S3 at a port on loopback. */
 record S3Key(TestCluster cluster, int port, String id, String secret) {
-    static S3Key create(TestCluster cluster, int port) throws IOException {
+    static S3Key create(TestCluster cluster, int port, String... options) throws IOException {
+        List<String> words = new ArrayList<>(List.of("s3", "key", "create", "--json"));
+        words.addAll(List.of(options));
         JsonNode key = new JsonMapper()
-                .readTree(cluster.run("s3", "key", "create", "--json").out());
+                .readTree(cluster.run(words.toArray(String[]::new)).out());
         return new S3Key(
                 cluster,
                 port,

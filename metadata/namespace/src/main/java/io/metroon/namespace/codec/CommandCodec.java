@@ -143,7 +143,7 @@ public final class CommandCodec {
                         .toList());
             case ACCOUNT -> new Command.Account(AccountMessages.change(envelope.getAccount()));
             case SNAPSHOT -> new Command.Snapshot(SnapshotMessages.change(envelope.getSnapshot()));
-            case OBJECTS -> new Command.OnObjects(ObjectMessages.change(envelope.getObjects()));
+            case OBJECTS -> ObjectMessages.command(envelope.getObjects());
             case TRASH -> new Command.Trash(TrashMessages.change(envelope.getTrash()));
             case LINK -> OperationMessages.link(envelope.getLink());
             case WRITE -> OperationMessages.write(envelope.getWrite());
@@ -184,7 +184,7 @@ public final class CommandCodec {
         } else if (operation instanceof Command.Lease lease) {
             message.setLease(LeaseMessages.change(lease.change()));
         } else if (operation instanceof Command.OnObjects objects) {
-            message.setObjects(ObjectMessages.change(objects.change()));
+            message.setObjects(ObjectMessages.command(objects));
         } else if (operation instanceof Query.GetRange range) {
             message.setGetRange(OperationMessages.getRange(range));
         } else if (operation instanceof Query.GetConflict conflict) {
@@ -214,7 +214,7 @@ public final class CommandCodec {
             case LINK -> OperationMessages.link(item.getLink());
             case WRITE -> OperationMessages.write(item.getWrite());
             case LEASE -> new Command.Lease(LeaseMessages.change(item.getLease()));
-            case OBJECTS -> new Command.OnObjects(ObjectMessages.change(item.getObjects()));
+            case OBJECTS -> ObjectMessages.command(item.getObjects());
             case GET_RANGE -> OperationMessages.getRange(item.getGetRange());
             case GET_CONFLICT -> LeaseMessages.getConflict(item.getGetConflict());
             case GET_LEASE -> new Query.GetLease(item.getGetLease());
@@ -297,7 +297,7 @@ public final class CommandCodec {
 
         @Override
         public CommandEnvelope.Builder handle(Command.OnObjects command) {
-            return envelope.setObjects(ObjectMessages.change(command.change()));
+            return envelope.setObjects(ObjectMessages.command(command));
         }
 
         @Override

@@ -7,6 +7,7 @@ import io.metroon.namespace.model.object.ObjectChange;
 import io.metroon.namespace.model.object.ObjectInfo;
 import io.metroon.namespace.model.object.ObjectKey;
 import io.metroon.namespace.model.object.ObjectMatch;
+import io.metroon.namespace.model.object.ObjectQuery.Publisher;
 import io.metroon.namespace.model.object.ObjectSetting;
 import io.metroon.namespace.wire.ConfigureBucketMessage;
 import io.metroon.namespace.wire.CopyObjectMessage;
@@ -14,15 +15,42 @@ import io.metroon.namespace.wire.ExpireObjectMessage;
 import io.metroon.namespace.wire.ObjectKeyMessage;
 import io.metroon.namespace.wire.ObjectMatchMessage;
 import io.metroon.namespace.wire.ObjectMessage;
+import io.metroon.namespace.wire.PublicRequestMessage;
 import io.metroon.namespace.wire.PutObjectMessage;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** Converts changes of objects to protobuf messages and back. */
 final class ObjectMessages {
     private ObjectMessages() {}
 
-    static ObjectMessage change(ObjectChange change) {
+    static ObjectMessage command(Command.OnObjects command) {
+        ObjectMessage.Builder message = change(command.change());
+        Publisher granted = command.granted();
+        if (granted != null) {
+            message.setGranted(PublicRequestMessage.newBuilder()
+                    .setBucket(OperationMessages.path(granted.path()))
+                    .setAction(granted.action().name())
+                    .setKey(granted.key())
+                    .putAllFacts(new TreeMap<>(granted.facts())));
+        }
+        return message.build();
+    }
+
+    static Command.OnObjects command(ObjectMessage message) {
+        return new Command.OnObjects(change(message), message.hasGranted() ? granted(message.getGranted()) : null);
+    }
+
+    private static Publisher granted(PublicRequestMessage message) {
+        return new Publisher(
+                OperationMessages.path(message.getBucket()),
+                Publisher.Action.valueOf(message.getAction()),
+                message.getKey(),
+                Map.copyOf(message.getFactsMap()));
+    }
+
+    private static ObjectMessage.Builder change(ObjectChange change) {
         ObjectMessage.Builder message = ObjectMessage.newBuilder();
         if (change instanceof ObjectChange.OfKey one) {
             message.setKey(key(one.key()));
@@ -61,10 +89,10 @@ final class ObjectMessages {
         } else {
             message.setDeleteBucket(OperationMessages.path(((ObjectChange.DeleteBucket) change).path()));
         }
-        return message.build();
+        return message;
     }
 
-    static ObjectChange change(ObjectMessage message) {
+    private static ObjectChange change(ObjectMessage message) {
         ObjectInfo info =
                 message.hasInfo() ? ObjectInfo.decode(message.getInfo().toByteArray(), 0) : ObjectInfo.NONE;
         return switch (message.getChangeCase()) {

@@ -347,7 +347,7 @@ final class CommandHandler implements Command.Handler<Reply> {
 
     @Override
     public Reply handle(Command.OnObjects command) {
-        return tree.asObjects(() -> objects().handle(command.change()));
+        return tree.asObjects(() -> objects().handle(command));
     }
 
     @Override

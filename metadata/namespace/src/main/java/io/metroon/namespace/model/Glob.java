@@ -25,6 +25,24 @@ public final class Glob {
         }
     }
 
+    /** How many characters several matches may look at together. For one thread. */
+    public static final class Budget {
+        private long steps;
+
+        public Budget(long steps) {
+            this.steps = steps;
+        }
+
+        public boolean isSpent() {
+            return steps < 0;
+        }
+
+        private boolean spend(int count) {
+            steps -= count;
+            return !isSpent();
+        }
+    }
+
     private Glob(int[] pattern) {
         int at = 0;
         while (at < pattern.length) {
@@ -90,13 +108,27 @@ public final class Glob {
         if (elements.size() == 1 && isStar(0)) {
             return true;
         }
+        return matches(characters(name), new Budget(Long.MAX_VALUE));
+    }
+
+    /** Whether one of the patterns matches the whole name. The answer is void once the budget is spent. */
+    public static boolean anyMatches(List<String> patterns, byte[] name, Budget budget) {
+        if (!budget.spend(name.length)) {
+            return false;
+        }
         int[] text = characters(name);
+        return patterns.stream().anyMatch(pattern -> of(pattern).matches(text, budget));
+    }
+
+    private boolean matches(int[] text, Budget budget) {
         int element = 0;
         int at = 0;
         int star = -1;
         int starAt = 0;
         while (at < text.length) {
-            if (isStar(element)) {
+            if (!budget.spend(1)) {
+                return false;
+            } else if (isStar(element)) {
                 star = element++;
                 starAt = at;
             } else if (element < elements.size() && elements.get(element).test(text[at])) {

@@ -2,7 +2,6 @@ package io.metroon.namespace.object;
 
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.account.Accounts;
-import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.object.DirectoryMarks;
@@ -17,7 +16,6 @@ import io.metroon.namespace.tree.Tree;
 import io.metroon.namespace.usage.Standings;
 import java.util.Arrays;
 import java.util.SortedMap;
-import java.util.zip.CRC32;
 
 /**
  * The directories that exist only because keys lead through them. The delete that empties one removes it, unless somebody has given it a
@@ -105,16 +103,6 @@ public record ImplicitParents(Tree tree) {
     }
 
     private byte[] checksum(Inode directory) {
-        ByteWriter all = new ByteWriter(64)
-                .int16(directory.mode())
-                .string(directory.owner())
-                .string(directory.group());
-        SortedMap<String, byte[]> xattrs = tree.xattrs(directory);
-        xattrs.keySet().removeAll(DirectoryMarks.ALL);
-        xattrs.remove(ObjectInfo.XATTR);
-        xattrs.forEach((name, value) -> all.string(name).bytes(value));
-        CRC32 sum = new CRC32();
-        sum.update(all.toBytes());
-        return new ByteWriter(Integer.BYTES).int32((int) sum.getValue()).toBytes();
+        return DirectoryMarks.checksum(directory.mode(), directory.owner(), directory.group(), tree.xattrs(directory));
     }
 }

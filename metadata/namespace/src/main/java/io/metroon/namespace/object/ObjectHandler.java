@@ -39,7 +39,19 @@ import org.jspecify.annotations.Nullable;
 
 /** Puts and copies objects, and passes the other changes on. Apply thread only. */
 public record ObjectHandler(Tree tree, LockRules locks, DeleteHandler deletes) {
-    public Reply handle(ObjectChange change) {
+    public Reply handle(Command.OnObjects command) {
+        if (command.granted() != null) {
+            String publisher =
+                    new PublicObjects(VisibleTree.of(tree), tree.level()).requirePublisher(command.granted());
+            Permissions caller = tree.permissions();
+            caller.require(
+                    command.change().path(),
+                    caller.caller() == null || caller.user().equals(publisher));
+        }
+        return handle(command.change());
+    }
+
+    private Reply handle(ObjectChange change) {
         if (change instanceof ObjectChange.Put put) {
             return handle(put);
         } else if (change instanceof ObjectChange.Copy copy) {

@@ -1,5 +1,6 @@
 package io.metroon.namespace.object;
 
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
@@ -134,7 +135,9 @@ public record ObjectReader(VisibleTree tree, int level) {
         if (tree.principal().isReadOnly()) {
             throw new RefusedException(ErrorCode.EACCES, "the token only reads");
         }
-        LookupResult place = ObjectRules.requirePuttable(tree, check.key(), path -> {
+        Permissions caller =
+                Feature.SHARED_PARENTS.isIn(level) ? tree.permissions().forObjects() : tree.permissions();
+        LookupResult place = ObjectRules.requirePuttable(tree, caller, check.key(), path -> {
             PathWalk.Found found = find(path);
             if (found.isInSnapshot()) {
                 throw Checks.refused(ErrorCode.EPERM, path, "snapshots are read-only");
@@ -197,6 +200,7 @@ public record ObjectReader(VisibleTree tree, int level) {
                 }
                 ObjectEntry upload = upload(query.bucket().names().size(), path.prefix(depth), rows.next());
                 if (upload != null
+                        && (!query.ofStrangers() || ObjectKey.isOfStranger(id(upload)))
                         && upload.key().startsWith(query.prefix())
                         && order(upload).compareTo(after) > 0) {
                     first.put(order(upload), upload);
@@ -212,7 +216,11 @@ public record ObjectReader(VisibleTree tree, int level) {
     }
 
     private static String order(ObjectEntry upload) {
-        return upload.key() + '\0' + Objects.requireNonNull(upload.info()).upload();
+        return upload.key() + '\0' + id(upload);
+    }
+
+    private static String id(ObjectEntry upload) {
+        return Objects.requireNonNull(upload.info()).upload();
     }
 
     private Iterator<Row> uploadsIn(FilePath directory) {

@@ -91,7 +91,8 @@ final class ObjectRules {
     }
 
     /** The place of the first name that a put would add or replace, which the caller must be allowed to. */
-    static LookupResult requirePuttable(TreeView tree, ObjectKey key, Function<FilePath, LookupResult> walk) {
+    static LookupResult requirePuttable(
+            TreeView tree, Permissions caller, ObjectKey key, Function<FilePath, LookupResult> walk) {
         LookupResult place;
         try {
             place = walk.apply(key.path());
@@ -102,13 +103,13 @@ final class ObjectRules {
             place = walk.apply(Objects.requireNonNull(refusal.path()));
         }
         if (place.dentry() == null) {
-            tree.permissions().requireAddable(place);
+            caller.requireAddable(place);
         } else {
             Inode entry = tree.inode(place.dentry());
             if (!yieldsTo(tree, entry, key)) {
                 requireSameType(key, entry);
             }
-            tree.permissions().requireRemovable(place, tree.inode(place.dentry()));
+            caller.requireRemovable(place, tree.inode(place.dentry()));
         }
         return place;
     }

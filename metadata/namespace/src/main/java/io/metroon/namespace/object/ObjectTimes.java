@@ -1,7 +1,6 @@
 package io.metroon.namespace.object;
 
 import io.metroon.namespace.Feature;
-import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.model.object.ObjectAge;
 import io.metroon.namespace.model.object.ObjectKey;
@@ -9,7 +8,6 @@ import io.metroon.namespace.model.object.ObjectSetting;
 import io.metroon.namespace.tree.Inode;
 import io.metroon.namespace.tree.LookupResult;
 import io.metroon.namespace.tree.TreeView;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -47,10 +45,7 @@ record ObjectTimes(TreeView tree, int level) {
 
     /** From when lifecycle rules count. A later modification time delays them, as it always has. */
     long agedSince(Inode object, long movedAbove) {
-        boolean backdated = knowsArrivals()
-                && object.mtimeNanos() < object.arrivalNanos()
-                && Arrays.equals(tree.xattrs(object).get(ObjectAge.BACKDATED), ByteWriter.key(object.arrivalNanos()));
-        return Math.max(object.mtimeNanos(), backdated ? movedAbove : modified(object, movedAbove));
+        return Math.max(object.mtimeNanos(), modified(object, movedAbove));
     }
 
     /** The attributes of an object, with its time as that of modification, perhaps its {@link ObjectAge}, and no ACL that a move has ended. */

@@ -62,7 +62,7 @@ public record Uploads(Tree tree, LockRules locks, DeleteHandler deletes) {
 
     Reply begin(ObjectChange.Begin begin) {
         ObjectKey key = begin.key();
-        int last = ObjectRules.requirePuttable(tree, key, tree::openLiteral)
+        int last = ObjectRules.requirePuttable(tree, tree.permissions(), key, tree::openLiteral)
                         .path()
                         .names()
                         .size()

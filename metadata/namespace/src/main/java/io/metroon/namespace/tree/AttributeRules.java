@@ -153,6 +153,7 @@ public record AttributeRules(Tree tree) {
 
     private void bytesChanged(Inode.Draft draft) {
         draft.bytesChanged();
+        tree.dateArrival(draft);
         if (draft.hasXattrs && tree.cause().isVisible() && tree.has(Feature.SHARED_OBJECTS)) {
             SortedMap<String, byte[]> xattrs = xattrs(draft);
             byte[] stored = xattrs.get(ObjectInfo.XATTR);

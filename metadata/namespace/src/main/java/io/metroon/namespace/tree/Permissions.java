@@ -8,7 +8,9 @@ import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.RefusedException;
+import io.metroon.namespace.model.object.DirectoryMarks;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +25,10 @@ import org.jspecify.annotations.Nullable;
  * @param tree the entries
  * @param caller absent for the system
  * @param scope the inode below which everything must be that the caller reaches: that of the token
+ * @param ofObjects whether the caller writes through S3, which can't change the rights of the directories that its puts make. Who may write the parent
+ *     of such a directory today may then write it too, and nobody else but its owner
  */
-public record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
+public record Permissions(TreeView tree, @Nullable Caller caller, long scope, boolean ofObjects) {
     public static final int READ = 4;
     public static final int WRITE = 2;
     public static final int SEARCH = 1;
@@ -45,10 +49,35 @@ public record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
     }
 
     /** Whether an entry's permissions allow all of the wanted: {@link #READ}, {@link #WRITE}, {@link #SEARCH}. */
-    public boolean allows(Inode inode, int wanted) {
+    public boolean allows(Inode entry, int wanted) {
+        Inode inode = has(wanted, WRITE) ? decidingWrites(entry) : entry;
         return caller == null
                 || (grants(caller, tree, inode, wanted) && grantsToday(caller, inode, wanted))
                 || isSuperuser();
+    }
+
+    /** The same caller, writing through S3. */
+    public Permissions forObjects() {
+        return new Permissions(tree, caller, scope, true);
+    }
+
+    /** The entry whose rights say who may write this one. */
+    private Inode decidingWrites(Inode entry) {
+        Inode at = entry;
+        while (ofObjects && at.isDirectory() && at.parent() != TreeView.ROOT && !isOwner(at) && followsParent(at)) {
+            at = tree.directory(at.parent());
+        }
+        return at;
+    }
+
+    /** Whether a put has made a directory, and nobody has chosen its rights, not by a default ACL either. */
+    private boolean followsParent(Inode directory) {
+        Map<String, byte[]> xattrs = tree.xattrs(directory);
+        return xattrs.containsKey(DirectoryMarks.MADE)
+                && !xattrs.containsKey(Acl.DEFAULT)
+                && Arrays.equals(
+                        xattrs.get(DirectoryMarks.MADE),
+                        DirectoryMarks.checksum(directory.mode(), directory.owner(), directory.group(), xattrs));
     }
 
     /** Whoever closes a directory closes it in its snapshots too. */
@@ -291,7 +320,7 @@ public record Permissions(TreeView tree, @Nullable Caller caller, long scope) {
     public void requireRemovable(LookupResult place, Inode inode) {
         if (caller != null) {
             requireCovered(place);
-            requireRemovable(place.path().parent(), tree.directory(place.directory()), inode);
+            requireRemovable(place.path().parent(), decidingWrites(tree.directory(place.directory())), inode);
         }
     }
 

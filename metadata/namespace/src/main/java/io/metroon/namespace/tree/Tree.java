@@ -43,6 +43,10 @@ public final class Tree extends TreeView {
     private PathGuard guard = PathGuard.NONE;
     private boolean ofObjects;
     private long reservedNumber;
+
+    /** The time of the log entry while changes have the time of a delegation's holder, whose clock must not date an object; else 0. */
+    private long stampedArrivalNanos;
+
     private long nowNanos;
     private long clockMillis;
 
@@ -174,6 +178,11 @@ public final class Tree extends TreeView {
     }
 
     @Override
+    boolean changesObjects() {
+        return ofObjects && has(Feature.SHARED_PARENTS);
+    }
+
+    @Override
     boolean reservesSnapshots() {
         return has(Feature.SNAPSHOTS);
     }
@@ -245,6 +254,7 @@ public final class Tree extends TreeView {
         }
         Inode.Draft draft = Inode.create(number, type, rows.revision(), nowNanos);
         draft.nlink = type == EntryType.DIRECTORY && has(Feature.POSIX) ? 2 : 1;
+        dateArrival(draft);
         return draft;
     }
 
@@ -492,9 +502,19 @@ public final class Tree extends TreeView {
         return draft;
     }
 
+    /** To be called for an inode that gets other bytes or a name. */
+    void dateArrival(Inode.Draft draft) {
+        if (draft.type == EntryType.FILE) {
+            draft.arrivedNanos = stampedArrivalNanos;
+        }
+    }
+
     /** To be called for an inode that gets another or a further name. */
     private void arrive(Inode.Draft draft) {
-        draft.arrivedNanos = draft.type == EntryType.DIRECTORY && has(Feature.ARRIVAL_TIMES) ? nowNanos : 0;
+        dateArrival(draft);
+        if (draft.type == EntryType.DIRECTORY && has(Feature.ARRIVAL_TIMES)) {
+            draft.arrivedNanos = stampedArrivalNanos == 0 ? nowNanos : stampedArrivalNanos;
+        }
         // A file with another name is no longer the object that was put.
         if (draft.hasXattrs && draft.type == EntryType.FILE && has(Feature.CLOSED_OBJECTS)) {
             SortedMap<String, byte[]> xattrs = xattrs(draft.done());
@@ -652,25 +672,30 @@ public final class Tree extends TreeView {
         long entryNanos = nowNanos;
         nowNanos = nanos;
         reservedNumber = number;
+        stampedArrivalNanos = nanos != entryNanos && has(Feature.ARRIVAL_TIMES) ? entryNanos : 0;
         try {
             changes.run();
         } finally {
             nowNanos = entryNanos;
             reservedNumber = 0;
+            stampedArrivalNanos = 0;
         }
     }
 
     /** Makes changes in the background, as the log entry with an earlier revision and time would have. */
     public void backdated(long revision, long nanos, Runnable changes) {
         long entryNanos = nowNanos;
+        long outerArrivalNanos = stampedArrivalNanos;
         Cause outer = cause;
         nowNanos = nanos;
+        stampedArrivalNanos = 0;
         cause = Cause.BACKGROUND;
         try {
             rows.backdated(revision, changes);
         } finally {
             cause = outer;
             nowNanos = entryNanos;
+            stampedArrivalNanos = outerArrivalNanos;
             tell(TreeObserver.Step.BACKDATED);
         }
     }

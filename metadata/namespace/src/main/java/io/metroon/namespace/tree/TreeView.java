@@ -195,9 +195,14 @@ public class TreeView {
         return false;
     }
 
+    /** Whether the current command has the rights of S3: see {@link Permissions#ofObjects}. */
+    boolean changesObjects() {
+        return false;
+    }
+
     /** What the current caller may do. */
     public final Permissions permissions() {
-        return new Permissions(this, principal.caller(), principal.scope());
+        return new Permissions(this, principal.caller(), principal.scope(), changesObjects());
     }
 
     /** The entry of a name, or null. */

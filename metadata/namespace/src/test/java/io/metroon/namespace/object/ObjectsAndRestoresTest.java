@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
 import io.metroon.namespace.FeatureLevel;
+import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.SnapshotChange;
@@ -318,6 +319,65 @@ class ObjectsAndRestoresTest {
         expireNow("f");
 
         assertThat(look()).isEqualTo(Map.of("g", Objects.requireNonNull(before)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-30_000, 30_000})
+    void theClockOfADelegationsHolder_setsNoTimeOfAnObject(int skewMillis) {
+        tester.must(directory("/b"), directory("/b/d"));
+        List.of("f", "old", "d/f").forEach(key -> tester.must(Tester.content("/b/" + key, "old")));
+        long lease = ((Reply.Leases) tester.run(Tester.delegate("/b")))
+                .leases()
+                .get(0)
+                .id();
+        tester.stampMillis += 1_000;
+        long holdersNanos = (tester.stampMillis + skewMillis) * 1_000_000;
+
+        Stream.of(
+                        Tester.content("/b/f", "new"),
+                        Tester.file("/b/g"),
+                        rename("/b/old", "/b/h", Command.RenameMode.NOREPLACE),
+                        rename("/b/d", "/b/e", Command.RenameMode.NOREPLACE))
+                .forEach(change -> tester.must(Tester.stamped(lease, 0, holdersNanos, change)));
+        tester.must(new Command.Lease(new LeaseChange.End(lease)));
+
+        assertThat(look().values()).hasSize(4).map(Seen::millis).containsOnly(tester.stampMillis);
+        assertThat(tester.stat("/b/f").mtimeNanos()).isEqualTo(holdersNanos);
+    }
+
+    @Test
+    void theUpgradeFromLevel13_makesNoObjectOlder_andPublishesNoOther() {
+        tester = new Tester(NamespaceStore.inMemory(), Limits.DEFAULT, FeatureLevel.THIRTEENTH);
+        tester.must(directory("/b"));
+        for (int step = 0; step < 100; step++) {
+            tester.stampMillis += 1_000;
+            tester.run(Tester.by("root", change("s" + step)));
+        }
+        Attributes ahead =
+                new Attributes(null, null, null, null, 2 * tester.stampMillis * 1_000_000, null, Map.of(), null);
+        tester.must(
+                configure(ObjectSetting.Kind.POLICY, ALL),
+                new Command.PutContent(path("/b/ahead"), bytes("text"), ahead, Condition.NONE));
+        Map<String, Seen> before = look();
+        Map<String, Long> agedSince = agedSince();
+        assertThat(before.values()).map(Seen::isPublic).contains(true, false);
+
+        tester.must(new Command.RaiseLevel(FeatureLevel.NEWEST));
+
+        assertThat(agedSince())
+                .containsOnlyKeys(agedSince.keySet())
+                .allSatisfy((key, nanos) -> assertThat(nanos).as(key).isGreaterThanOrEqualTo(agedSince.get(key)));
+        assertThat(look())
+                .allSatisfy((key, now) -> assertThat(now.isPublic()
+                                && !Objects.requireNonNull(before.get(key)).isPublic())
+                        .as(key)
+                        .isFalse());
+    }
+
+    private Map<String, Long> agedSince() {
+        return ((Reply.ObjectPage) tester.ask(new Query.OnObjects(
+                        new ObjectQuery.Keys(BUCKET, "", false, "", 100, ObjectQuery.Selection.DELETABLE))))
+                .entries().stream().collect(Collectors.toMap(ObjectEntry::key, ObjectEntry::mtimeNanos));
     }
 
     @Test

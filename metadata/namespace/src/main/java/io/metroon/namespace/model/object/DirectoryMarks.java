@@ -1,6 +1,11 @@
 package io.metroon.namespace.model.object;
 
+import io.metroon.namespace.bytes.ByteWriter;
+import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.zip.CRC32;
 
 /** The hidden attributes in which S3 notes what it did to a directory. Both end when another protocol moves it or changes its names. */
 public final class DirectoryMarks {
@@ -13,4 +18,16 @@ public final class DirectoryMarks {
     public static final Set<String> ALL = Set.of(MADE, DELETED);
 
     private DirectoryMarks() {}
+
+    /** The value of {@link #MADE} for a directory with these rights and attributes. */
+    public static byte[] checksum(int mode, String owner, String group, Map<String, byte[]> xattrs) {
+        ByteWriter all = new ByteWriter(64).int16(mode).string(owner).string(group);
+        SortedMap<String, byte[]> others = new TreeMap<>(xattrs);
+        others.keySet().removeAll(ALL);
+        others.remove(ObjectInfo.XATTR);
+        others.forEach((name, value) -> all.string(name).bytes(value));
+        CRC32 sum = new CRC32();
+        sum.update(all.toBytes());
+        return new ByteWriter(Integer.BYTES).int32((int) sum.getValue()).toBytes();
+    }
 }

@@ -13,9 +13,6 @@ import java.util.Optional;
 public record ObjectAge(long rules, long sinceNanos) {
     public static final String XATTR = "metroon.s3.age";
 
-    /** Marks a file whose age counts from its modification time, for as long as its arrival is the one in this attribute. */
-    public static final String BACKDATED = "metroon.s3.backdated";
-
     public static Optional<ObjectAge> of(Stat object) {
         return Optional.ofNullable(object.xattrs().get(XATTR))
                 .map(bytes -> new ObjectAge(ByteWriter.int64At(bytes, 0), ByteWriter.int64At(bytes, Long.BYTES)));

@@ -29,15 +29,20 @@ public record ObjectPolicy(List<Statement> statements) {
     /** The value of a fact that can't be told. A condition on it is met only in a denial. */
     public static final String UNKNOWN = "\0";
 
+    /** Enough for a hundred usual statements and the longest key. Wildcards could otherwise hold up a query or the log. */
+    private static final int STEPS_MAX = 250_000;
+
     public record Statement(boolean allows, List<Test> tests) {}
 
     /** Holds if a fact matches one of the {@link Glob}s, or, if it is negated, none. An absent fact matches none. */
     public record Test(String fact, boolean negated, List<String> globs) {
         public boolean holds(Map<String, String> facts) {
+            return holds(facts, new Glob.Budget(Long.MAX_VALUE));
+        }
+
+        private boolean holds(Map<String, String> facts, Glob.Budget budget) {
             String value = facts.get(fact);
-            return negated
-                    != (value != null
-                            && globs.stream().anyMatch(glob -> Glob.of(glob).matches(ObjectKey.bytes(value))));
+            return negated != (value != null && Glob.anyMatches(globs, ObjectKey.bytes(value), budget));
         }
     }
 
@@ -85,18 +90,21 @@ public record ObjectPolicy(List<Statement> statements) {
         if (request.action().lists()) {
             facts.put(PREFIX, request.key());
         }
-        return statements.stream()
+        Glob.Budget budget = new Glob.Budget(STEPS_MAX);
+        boolean found = statements.stream()
                 .anyMatch(one -> one.allows() == allowing
-                        && one.tests().stream().allMatch(test -> holds(test, facts, allowing)));
+                        && one.tests().stream().allMatch(test -> holds(test, facts, allowing, budget)));
+        // What could not be decided is denied.
+        return budget.isSpent() ? !allowing : found;
     }
 
-    private static boolean holds(Test test, Map<String, String> facts, boolean allowing) {
+    private static boolean holds(Test test, Map<String, String> facts, boolean allowing, Glob.Budget budget) {
         if (test.fact().equals(ACTION) || test.fact().equals(RESOURCE)) {
-            return test.holds(facts);
+            return test.holds(facts, budget);
         } else if (facts.containsKey(ANY_REQUEST)) {
             return allowing;
         }
-        return UNKNOWN.equals(facts.get(test.fact())) ? !allowing : test.holds(facts);
+        return UNKNOWN.equals(facts.get(test.fact())) ? !allowing : test.holds(facts, budget);
     }
 
     /** Writes nothing if there are no statements. */

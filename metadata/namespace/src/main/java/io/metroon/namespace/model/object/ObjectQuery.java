@@ -65,8 +65,14 @@ public sealed interface ObjectQuery {
      * The caller's next uploads by key and id, from the directories on the way from the bucket to the prefix.
      *
      * @param afterId empty to begin behind all uploads of the key
+     * @param ofStrangers whether to leave out those that users have begun
      */
-    record Uploads(FilePath bucket, String prefix, String afterKey, String afterId, int limit) implements ObjectQuery {
+    record Uploads(FilePath bucket, String prefix, String afterKey, String afterId, int limit, boolean ofStrangers)
+            implements ObjectQuery {
+        public Uploads(FilePath bucket, String prefix, String afterKey, String afterId, int limit) {
+            this(bucket, prefix, afterKey, afterId, limit, false);
+        }
+
         @Override
         public FilePath path() {
             return directoryOf(bucket, prefix);

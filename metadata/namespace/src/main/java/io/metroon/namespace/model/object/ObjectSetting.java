@@ -39,18 +39,36 @@ public record ObjectSetting(String user, int mode, long revision, long wallLeadM
      * What was set. A pattern is a text, or with a final {@code *} all that begin with it.
      *
      * @param document as clients read it back; the namespace doesn't interpret it
-     * @param readable patterns of the keys that anybody may read; with lifecycle rules, their gateway's own mark
+     * @param readable patterns of the keys that anybody may read
      * @param listable patterns of the prefixes that anybody may list
      * @param statements take the place of these two from level 14 on
+     * @param exactPrefixes whether the prefixes of lifecycle rules keep a leading slash, as those do that are set from level 14 on
      */
     public record Value(
-            byte[] document, List<String> readable, List<String> listable, List<ObjectPolicy.Statement> statements) {
+            byte[] document,
+            List<String> readable,
+            List<String> listable,
+            List<ObjectPolicy.Statement> statements,
+            boolean exactPrefixes) {
         public Value(byte[] document, List<String> readable, List<String> listable) {
-            this(document, readable, listable, List.of());
+            this(document, readable, listable, List.of(), false);
         }
 
         public static Value of(byte[] document) {
             return new Value(document, List.of(), List.of());
+        }
+
+        public static Value ofPolicy(byte[] document, List<ObjectPolicy.Statement> statements) {
+            return new Value(document, List.of(), List.of(), statements, false);
+        }
+
+        public static Value ofRules(byte[] document, boolean exactPrefixes) {
+            return new Value(document, List.of(), List.of(), List.of(), exactPrefixes);
+        }
+
+        /** Whether it has a part that level 13 doesn't know. */
+        public boolean isExtended() {
+            return exactPrefixes || !statements.isEmpty();
         }
 
         public byte[] encode() {
@@ -59,17 +77,20 @@ public record ObjectSetting(String user, int mode, long revision, long wallLeadM
                 bytes.varint(patterns.size());
                 patterns.forEach(bytes::string);
             }
-            new ObjectPolicy(statements).write(bytes);
+            if (isExtended()) {
+                bytes.bool(exactPrefixes);
+                new ObjectPolicy(statements).write(bytes);
+            }
             return bytes.toBytes();
         }
 
         public static Value decode(byte[] bytes) {
             ByteReader in = new ByteReader(bytes, 0);
-            return new Value(
-                    in.bytes(),
-                    patterns(in),
-                    patterns(in),
-                    ObjectPolicy.read(in).statements());
+            byte[] document = in.bytes();
+            List<String> readable = patterns(in);
+            List<String> listable = patterns(in);
+            boolean exactPrefixes = !in.atEnd() && in.bool();
+            return new Value(document, readable, listable, ObjectPolicy.read(in).statements(), exactPrefixes);
         }
 
         static List<String> patterns(ByteReader in) {
