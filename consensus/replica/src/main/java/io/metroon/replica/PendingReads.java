@@ -148,8 +148,8 @@ final class PendingReads {
             }
         }
         if (!forApply.isEmpty() && ticks - leaderAskedAt > settings.consensus().electionTimeoutTicks() / 2) {
-            // Nobody needs the answer. A leader tells a member that asks what is chosen at once, and the others only
-            // once a tick.
+            // Nobody needs the answer. A leader tells a member that asks what is chosen at once, and the others
+            // later.
             leaderAskedAt = ticks;
             ask.accept(new Input.Read(++token));
         }

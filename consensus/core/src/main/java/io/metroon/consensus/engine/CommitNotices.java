@@ -6,7 +6,8 @@ import java.util.TreeMap;
 
 /**
  * When a leader tells its members what is chosen. Usually it does so at once. Under load only members that serve clients are told at
- * once, and the others once a tick. These then apply many entries together, and a round takes one message each way instead of two.
+ * once. The others are told with the regular heartbeat, or at a tick if the load has ended or has chosen the bytes of a message.
+ * These then apply many entries together, and a round takes one message each way instead of two.
  *
  * <p>Load is two commits within a tick, or in two ticks in a row. So one client that waits for each answer is load, also on a slow machine,
  * where the further messages would make it slower still.
@@ -21,6 +22,7 @@ final class CommitNotices {
     private final Map<Integer, Long> told = new TreeMap<>();
     private long chosen;
     private long dueToAll;
+    private long heldBytes;
     private int moves;
     private boolean movedLastTick;
     private boolean underLoad;
@@ -34,13 +36,15 @@ final class CommitNotices {
     /**
      * The leader's own commit point has moved.
      *
+     * @param bytes of the entries that it has passed
      * @param urgent whether all members must be told at once in any case
      */
-    void chosen(long upTo, boolean urgent) {
+    void chosen(long upTo, long bytes, boolean urgent) {
         chosen = upTo;
+        heldBytes += bytes;
         moves++;
         if (urgent || !underLoad) {
-            dueToAll = upTo;
+            release();
         }
     }
 
@@ -50,17 +54,24 @@ final class CommitNotices {
     }
 
     /** Makes everything that is chosen due to all members. */
+    void release() {
+        dueToAll = chosen;
+        heldBytes = 0;
+    }
+
     void tick() {
         if (isHeldBack()) {
             context.trace(TraceEvent.COMMITS_BATCHED, chosen);
         }
-        dueToAll = chosen;
         underLoad = moves > (movedLastTick ? 0 : 1);
         movedLastTick = moves > 0;
         moves = 0;
+        if (!underLoad || heldBytes >= context.settings().messageBytes()) {
+            release();
+        }
     }
 
-    /** Whether something waits for the next tick. */
+    /** Whether the next tick may have something to tell. */
     boolean isHeldBack() {
         return dueToAll < chosen;
     }

@@ -265,8 +265,9 @@ public final class LeaderState {
 
     /** More entries are chosen. */
     public void chosen(long upTo) {
+        long bytesInFlight = window.bytes();
         window.chosen(upTo);
-        notices.chosen(upTo, sealSlot != 0);
+        notices.chosen(upTo, bytesInFlight - window.bytes(), sealSlot != 0);
         if (isSealed()) {
             // Before any other node learns of it, even if the state machine has no room for the seal yet.
             stopReading();
@@ -409,7 +410,11 @@ public final class LeaderState {
         if (reads.hasUnsent()
                 && (reads.mayStartRound() || peers.keySet().stream().anyMatch(replication::hasNews))) {
             reads.startRound();
-            peers.keySet().stream().filter(node -> !replication.hasNews(node)).forEach(replication::sendHeartbeat);
+            for (int node : peers.keySet()) {
+                if (!replication.hasNews(node)) {
+                    reads.askIfNeeded(node, replication::sendHeartbeat);
+                }
+            }
         }
         peers.keySet().forEach(replication::sendEntries);
         for (FollowerProgress peer : peers.values()) {
@@ -447,7 +452,7 @@ public final class LeaderState {
 
     /** Ticks until the next heartbeat or commit point is due; 0 or less if it is. */
     long ticksToHeartbeat() {
-        return notices.isHeldBack() ? 0 : checkQuorum.ticksToHeartbeat();
+        return notices.isHeldBack() || reads.hasUnasked() ? 0 : checkQuorum.ticksToHeartbeat();
     }
 
     /** Handles a tick: sends heartbeats and checks the quorum. Returns false if this leader must step down. */
@@ -464,12 +469,14 @@ public final class LeaderState {
         if (decision == Decision.HEARTBEAT) {
             heartbeat();
         }
+        reads.askRest(replication::sendHeartbeat);
         return decision != Decision.STEP_DOWN;
     }
 
     private void heartbeat() {
         // Also without reads, because the returned position tells the leader what had arrived when it was sent.
         reads.startRound();
+        notices.release();
         peers.keySet().forEach(replication::sendRegularHeartbeat);
         followersChecker.ask(chosenUpTo());
     }

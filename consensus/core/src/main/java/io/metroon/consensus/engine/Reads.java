@@ -5,18 +5,29 @@ import io.metroon.consensus.Effect;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.IntConsumer;
 
 /**
  * Linearizable reads on the leader. A new read gets a position above all confirmed ones and the current commit point.
  * It may be evaluated at that commit point once enough voters have returned the position in the leader's ballot.
  * Accepts and heartbeats carry the positions, which are never reused, so an old answer can't confirm a new read.
+ *
+ * <p>A round needs only some voters, so it goes first to those that were the quickest in the last one. The others are asked if it is
+ * still open at the next tick. Regular heartbeats go to all, and so find the quickest again. Safety doesn't depend on who is asked.
  */
 final class Reads {
     private final CoreContext context;
     private final Deque<Waiting> waiting = new ArrayDeque<>();
     /** The newest position that each voter has returned. */
     private final Map<Integer, Long> echoed = new TreeMap<>();
+
+    /** The peers that the last confirmed round did without. */
+    private final Set<Integer> spare = new TreeSet<>();
+    /** The peers that have not been asked for the newest position, while that is unconfirmed. */
+    private final Set<Integer> unasked = new TreeSet<>();
 
     private long sent;
     private long confirmed;
@@ -55,7 +66,28 @@ final class Reads {
     void startRound() {
         sent++;
         sentAt = context.now();
+        unasked.clear();
         confirm();
+    }
+
+    /** Has a peer asked for the newest position, unless the round can probably do without it. */
+    void askIfNeeded(int node, IntConsumer ask) {
+        if (!spare.contains(node)) {
+            ask.accept(node);
+        } else if (confirmed < sent) {
+            unasked.add(node);
+        }
+    }
+
+    /** Whether the next tick has peers to ask. */
+    boolean hasUnasked() {
+        return !unasked.isEmpty();
+    }
+
+    /** Has the peers asked that an open round has left out. */
+    void askRest(IntConsumer ask) {
+        unasked.forEach(ask::accept);
+        unasked.clear();
     }
 
     /** A node has returned a position; only voters count. */
@@ -85,7 +117,18 @@ final class Reads {
     }
 
     private void confirm(long position) {
-        confirmed = Math.max(confirmed, position);
+        if (position > confirmed) {
+            confirmed = position;
+            spare.clear();
+            for (int node : context.peers()) {
+                if (echoed.getOrDefault(node, 0L) < position) {
+                    spare.add(node);
+                }
+            }
+        }
+        if (confirmed >= sent) {
+            unasked.clear();
+        }
         while (!waiting.isEmpty() && waiting.peekFirst().position() <= confirmed) {
             Waiting read = waiting.removeFirst();
             answer(read, read.index());

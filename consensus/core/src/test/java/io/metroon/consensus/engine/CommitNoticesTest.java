@@ -42,7 +42,7 @@ class CommitNoticesTest {
     }
 
     @Test
-    void anEntry_takesOneMessageEachWay_andFollowersApplyItWithTheNextTick() {
+    void anEntry_takesOneMessageEachWay_andFollowersApplyItAfterATickWithoutAnother() {
         commit(leader, "x");
         commit(leader, "y");
 
@@ -52,9 +52,31 @@ class CommitNoticesTest {
         assertThat(follower.commands()).endsWith("c");
         assertThat(leader.view().quietTicks()).isZero();
 
-        cluster.ticks(1);
+        cluster.ticks(2);
         assertThat(follower.commands()).endsWith("x", "y");
         assertThat(follower.seen).filteredOn(Effect.Commit.class::isInstance).hasSize(1);
+    }
+
+    @Test
+    void underLastingLoad_followersApplyOnceAHeartbeat() {
+        int heartbeat = cluster.settings.heartbeatTicks();
+        for (int tick = 0; tick < 4 * heartbeat; tick++) {
+            commit(leader, "x" + tick);
+            cluster.ticks(1);
+            assertThat(leader.commands().size() - follower.commands().size()).isLessThan(heartbeat);
+        }
+
+        assertThat(follower.seen).filteredOn(Effect.Commit.class::isInstance).hasSize(4);
+    }
+
+    @Test
+    void manyBytes_areToldAtEachTick() {
+        for (int tick = 0; tick < 3; tick++) {
+            commit(leader, "x".repeat(cluster.settings.messageBytes()));
+            cluster.ticks(1);
+
+            assertThat(follower.commands()).hasSameSizeAs(leader.commands());
+        }
     }
 
     @Test
