@@ -14,6 +14,8 @@ public record Hash128(long high, long low) {
     /** The start of a hash chain. */
     public static final Hash128 ZERO = new Hash128(0, 0);
 
+    private static final MessageDigest EMPTY_SHA_256 = newSha256();
+
     /** The hash of a value: of kind, stamp and payload, without slot and ballot. */
     public static Hash128 of(EntryKind kind, long stamp, byte[] payload) {
         MessageDigest digest = sha256();
@@ -33,7 +35,16 @@ public record Hash128(long high, long low) {
         return truncated(digest);
     }
 
+    /** A copy costs much less than a search among the providers, and each entry takes two hashes on each node. */
     private static MessageDigest sha256() {
+        try {
+            return (MessageDigest) EMPTY_SHA_256.clone();
+        } catch (CloneNotSupportedException e) {
+            return newSha256();
+        }
+    }
+
+    private static MessageDigest newSha256() {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
@@ -42,9 +53,11 @@ public record Hash128(long high, long low) {
     }
 
     private static void update(MessageDigest digest, long value) {
-        for (int shift = 56; shift >= 0; shift -= 8) {
-            digest.update((byte) (value >>> shift));
+        byte[] bytes = new byte[Long.BYTES];
+        for (int i = 0; i < bytes.length; i++) {
+            bytes[i] = (byte) (value >>> (56 - 8 * i));
         }
+        digest.update(bytes);
     }
 
     private static Hash128 truncated(MessageDigest digest) {

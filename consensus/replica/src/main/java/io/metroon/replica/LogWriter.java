@@ -182,7 +182,11 @@ final class LogWriter {
     }
 
     private static boolean isSmall(Batch batch) {
-        return batch.records().stream().mapToLong(LogRecord::weight).sum() <= SMALL_BATCH_BYTES;
+        long bytes = 0;
+        for (LogRecord record : batch.records()) {
+            bytes += record.weight();
+        }
+        return bytes <= SMALL_BATCH_BYTES;
     }
 
     /** How long a sync takes however few its bytes are; on any thread. */

@@ -4,6 +4,7 @@ import io.metroon.consensus.Ballot;
 import io.metroon.consensus.Entry;
 import io.metroon.consensus.Vote;
 import io.metroon.consensus.epoch.EpochConfig;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -96,11 +97,9 @@ public class PaxosRules {
         if (acknowledged.size() < epoch.phase2Quorum()) {
             return 0;
         }
-        return acknowledged.stream()
-                .sorted(Comparator.reverseOrder())
-                .skip(epoch.phase2Quorum() - 1L)
-                .findFirst()
-                .orElse(0L);
+        Long[] rising = acknowledged.toArray(new Long[0]);
+        Arrays.sort(rising);
+        return rising[rising.length - epoch.phase2Quorum()];
     }
 
     /**

@@ -23,6 +23,7 @@ import io.metroon.replica.health.StateChecksum;
 import io.metroon.replica.snapshot.SnapshotMessage;
 import io.metroon.replica.transport.Envelope.Body;
 import io.metroon.replica.wire.Wire;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
@@ -325,6 +326,10 @@ final class FromWire {
     }
 
     private static <W, T> List<T> list(List<W> wire, Function<W, T> element) {
-        return wire.stream().map(element).toList();
+        List<T> elements = new ArrayList<>(wire.size());
+        for (W each : wire) {
+            elements.add(element.apply(each));
+        }
+        return List.copyOf(elements);
     }
 }

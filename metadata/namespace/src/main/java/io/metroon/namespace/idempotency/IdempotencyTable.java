@@ -363,7 +363,10 @@ public final class IdempotencyTable {
     }
 
     private static void requireKey(IdempotencyKey key) {
-        boolean visible = key.key().chars().allMatch(c -> c > ' ' && c < 0x7F);
+        boolean visible = true;
+        for (int i = 0; i < key.key().length(); i++) {
+            visible &= key.key().charAt(i) > ' ' && key.key().charAt(i) < 0x7F;
+        }
         if (key.key().isEmpty() || key.key().length() > KEY_CHARS_MAX || !visible) {
             throw Checks.invalid("an idempotency key has 1 to " + KEY_CHARS_MAX + " visible ASCII characters");
         }
