@@ -67,6 +67,8 @@
     <test.locale>-Duser.language=tr -Duser.country=TR -Duser.extensions=u-nu-arab -Duser.timezone=Asia/Kathmandu</test.locale>
     <!-- Most tests run for seconds: the second compiler costs more than it saves. -->
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm>
+    <!-- A short JVM spends much of its time on page faults and on verifying classes. The nodes of the cluster tests verify theirs. -->
+    <test.start>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.start>
     <!-- With "concurrent", this many test classes of a module run at once. -->
     <test.mode>same_thread</test.mode>
     <test.classes>4</test.classes>
@@ -549,11 +551,11 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>@{argLine} ${test.jvm} ${test.locale} -XX:ActiveProcessorCount=${test.processors}</argLine>
+            <argLine>@{argLine} ${test.jvm} ${test.start} ${test.locale} -XX:ActiveProcessorCount=${test.processors}</argLine>
             <forkedProcessTimeoutInSeconds>${test.jvm.seconds}</forkedProcessTimeoutInSeconds>
             <systemPropertyVariables>
               <!-- Without the second compiler, a password takes over a second. -->
-              <metroon.password.iterations>10000</metroon.password.iterations>
+              <metroon.password.iterations>1000</metroon.password.iterations>
               <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
               <junit.jupiter.extensions.autodetection.include>io.metroon.testing.*</junit.jupiter.extensions.autodetection.include>
               <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>

@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -147,6 +148,7 @@ final class BatchTest {
     }
 
     @Test
+    @Tag("full")
     void aBatchOfDeepPathsAndManyAttributes_isExecutedWhole() {
         String xattrs =
                 IntStream.range(0, 160).mapToObj(i -> "\"user." + i + "\":\"\"").collect(Collectors.joining(","));
@@ -162,6 +164,7 @@ final class BatchTest {
     }
 
     @Test
+    @Tag("full")
     void aLargeBody_isAsStrictAsASmallOne() {
         String stat = "{\"op\":\"stat\",\"path\":\"/é\"}";
         String padded = stat + " ".repeat(8_000_000) + ",";

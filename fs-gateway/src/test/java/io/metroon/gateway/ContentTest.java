@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +51,7 @@ final class ContentTest {
     }
 
     @Test
+    @Tag("full")
     void smallUploads_beyondTheirMemory_areRefused_andGiveItBack(Vertx vertx, @TempDir Path chunks) {
         String body = "x".repeat(60_000);
         String head = "PUT /v1/content/f HTTP/1.1\nHost: localhost\nContent-Length: 60001\n\n";

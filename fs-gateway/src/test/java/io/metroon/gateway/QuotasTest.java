@@ -80,6 +80,7 @@ final class QuotasTest {
     }
 
     @Test
+    @Tag("full")
     void thePagesOfASearch_showOneRevision_andAfterGoesOnInTheCurrentOne() {
         metroon.send("PUT", "/v1/fs/p/b");
         metroon.send("PUT", "/v1/fs/z");

@@ -15,6 +15,7 @@ import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.Stat;
+import io.metroon.testing.Effort;
 import io.metroon.testing.Seeds;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
@@ -42,9 +43,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 final class SnapshotDiffTest {
     private static final List<String> NAMES = List.of("a", "b", "a.b", "c");
 
+    @Tag(Effort.SCALED)
     @Test
     void differences_turnOneSnapshotIntoTheOther(Vertx vertx) {
-        run(vertx, 0, 20);
+        run(vertx, 0, Effort.of(3, 20, 20));
     }
 
     @Tag("full")

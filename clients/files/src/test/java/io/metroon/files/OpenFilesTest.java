@@ -388,6 +388,7 @@ class OpenFilesTest {
     }
 
     @Test
+    @Tag("full")
     void twoClientsNearOneQuota_storeEachWriteThatSucceeds() {
         limit(100_000);
         try (OpenFile a = files.open(A, CREATE);
@@ -436,6 +437,7 @@ class OpenFilesTest {
     }
 
     @Test
+    @Tag("full")
     void fileThatIsWrittenInSequence_neverHasAGap() {
         try (OpenFile file = files.open(A, CREATE)) {
             CompletableFuture<Void> written = CompletableFuture.runAsync(

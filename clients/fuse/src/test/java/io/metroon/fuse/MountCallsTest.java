@@ -277,6 +277,7 @@ class MountCallsTest {
     }
 
     @Test
+    @Tag("full")
     void aWorkingDirectory_thatAnotherClientHasEmptiedAndMoved_takesItsOldNamesAgain() {
         kernel.mkdir(ROOT, "here");
         kernel.chdir(ROOT, "here");

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Power fails while a survivor moves to a much later slot, and replaces its log for that. */
@@ -30,6 +31,7 @@ class SlotJumpCrashTest {
     private static final long FAR = 1L << 40;
 
     @Test
+    @Tag("full")
     void atAnyOperation_aStartFindsAllCommands_andASecondAttemptJumps() throws IOException {
         MemoryDisk whole = survivor();
         int before = whole.operations();

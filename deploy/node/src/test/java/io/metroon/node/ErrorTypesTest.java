@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Messages are for people, and systems translate them: code must distinguish errors by type or code. */
+@Tag("full")
 class ErrorTypesTest {
     private static final Path CHECKOUT = Path.of("../..");
     private static final Pattern DISTINGUISHED_BY_MESSAGE = Pattern.compile(

@@ -34,12 +34,14 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The table of {@code docs/operations/metrics.md}, {@code /metrics}, and the files that use metrics agree. */
 @ExtendWith(VertxExtension.class)
+@Tag("full")
 class MetricsDocumentTest {
     private static final Path ROOT = Path.of("..", "..");
     private static final Path OPERATIONS = ROOT.resolve("docs/operations");

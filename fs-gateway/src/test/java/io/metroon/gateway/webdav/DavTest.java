@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -196,6 +197,7 @@ final class DavTest {
     }
 
     @Test
+    @Tag("full")
     void propfind_showsEachOfManyEntriesOnce_atAllDepths() {
         dav("MKCOL", "/d");
         for (int i = 0; i < 1_100; i++) {

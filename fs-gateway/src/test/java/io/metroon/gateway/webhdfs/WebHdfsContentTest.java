@@ -127,6 +127,7 @@ final class WebHdfsContentTest {
     }
 
     @Test
+    @Tag("full")
     void append_reusesWholeChunks_andRewritesOnlyTheLast() {
         byte[] old = bytes(3 * Chunk.BYTES_MAX + 10);
         put("/f", old);
@@ -184,6 +185,7 @@ final class WebHdfsContentTest {
     }
 
     @Test
+    @Tag("full")
     void truncate_cutsAtAndInsideChunks_andDownToNothing() {
         byte[] old = bytes(2 * Chunk.BYTES_MAX + 10);
         put("/f", old);

@@ -191,6 +191,7 @@ final class WebHdfsTest {
     }
 
     @Test
+    @Tag("full")
     void list_showsADirectory_orTheFileItself() {
         for (int i = 0; i < 1_300; i++) {
             metroon.send("PUT", "/v1/fs/d/f" + (10_000 + i) + (i == 0 ? "?parents=true" : ""));

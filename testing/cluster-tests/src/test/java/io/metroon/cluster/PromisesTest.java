@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * longer.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("full")
 class PromisesTest {
     private static TestCluster cluster;
 
@@ -87,7 +88,6 @@ class PromisesTest {
 
     /** Before the tests that delete directories: housekeeping after them would change the digests of both clusters. */
     @Test
-    @Tag("full")
     @Order(1)
     void restore_toAClusterOfAnotherSize_givesTheSameDigest() throws Exception {
         send(1, "PUT", "/v1/content/kept", "content", Map.of());

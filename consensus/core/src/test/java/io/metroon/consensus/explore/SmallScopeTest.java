@@ -21,10 +21,7 @@ class SmallScopeTest {
     private static final boolean LARGE = "large".equals(System.getProperty("exploration"));
 
     static Stream<Scope> quickScopes() {
-        return Stream.of(
-                Scope.of(Engine.PAXOS, 3, 2, 0),
-                Scope.of(Engine.RAFT, 3, 2, 0),
-                Scope.of(Engine.PAXOS, 3, 1, 1).withAnnouncements());
+        return Stream.of(Scope.of(Engine.PAXOS, 3, 2, 0), Scope.of(Engine.RAFT, 3, 2, 0));
     }
 
     static Stream<Scope> scopes() {
@@ -37,6 +34,7 @@ class SmallScopeTest {
                 Scope.of(Engine.RAFT, 3, 2, 0).withCrash(),
                 Scope.of(Engine.PAXOS, 3, 2, 1),
                 Scope.of(Engine.RAFT, 3, 2, 1),
+                Scope.of(Engine.PAXOS, 3, 1, 1).withAnnouncements(),
                 Scope.of(Engine.RAFT, 3, 1, 1).withAnnouncements(),
                 // The choice of a value when a vote is damaged is the most delicate rule of Multi-Paxos here.
                 Scope.of(Engine.PAXOS, 3, 2, 0).withAnnouncements(),

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -144,6 +145,7 @@ class ValueChoiceTest {
 
     @ParameterizedTest
     @CsvSource({"3,2,2", "3,3,1", "3,1,3", "4,3,2", "4,2,3", "4,4,1", "5,3,3", "5,4,2", "5,2,4"})
+    @Tag("full")
     void aValueThatMayHaveBeenChosen_isTheOnlyOneProposed(int voters, int q1, int q2) {
         EpochConfig epoch = new EpochConfig(1, EpochConfig.Engine.PAXOS, ScriptedCluster.members(voters), q1, q2);
         for (String values : VALUES) {

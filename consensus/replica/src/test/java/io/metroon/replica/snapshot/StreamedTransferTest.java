@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A state of many chunks goes from a stream to a reader, and touches no snapshot store. */
@@ -113,6 +114,7 @@ class StreamedTransferTest implements SnapshotFetch.Listener {
     }
 
     @Test
+    @Tag("full")
     void lostAndReorderedChunks_arriveInOrder_andCostNoFurtherPass() throws IOException {
         run(Integer.MAX_VALUE);
 
@@ -124,6 +126,7 @@ class StreamedTransferTest implements SnapshotFetch.Listener {
     }
 
     @Test
+    @Tag("full")
     void aFullDisk_endsTheFetch_andTheNextOneSucceeds() throws IOException {
         roomBytes = 3 * SnapshotStore.CHUNK_BYTES;
         run(Integer.MAX_VALUE);

@@ -42,6 +42,7 @@ class ReleasedStateTest {
     }
 
     @Test
+    @Tag("full")
     void dataDirectories_replayToTheSameDigest_andGoOnAtTheNewestLevel() throws Exception {
         requireDataDirectories(Release.newest());
     }

@@ -35,7 +35,7 @@ class BacklogTest {
     private long revision;
 
     static LongStream seeds() {
-        return Seeds.of("backlog", Effort.of(10, 300));
+        return Seeds.of("backlog", Effort.of(2, 10, 300));
     }
 
     @Tag(Effort.SCALED)

@@ -31,6 +31,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Write locks (RFC 4918, 6, 7 and 9.10), which expire by the log clock. */
@@ -253,6 +254,7 @@ class LockTest {
     }
 
     @Test
+    @Tag("full")
     void theNumberOfLocks_isBounded() {
         for (int i = 0; i < LockTable.LOCKS_MAX; i++) {
             take(exclusive("/f" + i, MINE));

@@ -153,6 +153,7 @@ class AllCommandsTest {
      */
     @ParameterizedTest
     @MethodSource("delegationSeeds")
+    @Tag("full")
     void aDelegatedTree_isItsHoldersAlone(long seed) throws IOException {
         beginWithUsers(seed);
         Map<Long, FilePath> held = new HashMap<>();

@@ -95,6 +95,7 @@ class FilesModelTest {
     /** Among all commands, locks and waits are too few to form circles. */
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("full")
     void aWait_isRefusedExactlyIfItClosesACircle(long seed) throws IOException {
         Random random = new Random(seed);
         Tester tester = new Tester(ModelFiles.LIMITS);

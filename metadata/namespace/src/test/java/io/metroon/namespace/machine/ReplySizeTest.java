@@ -21,9 +21,11 @@ import java.util.Objects;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Replies and remembered changes whose size users choose. */
+@Tag("full")
 class ReplySizeTest {
     private final Tester tester = new Tester();
 

@@ -27,6 +27,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SnapshotTest {
@@ -88,6 +89,7 @@ class SnapshotTest {
     }
 
     @Test
+    @Tag("full")
     void everyTruncation_isRefused_andLeavesAnEmptyState() throws IOException {
         fillEveryTable();
         byte[] whole = tester.snapshot();
@@ -101,6 +103,7 @@ class SnapshotTest {
     }
 
     @Test
+    @Tag("full")
     void everyFlippedBit_isRefused() throws IOException {
         fillEveryTable();
         byte[] whole = tester.snapshot();

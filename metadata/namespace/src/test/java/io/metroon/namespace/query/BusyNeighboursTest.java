@@ -14,9 +14,11 @@ import io.metroon.namespace.model.Caller;
 import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A listing and a read at a revision, as an export makes them, outlast the reads of others. */
+@Tag("full")
 class BusyNeighboursTest {
     private final Tester tester = new Tester();
 

@@ -44,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -386,6 +387,7 @@ public class LargeRestoreTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("full")
     void afterEveryStep_theDirectoryIsAsInTheSnapshot_alsoOnAReplicaThatLoadsTheState(long seed) throws IOException {
         Random random = new Random(seed);
         int level = seed % 2 == 0 ? FeatureLevel.TENTH : FeatureLevel.NEWEST;

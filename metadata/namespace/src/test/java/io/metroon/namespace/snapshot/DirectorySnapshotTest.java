@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -283,6 +284,7 @@ class DirectorySnapshotTest {
 
     @ParameterizedTest
     @ValueSource(ints = {3, 10_010})
+    @Tag("full")
     void newNames_areFound_howeverMany_andWhateverHappensToThemLater(int names) {
         tester.must(directory("/d"), file("/d/old"), take("/d", "s"));
         for (int i = 0; i < names; i++) {

@@ -38,7 +38,7 @@ class DroppedRowsTest {
     @Test
     void randomChanges_giveTheSameRowsDigestAndBudget() {
         Random random = new Random(Seeds.one("namespace"));
-        for (int step = 0; step < Effort.of(10_000, 200_000); step++) {
+        for (int step = 0; step < Effort.of(2_000, 10_000, 200_000); step++) {
             Table table = random.nextInt(5) == 0 ? Table.XATTR : Table.CONTENT;
             RowKey key = table.keyOf(random.nextInt(2) + random.nextLong(2) * ContentHashes.SLOTS);
             byte[] payload = new byte[random.nextInt(3 * ContentHashes.ROW_BYTES_MIN)];

@@ -11,6 +11,7 @@ import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.tree.UserOperations.Step;
+import io.metroon.testing.Effort;
 import io.metroon.testing.Seeds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -33,7 +35,7 @@ import org.junit.jupiter.api.Test;
  * one seed: {@code -Dpermissions.seed=N}; more sequences: {@code -Dpermissions.sequences=N}.
  */
 class KernelPermissionsTest {
-    private static final int SEQUENCES = 150;
+    private static final int SEQUENCES = Effort.of(40, 150, 150);
     private static final int STEPS = 60;
     private static final int DIFFERENCES_MAX = 5;
     /** Generators with consecutive seeds begin alike. */
@@ -57,6 +59,7 @@ class KernelPermissionsTest {
 
     private final Map<String, Integer> seen = new TreeMap<>();
 
+    @Tag(Effort.SCALED)
     @Test
     void randomOperationsOfSeveralUsers_haveTheSameEffectAsOnLinux() throws IOException {
         assumeTrue(

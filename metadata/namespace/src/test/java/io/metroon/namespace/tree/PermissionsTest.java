@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The rights of users, where Linux has nothing to compare with; {@link KernelPermissionsTest} has the rest. */
@@ -273,6 +274,7 @@ class PermissionsTest {
     }
 
     @Test
+    @Tag("full")
     void aRecursiveDelete_ofTooManyEntriesToCheck_isForSuperusers() {
         must(ADA, directory("/d"));
         List<Command.Keyed> items = new ArrayList<>();

@@ -44,6 +44,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -245,6 +246,7 @@ class QuotaTest {
 
     @ParameterizedTest
     @ValueSource(ints = {FeatureLevel.FIRST, FeatureLevel.TENTH})
+    @Tag("full")
     void theEntriesOfAnEarlierRelease_areCountedWhileTheyChange(int level) throws IOException {
         for (int seed = 0; seed < 10; seed++) {
             tester = new Tester(NamespaceStore.inMemory(), LIMITS, level);
