@@ -10,6 +10,7 @@
   <artifactId>metroon-fuse</artifactId>
   <properties>
     <test.fast.processors>8</test.fast.processors>
+    <forkCount>2</forkCount>
   </properties>
   <dependencies>
     <dependency>

@@ -19,6 +19,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -41,6 +42,7 @@ class ControllerModelTest {
         return Seeds.of("csi", Effort.of(1, 20));
     }
 
+    @Tag(Effort.SCALED)
     @ParameterizedTest
     @MethodSource("seeds")
     void everyCall_canBeCutOffAndRepeated(long seed) {

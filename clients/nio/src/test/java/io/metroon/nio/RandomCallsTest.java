@@ -49,9 +49,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The same random calls on the provider and in a local directory give the same results and the same kinds of exceptions. Many threads share the file
  * system, each with a directory of its own and with one in which they race. A call may begin with the interrupt status set, or be interrupted while it waits.
  */
-@Tag("full")
+@Tag(Effort.SCALED)
 class RandomCallsTest {
-    private static final int STEPS = 250;
+    private static final int STEPS = Effort.of(30, 250, 250);
     private static final int THREADS = 8;
     private static final int RACES = 20;
 

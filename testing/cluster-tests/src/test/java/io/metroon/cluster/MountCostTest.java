@@ -88,7 +88,7 @@ class MountCostTest {
             assertThat(warm.bytes()).isLessThanOrEqualTo(MIB);
 
             // The import opens about 600 files, each of which would take an entry for a handle.
-            assertThat(warm.entries()).isLessThanOrEqualTo(100);
+            assertThat(warm.entries()).isLessThanOrEqualTo(60);
             if (mount.equals("bounded")) {
                 assertThat(warm.roundTrips()).isLessThanOrEqualTo(60);
             }

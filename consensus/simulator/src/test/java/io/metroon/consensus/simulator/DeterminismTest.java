@@ -37,7 +37,6 @@ class DeterminismTest {
 
     @ParameterizedTest
     @ValueSource(longs = {4, 7})
-    @Tag("full")
     void timeline_changesNothing(long seed) {
         Report bare = Batch.run(seed, SimulationOptions.DEFAULT);
         Report told = Batch.run(seed, SimulationOptions.DEFAULT.withTimeline());

@@ -51,9 +51,8 @@ import org.junit.jupiter.api.Test;
  * or a sum above a mount that has ignored four recalls, may show the stored file. One seed again:
  * {@code -Dsimulation.seed=N}; more: {@code -Dsimulation.seeds=N}.
  */
-@Tag("full")
 class DelegationSimulationTest {
-    private static final int SEEDS = Effort.of(2, 6);
+    private static final int SEEDS = Effort.of(1, 2, 6);
     private static final int SEEDS_MAX = 2_000;
     private static final String FILE = "/d/f";
     private static final List<Query> READS = List.of(
@@ -61,13 +60,14 @@ class DelegationSimulationTest {
             new Query.GetPage(path("/d"), 9, null, null),
             new Query.GetDirectoryUsage(path("/")));
 
+    @Tag(Effort.SCALED)
     @Test
     void otherClients_seeEveryChangeThatTheMountHasAnswered() {
         Long one = Long.getLong("simulation.seed");
         long base = one != null ? one : FreshSeeds.base();
         int seeds = one != null ? 1 : Integer.getInteger("simulation.seeds", SEEDS);
         Set<Event> seen = EnumSet.noneOf(Event.class);
-        for (long seed = base; seed < base + seeds || (one == null && seen.size() < Event.values().length); seed++) {
+        for (long seed = base; seed < base + seeds || (seeds > 1 && seen.size() < Event.values().length); seed++) {
             assertThat(seed - base).as("seeds with only %s", seen).isLessThan(seeds + SEEDS_MAX);
             Run run = new Run(new ReadMode.Linearizable());
             assertThat(run.failure(seed)).as("seed %d", seed).isNull();
@@ -75,6 +75,7 @@ class DelegationSimulationTest {
         }
     }
 
+    @Tag("full")
     @Test
     void readsThatRecallNothing_areDetected() {
         assertThat(LongStream.range(1, SEEDS_MAX)
