@@ -74,6 +74,19 @@ routine() {
     on_each 'Back up to a bucket'
 }
 
+# A disk that is mounted while the service runs must reach it through its sandbox.
+disks() {
+    large_file $url before-disks
+    on 1 'mount --mkdir -t tmpfs -o size=2g disk /srv/metroon/1; chown metroon /srv/metroon/1
+        echo "content: {directories: [/srv/metroon/1]}" >>/etc/metroon/node.yaml'
+    within 120 has_disks $url 1 /srv/metroon/1
+    on 1 'systemctl restart metroon'
+    within 120 has_disks $url 1 /srv/metroon/1
+    on 1 'sed -i /^content:/s,/srv/metroon/1,/var/lib/metroon/content, /etc/metroon/node.yaml'
+    within 120 has_disks $url 1 /var/lib/metroon
+    says 'Result: sound' on 1 'umount /srv/metroon/1; sed -i /^content:/d /etc/metroon/node.yaml; metroon fsck --read'
+}
+
 ordinary_week() {
     writing $all 20 routine
     archived $url

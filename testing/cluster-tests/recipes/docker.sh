@@ -64,6 +64,20 @@ as_a_client() {
     says mounted s3 https://localhost:9000/first/object
 }
 
+with_disks() {
+    docker rm -f metroon
+    docker run -d --name metroon -p 8420:8420 -v metroon:/var/lib/metroon -v one:/srv/metroon/1 -v two:/srv/metroon/2 \
+        -e "METROON_CONTENT_DIRECTORIES=$1" -e METROON_JAVA_OPTS metroon
+    within 120 has_disks $url 1 "$1"
+}
+
+disks() {
+    large_file $url before-disks
+    with_disks /srv/metroon/1
+    with_disks /srv/metroon/2
+    says 'Result: sound' docker exec metroon metroon fsck --read
+}
+
 three_nodes() {
     docker rm -f metroon
     docker volume rm -f metroon

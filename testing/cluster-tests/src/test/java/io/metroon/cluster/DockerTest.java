@@ -21,7 +21,7 @@ class DockerTest {
 
     @Test
     void oneDockerRun_givesANodeWithALogin_thatKeepsItsData() throws Exception {
-        Engine.play("docker", Map.of(), "from_distribution one_node");
+        Engine.play("docker", Map.of(), "from_distribution one_node disks");
     }
 
     @Test

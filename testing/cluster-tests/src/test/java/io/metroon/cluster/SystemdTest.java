@@ -30,6 +30,6 @@ class SystemdTest {
                         "OLD_DEB",
                         Servers.packageOf(last.checkout(), last.home().toString())
                                 .toString()),
-                "installation first_commands ordinary_week fourth_server disasters");
+                "installation first_commands disks ordinary_week fourth_server disasters");
     }
 }
