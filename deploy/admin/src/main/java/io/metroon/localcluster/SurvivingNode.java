@@ -84,8 +84,8 @@ record SurvivingNode(NodeDirectory home) {
         }
     }
 
-    private static Path spool(LossList list) throws IOException {
-        Path file = Files.createTempFile("metroon-lost-", ".txt");
+    private Path spool(LossList list) throws IOException {
+        Path file = Files.createTempFile(home.root(), "metroon-lost-", ".txt");
         file.toFile().deleteOnExit();
         while (!list.isDone()) {
             Files.write(file, list.nextLines(), StandardOpenOption.APPEND);

@@ -290,6 +290,31 @@ class ProvenSafetyTest {
     }
 
     @Test
+    void aLostChunkFromAnOldDisk_isLackingAgain_alsoOnAFullNode() throws Exception {
+        start(3);
+        writeIntoOneFolder(2);
+        Path chunk;
+        try (Stream<Path> folder = Files.list(cluster.directory(3).resolve("content/00"))) {
+            chunk = folder.findFirst().orElseThrow();
+        }
+        Path old = Files.copy(chunk, temporary.resolve("old"));
+        loseChunksAndStart(1, 2, 3);
+        awaitOnlyLost(2, 1, 2, 3);
+        cluster.fill(2, SETTINGS);
+        awaitOnlyLost(2, 2);
+
+        cluster.stop(3);
+        Files.copy(old, chunk);
+        cluster.start(3);
+
+        awaitOnlyLost(1, 1, 3);
+        soon().until(
+                        () -> OperatedCluster.member(cluster.status(), 2),
+                        full -> full.path("contentLacking").asInt() > 0);
+        assertThat(cluster.directory(2).resolve("content/00")).isEmptyDirectory();
+    }
+
+    @Test
     void aLossThatARefusalCannotName_hasItsIdOnlyAtTheEndOfTheWholeList() throws Exception {
         start(3);
         List<String> paths = writeIntoOneFolder(80);

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * without such parts, the node is complete up to the revision before the oldest in the queues.
  *
  * <p>A chunk that no member has is <em>lost</em>. It is looked for again, but doesn't count as lacking, or one such chunk would hide all that the
- * node does have. That verdict holds until a new member comes, which may bring a copy. Thread-safe; does no I/O.
+ * node does have. That verdict holds until a new member comes, which may bring a copy, or a lost chunk is found. Thread-safe; does no I/O.
  */
 final class Backlog implements ChunkListener {
     static final int PARTS = 256;
@@ -276,6 +276,18 @@ final class Backlog implements ChunkListener {
 
     int[] withGaps() {
         return select(Part::hasGap);
+    }
+
+    int[] withLosses() {
+        return select(part -> part.lost.gap.chunks > 0);
+    }
+
+    /** The lost chunks count as lacking again. */
+    synchronized void forgetLosses() {
+        for (Part part : parts) {
+            part.scanned = part.scanned.plus(part.lost.gap);
+            part.lost = Lost.NONE;
+        }
     }
 
     int[] withGarbage() {

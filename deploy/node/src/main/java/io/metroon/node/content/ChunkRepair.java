@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -54,6 +55,7 @@ final class ChunkRepair {
     /** Fetches end on event loops, which must not wait for a disk. */
     private final Queue<Scan> finished = new ConcurrentLinkedQueue<>();
 
+    private final AtomicBoolean rescued = new AtomicBoolean();
     private final long sweepNanos;
     private final CopyRate rate = new CopyRate();
     private final Semaphore fetches = new Semaphore(EmbeddedContentStore.REPAIRS_MAX);
@@ -183,6 +185,9 @@ final class ChunkRepair {
             Optional<ContentStoreException> refusal = store.disks().refusal(DiskRoom.Purpose.REPAIR);
             if (refusal.isPresent()) {
                 lastFailure = String.valueOf(refusal.get().getMessage());
+                long asked = System.nanoTime();
+                askForLost();
+                postponeRetry(asked);
                 return;
             } else if (!backlog.isCounted() || !holdings.usesDisks()) {
                 return;
@@ -195,17 +200,56 @@ final class ChunkRepair {
         if (backlog.withGaps().length == 0) {
             lastFailure = "";
         } else if (fetched == 0) {
-            // Attempts in vain take a tenth of the time.
-            retryAtNanos = System.nanoTime() + Math.min(RETRY_MAX.toNanos(), 10 * (System.nanoTime() - began));
+            postponeRetry(began);
         }
         if (fetched > 0) {
             LOG.info("fetched {} chunks from other nodes", fetched);
         }
     }
 
+    /** Attempts in vain take a tenth of the time. */
+    private void postponeRetry(long began) {
+        retryAtNanos = System.nanoTime() + Math.min(RETRY_MAX.toNanos(), 10 * (System.nanoTime() - began));
+    }
+
+    /** A node without room fetches nothing, so only a question tells it that lost chunks are back. */
+    private void askForLost() throws IOException {
+        Set<Peer> silent = new HashSet<>();
+        for (int part : backlog.withLosses()) {
+            if (!backlog.isCounted() || !holdings.usesDisks()) {
+                return;
+            }
+            Scan scan = new Scan(part, false);
+            run(scan);
+            if (losses.isAnyPresent(List.copyOf(scan.knownLost), silent)) {
+                forgetLosses();
+                return;
+            }
+        }
+    }
+
+    private void forgetLossesIfRescued() {
+        if (rescued.getAndSet(false)) {
+            forgetLosses();
+        }
+    }
+
+    /** A member has a chunk that it had denied, as from an old disk. It may have the only copy of the others too. */
+    private void forgetLosses() {
+        for (int part = 0; part < Backlog.PARTS; part++) {
+            losses.forget(part);
+            counts.lost(part, 0);
+        }
+        backlog.forgetLosses();
+    }
+
     /** Compares a part of the disk with the namespace, and returns how many chunks that took. Its fetches may end later. */
     private long scan(int part, boolean fetching) throws IOException {
-        Scan scan = new Scan(part, fetching);
+        return run(new Scan(part, fetching));
+    }
+
+    private long run(Scan scan) throws IOException {
+        int part = scan.part;
         if (!holdings.mayDelete()) {
             backlog.postponeGarbage(part);
         }
@@ -247,6 +291,7 @@ final class ChunkRepair {
             if (backlog.expects(chunk)) {
                 unreadable(chunk);
             }
+            forgetLossesIfRescued();
             if (losses.isKnownLost(chunk)) {
                 knownLost.add(chunk);
             }
@@ -265,7 +310,9 @@ final class ChunkRepair {
 
         private synchronized void finish(Chunk chunk, AsyncResult<Void> result) {
             if (result.succeeded()) {
-                knownLost.remove(chunk);
+                if (knownLost.remove(chunk)) {
+                    rescued.set(true);
+                }
                 backlog.narrowGap(chunk);
             } else {
                 leave(chunk);
@@ -284,6 +331,7 @@ final class ChunkRepair {
         }
 
         void end() throws IOException {
+            forgetLossesIfRescued();
             Backlog.Lost lost = losses.decide(part, members, knownLost, unsent, silent);
             counts.lost(part, lost.gap().chunks());
             backlog.endScan(part, number, left.minus(lost.gap()), lost);

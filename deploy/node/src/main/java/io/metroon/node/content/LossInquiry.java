@@ -63,8 +63,35 @@ final class LossInquiry {
             // For some there is only the earlier word.
             deniers.retainAll(lost.deniers(part));
         }
+        record(part, deniers, List.copyOf(denied));
+        return new Backlog.Lost(
+                deniers, denied.stream().map(Backlog.Gap::of).reduce(Backlog.Gap.NONE, Backlog.Gap::plus));
+    }
+
+    /** Whether another member has one of these chunks. One that fails to answer joins {@code silent}, and is not asked again. */
+    boolean isAnyPresent(List<Chunk> chunks, Set<Peer> silent) throws ContentStoreException {
+        for (Peer peer : replica.members().others()) {
+            for (int from = 0; from < chunks.size() && !silent.contains(peer); from += ChunkSurvey.CHUNKS_MAX) {
+                List<Chunk> batch = chunks.subList(from, Math.min(chunks.size(), from + ChunkSurvey.CHUNKS_MAX));
+                List<State> states = Transfers.await(
+                        survey.ask(peer, batch).otherwise(List.of()).toCompletionStage());
+                if (states.contains(State.PRESENT)) {
+                    return true;
+                } else if (states.isEmpty()) {
+                    silent.add(peer);
+                }
+            }
+        }
+        return false;
+    }
+
+    void forget(int part) {
+        record(part, Set.of(), List.of());
+    }
+
+    private void record(int part, Set<String> deniers, List<Chunk> chunks) {
         try {
-            lost.record(part, deniers, List.copyOf(denied));
+            lost.record(part, deniers, chunks);
         } catch (IOException e) {
             if (!hasWarned) {
                 LOG.warn(
@@ -72,8 +99,6 @@ final class LossInquiry {
             }
             hasWarned = true;
         }
-        return new Backlog.Lost(
-                deniers, denied.stream().map(Backlog.Gap::of).reduce(Backlog.Gap.NONE, Backlog.Gap::plus));
     }
 
     /** A second look, since another node may have applied a deletion that this one has not. */
