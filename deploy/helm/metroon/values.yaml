@@ -7,7 +7,7 @@ imagePullSecrets: []
 # Node N runs in the pod RELEASE-N. Three survive the loss of one, and five that of two.
 nodes: 3
 
-# Those of them that join without a vote, such as [4]. See docs/operations/second-site.md.
+# Those of them that join without a vote, such as [4]. It changes no existing member. See docs/operations/second-site.md.
 learners: []
 
 # Deprecated, and has no effect: a node with an empty volume asks its peers.

@@ -78,11 +78,12 @@ make_secrets() {
 }
 
 # Kubernetes restarts the pods from the highest number down. It waits for those above, but not for one below that is down.
+# The argument lists the nodes that are taken for learners.
 require_safe_restarts() {
     stay=$((NODES < before ? NODES : before))
     voters=0 ready=0 down='' below=''
     for n in $(seq "$stay"); do
-        case ,${METROON_LEARNERS-}, in *,$n,*) continue ;; esac
+        case ,$1, in *,$n,*) continue ;; esac
         voters=$((voters + 1))
         if api "$core/pods/$RELEASE-$n" && ! grep -q '^    "deletionTimestamp"' /tmp/answer &&
             tr -d ' \n' </tmp/answer | grep -qE '"type":"Ready",[^}]*"status":"True"'; then
@@ -99,7 +100,8 @@ require_safe_restarts() {
 
 # All nodes would lose the same disk, and with it the same chunks.
 require_drained_disks() {
-    for n in $(seq "$before"); do
+    # Without a StatefulSet, "before" ends at the first pod that is missing.
+    for n in $(seq $((NODES > before ? NODES : before))); do
         api "$core/pods/$RELEASE-$n" || continue
         mounted=$(sed -n "s/.*\"claimName\": *\"disk-\([a-z0-9]*\)-$RELEASE-$n\".*/\1/p" /tmp/answer)
         for disk in $mounted; do
@@ -140,7 +142,11 @@ fi
 make_secrets
 said=$(metroon config show 2>&1) || refuse "$said"
 require_drained_disks
-[ $restarts = no ] || [ "$MAINTENANCE" = true ] || require_safe_restarts
+if [ $restarts = yes ] && [ "$MAINTENANCE" != true ]; then
+    require_safe_restarts "${METROON_LEARNERS-}"
+    # The list changes no member's role, so those in it may be voters.
+    [ -z "${METROON_LEARNERS-}" ] || require_safe_restarts ''
+fi
 if [ "$NODES" -lt "$before" ]; then
     metroon node shrink 2>/tmp/said || refuse "nodes can't be lowered to $NODES now. $(cat /tmp/said)"
 elif [ "$before" -gt 0 ]; then

@@ -56,15 +56,20 @@ public final class Shrink {
     }
 
     /**
-     * The disks for content that the listed nodes use or still drain, as lines of node and path. An orchestrator may take away any other.
+     * The disks for content that the listed members use or still drain, as lines of node and path. An orchestrator may take away any other.
      *
-     * @throws IOException if a node doesn't answer
+     * @throws IOException if a member doesn't answer, or there is no quorum
      */
     public static List<String> disksInUse(Vertx vertx, NodeSettings settings)
             throws ConfigException, IOException, InterruptedException {
         Shrink nodes = of(vertx, settings, line -> {});
+        retry(nodes::current);
+        EpochConfig epoch = nodes.current().epoch();
         List<String> lines = new ArrayList<>();
         for (NodeConfig.Addresses node : nodes.staying) {
+            if (epoch.member(node.node()).isEmpty()) {
+                continue;
+            }
             retry(() -> nodes.status(new Peer(node.node(), node.http())).disks().stream()
                     .filter(disk -> !disk.log())
                     .forEach(disk -> lines.add(node.node() + " " + disk.path())));
