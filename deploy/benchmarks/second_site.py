@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Destroys all voters under writes, continues with a distant learner, and prints one line of JSON.
 
-Relays delay all traffic to and from the learner. One client writes files of one chunk, one after the other.
+Relays delay all traffic to and from the learner, and drop what is on its way when the voters die.
+One client writes files of one chunk, one after the other.
 """
 
 import argparse
@@ -25,13 +26,19 @@ from refill import SMALLEST_CHUNK, Cluster, call
 
 PEER_OFFSET = 100
 RELAY_OFFSET = 20
+CUT = threading.Event()
+
+
+def deliver(sink: asyncio.StreamWriter, data: bytes) -> None:
+    if not CUT.is_set():
+        sink.write(data)
 
 
 async def carry(source: asyncio.StreamReader, sink: asyncio.StreamWriter, delay: float) -> None:
     later = asyncio.get_running_loop().call_later
     with suppress(OSError):
         while data := await source.read(1 << 20):
-            later(delay, sink.write, data)
+            later(delay, deliver, sink, data)
     later(delay, sink.close)
 
 
@@ -88,6 +95,7 @@ def measure(cluster: Cluster, options: argparse.Namespace, cleanup: ExitStack) -
     reported = json.loads(get(cluster, "/v1/cluster"))["nodes"][-1]
     for voter in voters:
         voter.kill()
+    CUT.set()
     destroyed = time.monotonic()
     for node, voter in enumerate(voters, 1):
         voter.wait()
