@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** git, PostgreSQL and fio lose nothing through a failover, a pause or crash of their mount and a full quota. See {@code mount/applications.sh}. */
 @Tag("full")
-@Tag("mount")
+@Tag("mount-programs")
 @Order(1)
 class ApplicationsMountTest {
     /** Longer than a lease lasts. */

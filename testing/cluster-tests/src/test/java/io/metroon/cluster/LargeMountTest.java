@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 /** A mount with its default memory, a tree of real size, and hundreds of threads. */
 @Tag("full")
-@Tag("mount")
+@Tag("mount-costs")
 class LargeMountTest {
     private static final long MIB = 1 << 20;
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What real programs cost in a mount: round trips, bytes and log entries. */
 @Tag("full")
-@Tag("mount")
+@Tag("mount-costs")
 @Isolated
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MountCostTest {
