@@ -40,8 +40,7 @@ public final class Supervisor {
     private final List<Child> children = new CopyOnWriteArrayList<>();
     private final File workingDirectory = new File("").getAbsoluteFile();
 
-    @GuardedBy("this")
-    private boolean stopping;
+    @GuardedBy("this") private boolean stopping;
 
     private volatile boolean finished;
 
