@@ -278,6 +278,11 @@ final class ModelKernel implements KernelCache, Host {
         return UTF_8.decode(bytes.flip()).toString();
     }
 
+    /** Writes a mapped page back. */
+    void writeBack(Descriptor file, String text) {
+        mount.get().files().write(file.caller, file.handle, 0, UTF_8.encode(text), 0, false);
+    }
+
     void write(Descriptor file, long offset, String text) {
         mount.get().files().write(file.caller, file.handle, offset, UTF_8.encode(text), file.flags, false);
         dropAttributes(file.node);

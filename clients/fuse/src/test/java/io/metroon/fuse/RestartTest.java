@@ -269,6 +269,21 @@ class RestartTest {
     }
 
     @Test
+    void mappedPages_areStoredDespiteAnotherFilesLoss_andReportNone() throws IOException {
+        try (Machine here = mount(false)) {
+            var mapped = here.kernel.open(ROOT, "mapped", ModelKernel.O_RDWR | ModelKernel.O_CREAT);
+            var output = here.kernel.open(ROOT, "out", ModelKernel.O_RDWR | ModelKernel.O_CREAT);
+            here.kernel.write(output, 0, "lost");
+            here.restart(true, () -> {});
+
+            here.kernel.writeBack(mapped, "page");
+            assertThat(rest.stat("/mapped").size()).isEqualTo(4);
+            assertThatThrownBy(() -> here.kernel.writeBack(output, "page")).hasMessage("EIO");
+            assertThatThrownBy(() -> here.kernel.mkdir(ROOT, "DONE")).hasMessage("EROFS");
+        }
+    }
+
+    @Test
     void aLossInAFileWithoutAName_stopsNobodyElse() throws IOException {
         try (Machine here = mount(false)) {
             var scratch = here.kernel.open(ROOT, "scratch", ModelKernel.O_RDWR | ModelKernel.O_CREAT);

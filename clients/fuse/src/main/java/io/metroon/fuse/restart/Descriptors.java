@@ -412,7 +412,8 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
 
     @Override
     public void write(Caller caller, long handle, long offset, ByteBuffer from, int flags, boolean clearsSetId) {
-        Descriptor one = writable(handle);
+        // Mapped pages have no flags. The kernel would drop them at a refusal, and no program would hear of it.
+        Descriptor one = flags == 0 ? intact(handle) : writable(handle);
         one.beginWrite();
         try {
             super.write(caller, handle, offset, from, flags, clearsSetId);
