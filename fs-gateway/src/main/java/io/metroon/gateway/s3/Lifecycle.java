@@ -158,21 +158,22 @@ public final class Lifecycle {
                                         ((Reply.Accounts) self.reply()).clockMillis() + rules.wallLeadMillis()));
                                 return each(
                                         LifecycleRule.of(rules.value()),
-                                        rule -> apply(
-                                                new RuleId(bucket, rules.revision(), rule), rules.user(), now, next));
+                                        rule -> apply(new RuleId(bucket, rules.revision(), rule), rules, now, next));
                             });
                 });
     }
 
-    private Future<Void> apply(RuleId id, String user, Instant now, Map<RuleId, Position> next) {
+    private Future<Void> apply(RuleId id, ObjectSetting rules, Instant now, Map<RuleId, Position> next) {
+        String user = rules.user();
+        ObjectQuery.Selection selection =
+                rules.value().isExtended() ? ObjectQuery.Selection.DELETABLE_BY_S3 : ObjectQuery.Selection.DELETABLE;
         LifecycleRule rule = id.rule();
         AtomicInteger pages = new AtomicInteger();
         return AsyncLoop.whileTrue(() -> {
             Position from = next.getOrDefault(id, unfinished.getOrDefault(id, Position.START));
             ObjectQuery query = rule.ofUploads()
                     ? new ObjectQuery.Uploads(id.bucket(), rule.prefix(), from.key(), from.upload(), PAGE)
-                    : new ObjectQuery.Keys(
-                            id.bucket(), rule.prefix(), false, from.key(), PAGE, ObjectQuery.Selection.DELETABLE);
+                    : new ObjectQuery.Keys(id.bucket(), rule.prefix(), false, from.key(), PAGE, selection);
             return read(user, new Query.OnObjects(query)).compose(answer -> {
                 Reply.ObjectPage page = (Reply.ObjectPage) answer.reply();
                 List<ObjectEntry> entries = page.entries();

@@ -782,6 +782,34 @@ class S3RightsTest {
         ada.ask("DELETE /web/d/new/f").ok();
     }
 
+    @Test
+    void aKeyForAPrefix_changesNobodysRights_andNewDirectoriesGetTodaysWriters() {
+        ada.ask("PUT /web/early/f").ok();
+        chmod("", "0777");
+        ada.ask("PUT /web/late/f").ok();
+        as("bob", "POST /v1/s3/keys", "{'path':'/web/early'}");
+        as("bob", "POST /v1/s3/keys", "{'path':'/web/late'}");
+        bob.ask("PUT /web/early/g").ok();
+
+        chmod("", "0755");
+        requireDeniedToBob("PUT /web/late/g");
+        ada.ask("PUT /web/late/new/f").ok();
+        assertThat(asRoot("GET /v1/fs/web/late/new", "").json().path("mode").asText())
+                .isEqualTo("0755");
+    }
+
+    @Test
+    void theRuleOfABucketsNewOwner_reachesTheDirectoriesOfEarlierPuts(Vertx vertx) {
+        ada.ask("PUT /web/logs/old").ok();
+        asRoot("PATCH /v1/fs/web", "{'owner':'bob'}");
+        bob.send("PUT /web?lifecycle", RULE.replace("<Days>2</Days>", "<Date>2020-01-01T00:00:00Z</Date>"))
+                .ok();
+
+        expire(vertx);
+
+        assertThat(bob.ask("GET /web").all("Key")).isEmpty();
+    }
+
     private void requireDeniedToBob(String... requests) {
         for (String request : requests) {
             assertThat(bob.ask(request).outcome()).as(request).isEqualTo("403 AccessDenied");

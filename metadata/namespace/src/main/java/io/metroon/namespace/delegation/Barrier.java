@@ -232,8 +232,7 @@ public record Barrier(
 
     private static void check(ObjectQuery query, VisibleTree tree) {
         if (query instanceof ObjectQuery.Keys keys) {
-            if (keys.selection() != ObjectQuery.Selection.DELETABLE
-                    && keys.selection() != ObjectQuery.Selection.BUCKETS_WITH_LIFECYCLE) {
+            if (!keys.selection().isForExpiry() && keys.selection() != ObjectQuery.Selection.BUCKETS_WITH_LIFECYCLE) {
                 walk(tree, keys.path(), false, keys.delimited() ? Reach.NONE : Reach.BELOW);
             }
         } else if (!(query instanceof ObjectQuery.Publisher

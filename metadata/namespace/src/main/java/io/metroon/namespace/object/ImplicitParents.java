@@ -38,6 +38,9 @@ public record ImplicitParents(Tree tree) {
         if (tree.xattrs(parent).containsKey(Acl.DEFAULT)) {
             return made;
         }
+        while (tree.permissions().followsParent(parent)) {
+            parent = tree.directory(parent.parent());
+        }
         String owner = tree.permissions().isSuperuser() ? parent.owner() : made.owner();
         String group = Permissions.has(parent.mode(), GROUP_WRITES) ? parent.group() : made.group();
         Acl acl = Acl.ofWriters(
@@ -80,22 +83,32 @@ public record ImplicitParents(Tree tree) {
         tree.annotate(directory, draft -> draft.setXattrs(xattrs));
     }
 
-    /** Makes the entry at a path an ordinary directory, if it is an implicit one. */
+    /** Lets the entry at a path outlast its last key, if it is an implicit directory. */
     public void keep(FilePath path) {
         keep(tree.inode(Checks.requireDentry(tree.open(path, true))));
     }
 
     void keep(Inode entry) {
         SortedMap<String, byte[]> xattrs = tree.xattrs(entry);
-        if (entry.isDirectory() && xattrs.remove(DirectoryMarks.MADE) != null) {
-            tree.annotate(entry, draft -> draft.setXattrs(xattrs));
+        if (!entry.isDirectory()
+                || !xattrs.containsKey(DirectoryMarks.MADE)
+                || xattrs.containsKey(DirectoryMarks.KEPT)) {
+            return;
         }
+        if (tree.has(Feature.SHARED_PARENTS)) {
+            // Its writers still follow the parent's, which depends on the other mark.
+            xattrs.put(DirectoryMarks.KEPT, new byte[0]);
+        } else {
+            xattrs.remove(DirectoryMarks.MADE);
+        }
+        tree.annotate(entry, draft -> draft.setXattrs(xattrs));
     }
 
     boolean isUnused(long number) {
         Inode directory = tree.directory(number);
         SortedMap<String, byte[]> xattrs = tree.xattrs(directory);
         return Arrays.equals(xattrs.get(DirectoryMarks.MADE), checksum(directory))
+                && !xattrs.containsKey(DirectoryMarks.KEPT)
                 && !xattrs.containsKey(ObjectInfo.XATTR)
                 && tree.isEmpty(number)
                 && !new Standings(tree).isLimited(number)

@@ -91,7 +91,8 @@ final class KeyPage {
             }
         }
 
-        @Nullable Child next() {
+        @Nullable
+        Child next() {
             while (rows.hasNext()) {
                 String name = ObjectKey.text(
                         Dentry.name(Objects.requireNonNull(rows.peek()).key()));
@@ -166,17 +167,21 @@ final class KeyPage {
                 open.size() == 1
                         || !Feature.CLOSED_OBJECTS.isIn(featureLevel)
                         || new PublicObjects(tree, featureLevel).isOpen(directory);
-            case DELETABLE -> tree.permissions().mayList(directory);
+            case DELETABLE, DELETABLE_BY_S3 -> tree.permissions().mayList(directory);
             case OBJECTS, BUCKETS, BUCKETS_WITH_LIFECYCLE -> true;
         };
+    }
+
+    private boolean isDeletable(TreeView tree, Permissions rights, Inode entry) {
+        return rights.allows(tree.directory(open.element().number), Permissions.WRITE)
+                && !new Leases(tree.view()).isOpen(entry.number());
     }
 
     private boolean isSelected(TreeView tree, Supplier<FilePath> path, Inode entry) {
         return switch (query.selection()) {
             case OBJECTS -> isVisible(tree, entry);
-            case DELETABLE ->
-                tree.permissions().allows(tree.directory(open.element().number), Permissions.WRITE)
-                        && !new Leases(tree.view()).isOpen(entry.number());
+            case DELETABLE -> isDeletable(tree, tree.permissions(), entry);
+            case DELETABLE_BY_S3 -> isDeletable(tree, tree.permissions().forObjects(), entry);
             case PUBLIC ->
                 new PublicObjects(tree, featureLevel)
                                 .isOpen(entry, tree.permissions().user(), open.element().moved)
@@ -240,7 +245,7 @@ final class KeyPage {
         full = entries.size() == query.limit() || bytes >= BYTES_MAX;
         if (!full) {
             ObjectTimes times = new ObjectTimes(tree, featureLevel);
-            long time = query.selection() == ObjectQuery.Selection.DELETABLE
+            long time = query.selection().isForExpiry()
                     ? times.agedSince(inode, movedAbove)
                     : times.modified(inode, movedAbove);
             ObjectEntry entry = new ObjectEntry(
@@ -259,9 +264,7 @@ final class KeyPage {
         Stat stat = tree.stat(FilePath.ROOT, object);
         count(stat.xattrs());
         ObjectInfo info = ObjectInfo.of(stat);
-        String tags = query.selection() == ObjectQuery.Selection.DELETABLE
-                ? info.headers().get(ObjectInfo.TAGS)
-                : null;
+        String tags = query.selection().isForExpiry() ? info.headers().get(ObjectInfo.TAGS) : null;
         return info.with(tags == null ? Map.of() : Map.of(ObjectInfo.TAGS, tags));
     }
 }

@@ -64,16 +64,17 @@ public record Permissions(TreeView tree, @Nullable Caller caller, long scope, bo
     /** The entry whose rights say who may write this one. */
     private Inode decidingWrites(Inode entry) {
         Inode at = entry;
-        while (ofObjects && at.isDirectory() && at.parent() != TreeView.ROOT && !isOwner(at) && followsParent(at)) {
+        while (ofObjects && at.isDirectory() && !isOwner(at) && followsParent(at)) {
             at = tree.directory(at.parent());
         }
         return at;
     }
 
     /** Whether a put has made a directory, and nobody has chosen its rights, not by a default ACL either. */
-    private boolean followsParent(Inode directory) {
+    public boolean followsParent(Inode directory) {
         Map<String, byte[]> xattrs = tree.xattrs(directory);
-        return xattrs.containsKey(DirectoryMarks.MADE)
+        return directory.parent() != TreeView.ROOT
+                && xattrs.containsKey(DirectoryMarks.MADE)
                 && !xattrs.containsKey(Acl.DEFAULT)
                 && Arrays.equals(
                         xattrs.get(DirectoryMarks.MADE),

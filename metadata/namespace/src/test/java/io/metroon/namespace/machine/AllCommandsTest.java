@@ -304,6 +304,7 @@ class AllCommandsTest {
                         && (keys.delimited()
                                 || List.of(
                                                 ObjectQuery.Selection.DELETABLE,
+                                                ObjectQuery.Selection.DELETABLE_BY_S3,
                                                 ObjectQuery.Selection.BUCKETS_WITH_LIFECYCLE)
                                         .contains(keys.selection()))))
                 .limit(6)

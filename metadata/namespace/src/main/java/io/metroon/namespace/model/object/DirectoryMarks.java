@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.zip.CRC32;
 
-/** The hidden attributes in which S3 notes what it did to a directory. Both end when another protocol moves it or changes its names. */
+/** The hidden attributes in which S3 notes what it did to a directory. All end when another protocol moves it or changes its names. */
 public final class DirectoryMarks {
     /** S3 has made the directory. Holds a checksum of its rights and attributes at that time. */
     public static final String MADE = "metroon.s3.parent";
@@ -15,7 +15,10 @@ public final class DirectoryMarks {
     /** S3 has deleted the directory or an object in it, so it is no object while it is empty. */
     public static final String DELETED = "metroon.s3.deleted";
 
-    public static final Set<String> ALL = Set.of(MADE, DELETED);
+    /** A directory that S3 has made stays when it is empty. From level 14 on; before, it lost {@link #MADE}. */
+    public static final String KEPT = "metroon.s3.kept";
+
+    public static final Set<String> ALL = Set.of(MADE, DELETED, KEPT);
 
     private DirectoryMarks() {}
 

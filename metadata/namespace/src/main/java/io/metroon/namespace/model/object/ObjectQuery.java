@@ -86,12 +86,18 @@ public sealed interface ObjectQuery {
         PUBLIC,
         /** For expiry: leaves out open files and those in directories that the caller can't list or write, and waits for no delegation. Entries have their tags, and the time from which their age counts. */
         DELETABLE,
+        /** As {@link #DELETABLE}, with the rights that the caller has through S3. Rules from before level 14 must not delete more than they did. */
+        DELETABLE_BY_S3,
         /** A token for a part of a bucket sees that bucket. */
         BUCKETS,
         /** Waits for no delegation either. */
         BUCKETS_WITH_LIFECYCLE,
         /** The buckets with a policy or a public ACL, and the objects with a public ACL. */
-        PUBLISHED
+        PUBLISHED;
+
+        public boolean isForExpiry() {
+            return this == DELETABLE || this == DELETABLE_BY_S3;
+        }
     }
 
     /** The attributes of a bucket. */
