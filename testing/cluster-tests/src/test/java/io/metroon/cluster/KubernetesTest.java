@@ -34,7 +34,7 @@ class KubernetesTest {
     }
 
     @Test
-    @Tag("one-worker")
+    @Tag("helm-disks")
     void disksAreAddedReplacedAndDrained_andALearnerJoins() throws Exception {
         Engine.play("kubernetes", Map.of("WORKERS", "1"), "installation disks drain_and_learner");
     }

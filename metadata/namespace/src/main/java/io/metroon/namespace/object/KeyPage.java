@@ -91,8 +91,7 @@ final class KeyPage {
             }
         }
 
-        @Nullable
-        Child next() {
+        @Nullable Child next() {
             while (rows.hasNext()) {
                 String name = ObjectKey.text(
                         Dentry.name(Objects.requireNonNull(rows.peek()).key()));
