@@ -798,6 +798,16 @@ class S3RightsTest {
                 .isEqualTo("0755");
     }
 
+    @Tag("full")
+    @Test
+    void theDeepestKey_fitsOneEntry_alsoBelowAnotherUsersDirectories() {
+        chmod("", "0777");
+
+        ada.ask("PUT /web/" + "a/".repeat(500) + "f").ok();
+        bob.ask("PUT /web/" + "a/".repeat(250) + "b/".repeat(250) + "f").ok();
+        bob.ask("DELETE /web/" + "a/".repeat(500) + "f").ok();
+    }
+
     @Test
     void theRuleOfABucketsNewOwner_reachesTheDirectoriesOfEarlierPuts(Vertx vertx) {
         ada.ask("PUT /web/logs/old").ok();

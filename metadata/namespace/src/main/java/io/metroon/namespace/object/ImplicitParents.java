@@ -25,20 +25,20 @@ public record ImplicitParents(Tree tree) {
     private static final int GROUP_WRITES = 0020;
     private static final int STICKY = 01000;
 
-    /** Makes a new directory an implicit one. */
-    Inode adopt(LookupResult place, Inode made) {
-        Inode shared = tree.has(Feature.SHARED_PARENTS) ? share(place, made) : made;
+    /** Makes a new directory an implicit one. A parent that is new too has today's writers already, which saves a walk up for each level. */
+    Inode adopt(LookupResult place, Inode made, boolean isBelowNew) {
+        Inode shared = tree.has(Feature.SHARED_PARENTS) ? share(place, made, isBelowNew) : made;
         mark(shared);
         return shared;
     }
 
     /** S3 has no umask and no chmod, so all who may write the parent may write the new directory. A default ACL has decided that already. */
-    private Inode share(LookupResult place, Inode made) {
+    private Inode share(LookupResult place, Inode made, boolean isBelowNew) {
         Inode parent = tree.directory(place.directory());
         if (tree.xattrs(parent).containsKey(Acl.DEFAULT)) {
             return made;
         }
-        while (tree.permissions().followsParent(parent)) {
+        while (!isBelowNew && tree.permissions().followsParent(parent)) {
             parent = tree.directory(parent.parent());
         }
         String owner = tree.permissions().isSuperuser() ? parent.owner() : made.owner();

@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -147,7 +148,9 @@ public record ObjectHandler(Tree tree, LockRules locks, DeleteHandler deletes) {
             Source source) {
         FilePath path = key.path();
         ObjectTimes times = new ObjectTimes(tree, tree.level());
-        LookupResult place = tree.openLiteral(tree, path, missing -> makeParent(key, missing))
+        AtomicBoolean isBelowNew = new AtomicBoolean();
+        LookupResult place = tree.openLiteral(
+                        tree, path, missing -> makeParent(key, missing, isBelowNew.getAndSet(true)))
                 .place();
         Inode old = place.dentry() == null ? null : tree.inode(place.dentry());
         if (old != null && ObjectRules.yieldsTo(tree, old, key)) {
@@ -240,18 +243,18 @@ public record ObjectHandler(Tree tree, LockRules locks, DeleteHandler deletes) {
         Inode made = new CreateHandler(tree, locks)
                 .make(place, EntryType.DIRECTORY, attributes(info, null, source, true), draft -> {});
         if (tree.has(Feature.SHARED_OBJECTS) && source.closed() == null) {
-            made = new ImplicitParents(tree).adopt(place.with(made.dentry()), made);
+            made = new ImplicitParents(tree).adopt(place.with(made.dentry()), made, false);
         }
         return new Reply.Stated(tree.stat(place.path(), made), true);
     }
 
     /** A missing bucket stays missing. */
-    private LookupResult makeParent(ObjectKey key, LookupResult missing) {
+    private LookupResult makeParent(ObjectKey key, LookupResult missing, boolean isBelowNew) {
         if (Stream.iterate(missing, Objects::nonNull, LookupResult::above).count() <= key.bucketDepth()) {
             return missing;
         }
         LookupResult made = new CreateHandler(tree, locks).makeParent(missing);
-        new ImplicitParents(tree).adopt(made, tree.inode(Checks.requireDentry(made)));
+        new ImplicitParents(tree).adopt(made, tree.inode(Checks.requireDentry(made)), isBelowNew);
         return made;
     }
 }
