@@ -108,6 +108,7 @@ class DamagedStoreTest {
 
     @Test
     @Tag("full")
+    @Tag("damage")
     void damage_foundByAReadOrByACommand_isRepairedFromAPeer() throws Exception {
         List<NodeConfig> cluster = nodes.found(3);
         NodeConfig first = fillAndStopFirst(cluster, FILES);
@@ -126,6 +127,7 @@ class DamagedStoreTest {
 
     @Test
     @Tag("full")
+    @Tag("damage")
     void damage_foundAtTheStart_needsNoSecondStart() throws Exception {
         NodeConfig first = fillAndStopFirst(nodes.found(3), FILES);
         for (Path run : files(first, ".run")) {
@@ -162,6 +164,7 @@ class DamagedStoreTest {
 
     @Test
     @Tag("full")
+    @Tag("damage")
     void damage_foundWhileTheLogIsApplied_needsNoSecondStart() throws Exception {
         NodeConfig only = fillAndStopFirst(nodes.found(1), FILES);
         Path directory = new NodeDirectory(only.data()).store();
@@ -187,6 +190,7 @@ class DamagedStoreTest {
 
     @Test
     @Tag("full")
+    @Tag("damage")
     void aWrongRowWithValidChecksums_isFoundByTheScrub_andNothingIsLeftBehind() throws Exception {
         NodeConfig first = fillAndStopFirst(nodes.found(3), FILES);
         Path directory = new NodeDirectory(first.data()).store();

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Backups taken while clients write: verified, restored, damaged. */
 @Tag("full")
+@Tag("commands")
 class BackupTest {
     private static final Duration LOAD_TIMEOUT = Duration.ofMinutes(1);
 

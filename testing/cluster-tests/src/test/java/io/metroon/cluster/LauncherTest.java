@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * machine is simulated by a PATH with only the usual tools.
  */
 @Tag("full")
+@Tag("commands")
 class LauncherTest {
     private static final Path CHECKOUT = Path.of(System.getProperty("metroon.checkout", "../.."))
             .toAbsolutePath()

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code metroon up} and {@code metroon down}, with three real processes. */
 @Tag("full")
+@Tag("commands")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class UpDownTest {
     private static final long EMPTY_BYTES_MAX = 500L << 20;

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
  * an acknowledged vote. Unsynced records never prevent a start, and never require data from a peer.
  */
 @Tag("full")
+@Tag("damage")
 class ExhaustiveRecoveryTest {
     private static final int BLOCK = 128;
     private static final LogSettings SMALL = new LogSettings(16 * BLOCK, BLOCK, true);

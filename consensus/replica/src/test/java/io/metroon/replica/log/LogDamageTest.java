@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Damage of synced records is reported. A damaged vote is never recovered as absent or as another vote. */
 @Tag("full")
+@Tag("damage")
 class LogDamageTest {
     private static final int BLOCK = 128;
     private static final LogSettings SMALL = new LogSettings(24 * BLOCK, BLOCK, true);

@@ -30,6 +30,7 @@ class OverloadTest {
     }
 
     @Tag("full")
+    @Tag("slow-hardware")
     @ParameterizedTest
     @CsvSource({"PAXOS, 1", "PAXOS, 3", "RAFT, 3"})
     void throttledDisks_areUsed(EpochConfig.Engine engine, int nodes) {
@@ -40,6 +41,7 @@ class OverloadTest {
     @ParameterizedTest
     @EnumSource
     @Tag("full")
+    @Tag("slow-hardware")
     void syncsOfTwoSeconds_allowAFailover(EpochConfig.Engine engine) {
         assertThat(share(new Overload(3, new Hardware(0, 2 * Overload.SECOND, 0, 0), 0, MIB, true, 0), engine))
                 .isGreaterThan(0.5);
@@ -48,12 +50,14 @@ class OverloadTest {
     @ParameterizedTest
     @EnumSource
     @Tag("full")
+    @Tag("slow-hardware")
     void entriesThatTravelForEightTimeouts_areChosen(EpochConfig.Engine engine) {
         assertThat(share(LARGE_ENTRIES_ON_SLOW_LINKS, engine)).isGreaterThan(0.5);
     }
 
     @Test
     @Tag("full")
+    @Tag("slow-hardware")
     void nodesThatTakeASlowMessageForSilence_areDetected() {
         InjectedBug deaf = new InjectedBug() {
             @Override

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * must only keep its invariants.
  */
 @Tag("full")
+@Tag("slow-hardware")
 class PartialConnectivityTest {
     /**
      * Longest time without a reply, in election timeouts: two until a node misses the leader, the rest for the election

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * treated as lost. Two deliberate bugs show that the measurements detect that.
  */
 @Tag("full")
+@Tag("slow-hardware")
 class SlowLinksTest {
     private static final long LINK_BYTES_PER_SECOND = 12_500_000;
     private static final int COMMAND_BYTES = 64 << 10;

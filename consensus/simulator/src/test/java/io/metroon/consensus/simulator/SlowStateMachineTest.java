@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * holds must stay limited.
  */
 @Tag("full")
+@Tag("slow-hardware")
 class SlowStateMachineTest {
     private static final int COMMAND_BYTES = 64 << 10;
     private static final long MEMORY_BYTES = 6 << 20;

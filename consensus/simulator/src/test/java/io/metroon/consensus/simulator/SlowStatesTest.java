@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * snapshots are due. Writes must go on as long as a current majority is connected.
  */
 @Tag("full")
+@Tag("slow-hardware")
 class SlowStatesTest {
     private static final long SECOND = 1_000_000_000L;
     private static final int SNAPSHOT_SLOTS = 100;

@@ -48,6 +48,7 @@ import org.junit.jupiter.api.Test;
 
 /** What one log entry reads and writes, and how that grows with the job. Costs are counted in rows, so they don't depend on the machine. */
 @Tag("full")
+@Tag("budgets")
 class EntryBudgetTest {
     private static final String LARGE = "x".repeat(64 << 10);
 

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** How many rows a read touches. */
 @Tag("full")
+@Tag("budgets")
 class ReadCostTest {
     private int scanned;
 
