@@ -8,6 +8,7 @@ import http.client
 import json
 import os
 import statistics
+import sys
 import tempfile
 import time
 from collections.abc import Callable
@@ -19,13 +20,36 @@ TOPS = ("kept", "plain")
 FILES = 1000
 
 
+class BusyError(RuntimeError):
+    """The cluster may take the request later."""
+
+
 def ask(port: http.client.HTTPConnection, method: str, target: str, body: bytes | None = None, kind: str = "application/json") -> bytes:
     port.request(method, target, body, {"Content-Type": kind} if body else {})
     with port.getresponse() as answer:
         text = answer.read()
         if answer.status >= 300:
-            raise RuntimeError(f"{method} {target}: {answer.status} {text[:200]!r}")
+            raise (BusyError if answer.status in (429, 503, 504) else RuntimeError)(f"{method} {target}: {answer.status} {text[:200]!r}")
         return text
+
+
+def persist(port: http.client.HTTPConnection, method: str, target: str, body: bytes | None = None) -> bytes:
+    """For what isn't timed: a stalled store or an election must not end a long run."""
+    for _ in range(60):
+        try:
+            return ask(port, method, target, body)
+        except (BusyError, ConnectionError) as failure:
+            print(failure, file=sys.stderr, flush=True)
+            port.close()
+            time.sleep(1)
+    return ask(port, method, target, body)
+
+
+def overwrite(port: http.client.HTTPConnection, top: str) -> None:
+    writes = [{"op": "write", "path": f"/metroon/{top}/{number}", "content": ""} for number in range(FILES)]
+    for result in json.loads(persist(port, "POST", "/v1/batch", json.dumps({"operations": writes}).encode()))["results"]:
+        if result["status"] >= 300:
+            raise RuntimeError(f"a write in {top}: {result}")
 
 
 def compare(jobs: dict[str, Callable[[str], object]], rounds: int) -> None:
@@ -62,10 +86,12 @@ def measure(machine: mounts.Machine, chosen: argparse.Namespace) -> None:
         "`rm -r` in the mount": lambda top: mounts.run("rm", "-r", point / top / "tree"),
     }, chosen.rounds)
 
-    for top in ["kept"] * (chosen.versions // FILES) + list(TOPS):
-        writes = [{"op": "write", "path": f"/metroon/{top}/{number}", "content": ""} for number in range(FILES)]
-        ask(node, "POST", "/v1/batch", json.dumps({"operations": writes}).encode())
-    count = json.loads(ask(node, "GET", "/v1/versioning/metroon/kept"))["versions"]
+    while (count := json.loads(persist(node, "GET", "/v1/versioning/metroon/kept"))["versions"]) < chosen.versions:
+        if count % (100 * FILES) < FILES:
+            print(f"{time.strftime('%X')} {count:,} versions", file=sys.stderr, flush=True)
+        overwrite(node, "kept")
+    for top in TOPS:
+        overwrite(node, top)
     compare({
         f"stats beside {count:,} versions": lambda top: [ask(node, "GET", f"/v1/fs/metroon/{top}/{n}") for n in range(FILES)],
         # A pattern keeps them out of the cache of listings.

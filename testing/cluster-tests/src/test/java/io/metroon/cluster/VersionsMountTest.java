@@ -9,9 +9,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What programs overwrite and remove in a mount comes back: by the command, through S3, and from a backup. */
@@ -19,8 +21,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("history")
 class VersionsMountTest {
     private static final int FILES = Effort.of(300, 300, 10_000);
+    /** For a program that visits each file, one after the other. */
+    private static final int MINUTES_MAX = Mounts.MINUTES_MAX + FILES / 500;
 
     @Test
+    @Timeout(value = 1, unit = TimeUnit.HOURS)
     void aTreeThatWasOverwrittenAndRemoved_whileALeaderDied_comesBackEqual() throws Exception {
         Program.requireMounts();
         Program.require("rclone");
@@ -33,17 +38,18 @@ class VersionsMountTest {
             mounts.mount("/kept", "mounted");
             String history = "python3 " + Program.script("mount/history.py");
             String compare = "python3 " + Program.script("compare-trees.py") + " --ignore mtime ";
-            mounts.sh(history + " make good " + FILES + "; cp -a good mounted/tree");
+            mounts.sh(history + " make good " + FILES);
+            mounts.user.ended(mounts.user.start(Map.of(), "cp", "-a", "good", "mounted/tree"), MINUTES_MAX);
             Instant good = Instant.now();
 
             Program.Started ruin =
                     mounts.user.start(Map.of(), "sh", "-ec", history + " ruin mounted/tree; rm -r mounted/tree");
             Awaitility.await()
-                    .atMost(Duration.ofMinutes(Mounts.MINUTES_MAX))
+                    .atMost(Duration.ofMinutes(MINUTES_MAX))
                     .until(() -> !ruin.process().isAlive() || ruin.said().contains("half"));
             int leader = cluster.awaitLeader();
             cluster.kill(leader);
-            mounts.user.ended(ruin, Mounts.MINUTES_MAX);
+            mounts.user.ended(ruin, MINUTES_MAX);
             cluster.revive(leader);
             cluster.awaitReady();
             String backup = mounts.user.work().resolve("backup").toString();
@@ -66,7 +72,7 @@ class VersionsMountTest {
                                     good.toString(),
                                     ":s3,provider=Other,env_auth,endpoint='http://127.0.0.1:" + port + "':kept/tree",
                                     "copied"),
-                    Mounts.MINUTES_MAX);
+                    MINUTES_MAX);
             mounts.sh(
                     "for tree in good copied; do (cd $tree && find . -type f -exec cksum {} + | sort) >$tree.sums; done; diff good.sums copied.sums");
             cluster.awaitEqualDigests();
