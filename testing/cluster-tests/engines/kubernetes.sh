@@ -2,7 +2,7 @@
 # A real Kubernetes in boxes: the control plane in DIR/hub, and WORKERS (4) machines DIR/wN with containerd, kubelet and kube-proxy.
 #   kubernetes.sh up DIR | down DIR | worker DIR N (starts one again after box.sh stop)
 #   then: box.sh in DIR/hub kubectl ...     The hub reaches pods and services by their names.
-#   TOOLS  of prepare.sh     IMAGES  a file of "docker save", which each worker imports. It must have localhost/pause:1
+#   TOOLS  of prepare.sh     IMAGES  a file of "docker save", which each worker gets. It must have localhost/pause:1
 # shellcheck disable=SC2016 # expanded in the box
 set -eu
 here=$(dirname "$(realpath "$0")") dir=$(realpath -m "$2") api=https://10.23.0.254:23443
@@ -12,10 +12,25 @@ retry() { for _ in $(seq 120); do "$@" >/dev/null 2>&1 && return; sleep 1; done;
 proxy() {
     "$box" spawn "$1" kube-proxy --kubeconfig "$config" --conntrack-max-per-core 0 --oom-score-adj 0 --cluster-cidr 10.23.0.0/17 "${@:2}"
 }
+# Once for all workers, since it takes each as long as the start of the control plane.
+unpack_images() {
+    "$box" start "$dir/images"
+    "$box" spawn "$dir/images" containerd -c /dev/null
+    retry "$box" in "$dir/images" ctr version
+    "$box" in "$dir/images" ctr -n k8s.io images import "$IMAGES" >/dev/null
+    "$box" stop "$dir/images"
+}
+# share_images WORKER_DIR: layers never change, so only the databases are copies.
+share_images() {
+    mkdir -p "$1/var/lib"
+    cp -al "$dir/images/var/lib/containerd" "$1/var/lib"
+    (cd "$dir/images" && cp --remove-destination --parents var/lib/containerd/*/*.db "$1")
+}
 case $1 in
 down) for one in "$dir"/{w[0-9],hub}; do "$box" stop "$one"; done ;;
 up)
     "$box" start "$dir/hub"; cd "$dir"
+    unpack_images & unpacking=$!
     hub sh -ec 'ip link add br0 address 02:00:00:00:23:01 up type bridge; ip addr add 10.23.0.254/24 dev br0; ip route add 10.23.128.0/24 dev br0
         echo 0 >/proc/sys/net/bridge/bridge-nf-call-iptables
         printf "nameserver 10.23.0.254\nsearch default.svc.cluster.local svc.cluster.local cluster.local\noptions ndots:5\n" >/etc/resolv.conf'
@@ -48,7 +63,9 @@ metadata: {name: local, annotations: {storageclass.kubernetes.io/is-default-clas
 provisioner: kubernetes.io/no-provisioner
 volumeBindingMode: WaitForFirstConsumer
 END
+    wait $unpacking
     for n in $(seq "${WORKERS:-4}"); do
+        share_images "$dir/w$n"
         "$here/kubernetes.sh" worker "$dir" "$n" &
         # As a new disk: root's, with lost+found.
         for v in $(seq 20); do install -d -m 700 "w$n/var/lib/volumes/$v/lost+found"; cat <<END; done | hub kubectl create -f - >/dev/null
@@ -97,7 +114,6 @@ END
         cat $key >/run/${key##*/}; mount --bind /run/${key##*/} $key; done'
     "$box" spawn "$w" containerd -c "$w/containerd.toml"
     retry "$box" in "$w" ctr version
-    [ -d "$w/var/lib/kubelet" ] || "$box" in "$w" ctr -n k8s.io images import "$IMAGES" >/dev/null
     "$box" spawn "$w" kubelet --config "$w/kubelet.yaml" --kubeconfig "$config" --node-ip "10.23.0.$n"
     proxy "$w" ;;
 dns) # The names that CoreDNS would give to services and their pods, with its usual 30 s to live.
