@@ -30,6 +30,7 @@ class BenchTest {
 
     @Test
     @Tag("full")
+    @Tag("cli")
     void bench_measuresEachKindAtEachLevel() {
         int code = metroon.run(
                 "bench", "--in-flight", "1,8", "--seconds", "1", "--warm-up", "0", "--ops", "create,stat,rename,mix");
@@ -41,6 +42,7 @@ class BenchTest {
 
     @Test
     @Tag("full")
+    @Tag("cli")
     void json_containsPercentilesAndSettings() {
         assertThat(metroon.run(
                         "bench",

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Commands that need more than the client's simulated cluster, against the real gateway and namespace. */
 @Tag("full")
+@Tag("cli")
 class GatewayCommandsTest {
     private static final Vertx VERTX = Vertx.vertx();
 

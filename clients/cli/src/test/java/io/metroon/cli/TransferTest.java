@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Import and export of real directories. */
 @Tag("full")
+@Tag("cli")
 class TransferTest {
     private static final Octets ODD = Octets.of(new byte[] {(byte) 0xFF, ' ', (byte) 0xE9, '%', '\n', '\''});
 

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The kubelet's calls, with real mounts. Other processes use them: this one could not end while it waits for itself. */
 @Tag("full")
+@Tag("csi")
 class NodeTest {
     @AutoClose
     private final Driver driver = new Driver();

@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Workers that want the same volume, with real mounts. */
 @Tag("full")
+@Tag("csi")
 class OneWriterTest {
     private static final MetroonPath DATA = MetroonPath.of("/volumes/v/data");
 
@@ -189,7 +190,6 @@ class OneWriterTest {
         assertThat(shell("touch a/second/f").waitFor()).isZero();
     }
 
-    @Tag("one-writer")
     @ParameterizedTest
     @ValueSource(strings = {"defaults", "delegate"})
     void aWriterThatIsCutOff_losesItsLocks_andStoresNothingWhenItIsBack(String option) throws Exception {

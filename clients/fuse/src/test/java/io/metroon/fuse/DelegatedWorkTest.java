@@ -134,6 +134,7 @@ class DelegatedWorkTest {
     }
 
     @Test
+    @Tag("full")
     void changesOfEveryKind_shareLogEntries_alsoInADirectoryOfSeveralPages() {
         delegated(1_100);
         long before = revision();
@@ -171,6 +172,7 @@ class DelegatedWorkTest {
     }
 
     @Test
+    @Tag("full")
     void filesWithChunks_shareLogEntries_alsoIfAReplyIsLost() {
         kernel.mkdir(ROOT, "d");
         long before = revision();
@@ -370,6 +372,7 @@ class DelegatedWorkTest {
     }
 
     @Test
+    @Tag("full")
     void aDirectoryThatOthersKeepRecalling_isAskedForLessAndLess() {
         rest.createDirectory("/m/d");
         Cache cache = here.volume.cache;

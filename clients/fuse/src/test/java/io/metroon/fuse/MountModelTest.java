@@ -61,6 +61,8 @@ class MountModelTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    @Tag("full")
+    @Tag("mutants")
     void aDeliberateBug_isCaught(Bug bug) {
         assertThatThrownBy(() -> run(1, Set.of(RestedTree.RULE, ModelRun.PREFIX).contains(bug.rule), bug, 5_000))
                 .isInstanceOf(AssertionError.class)

@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A mount goes on in another process, without a kernel. {@link ModelRun} mixes that with all other features. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "owners come from the C library of Linux")
+@Tag("full")
 class RestartTest {
     private final InMemoryNode node = InMemoryNode.start();
     private final BlockingMetroonClient rest = Machine.direct(node);
@@ -50,7 +51,6 @@ class RestartTest {
         return new Machine(node, MetroonPath.ROOT, delegates, Bug.NONE);
     }
 
-    @Tag("full")
     @ParameterizedTest
     @CsvSource({"false, false", "false, true", "true, false"})
     void programsGoOn(boolean delegates, boolean crashes) throws IOException {
@@ -67,7 +67,6 @@ class RestartTest {
 
     @ParameterizedTest
     @CsvSource({"false, false", "true, false", "false, true", "true, true"})
-    @Tag("full")
     @Tag("mount")
     void aRestoreAroundARestart_hasTheEffectOfOneWithout(boolean rollsBack, boolean large) throws IOException {
         try (Machine here = mount(false)) {

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients of a server with TLS, whose certificate is for {@code localhost} but not for {@code 127.0.0.1}. */
 @Tag("full")
+@Tag("logins")
 class TrustTest {
     private static final byte[] CONTENT = {1, 2, 3};
 

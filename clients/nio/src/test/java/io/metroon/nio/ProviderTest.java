@@ -533,6 +533,7 @@ class ProviderTest {
 
     @Test
     @Tag("full")
+    @Tag("clients")
     void moreDirectoriesThanANodeHasStreams_allTellTheirEvents() throws Exception {
         WatchService watches = here.newWatchService();
         Set<WatchKey> silent = new HashSet<>();

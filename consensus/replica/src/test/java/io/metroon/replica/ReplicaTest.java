@@ -167,6 +167,7 @@ class ReplicaTest {
 
     @Test
     @Tag("full")
+    @Tag("damage")
     void twoNodesWithADamagedLogEach_repairEachOther_whileMemoryHoldsLittleOfWhatFollowsTheDamage(Vertx vertx)
             throws Exception {
         ReplicaSettings settings = LiveCluster.settings(1_000_000);
@@ -221,6 +222,7 @@ class ReplicaTest {
 
     @Test
     @Tag("full")
+    @Tag("damage")
     void aNodeWithOnlyDamagedSnapshots_fetchesOneFromAPeer(Vertx vertx) throws Exception {
         try (LiveCluster cluster = new LiveCluster(vertx, root, 3, LiveCluster.settings(50))) {
             IntStream.rangeClosed(1, 3).forEach(cluster::start);

@@ -18,10 +18,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The directories of the nodes define the members of a cluster, not {@code cluster.json}. */
+@Tag("full")
 class LocalMembershipTest {
     @TempDir
     Path data;

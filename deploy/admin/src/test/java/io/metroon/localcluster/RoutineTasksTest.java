@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Situations in which a routine task would cost the last copy of a chunk, or history. */
 @Tag("full")
+@Tag("bucket")
 class RoutineTasksTest {
     @TempDir
     Path temporary;

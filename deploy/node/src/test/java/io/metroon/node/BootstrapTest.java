@@ -49,6 +49,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Three nodes that start as in a container, with the files of {@code metroon config new}, and lose their disks. */
 @Tag("full")
+@Tag("csi")
 class BootstrapTest {
     @TempDir
     Path root;

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compiles and runs docs/examples/embedding, and that of the first release, as a user would. */
 @Tag("full")
+@Tag("cli")
 class EmbeddingExampleTest {
     @TempDir
     Path temporary;

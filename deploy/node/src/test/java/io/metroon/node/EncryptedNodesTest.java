@@ -62,6 +62,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Nodes with TLS on all ports, in this process. */
 @ExtendWith(VertxExtension.class)
 @Tag("full")
+@Tag("logins")
 class EncryptedNodesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

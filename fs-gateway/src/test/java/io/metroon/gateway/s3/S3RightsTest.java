@@ -46,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What strangers, other users, forms and lifecycle rules can do in a bucket of ada. */
 @ExtendWith(VertxExtension.class)
+@Tag("full")
 class S3RightsTest {
     private static final String POLICY = """
         {"Statement": [{"Effect": "Allow", "Principal": "*", "Action": "s3:GetObject", "Resource": "arn:aws:s3:::web/pub/*"},
@@ -798,7 +799,6 @@ class S3RightsTest {
                 .isEqualTo("0755");
     }
 
-    @Tag("full")
     @Test
     void theDeepestKey_fitsOneEntry_alsoBelowAnotherUsersDirectories() {
         chmod("", "0777");
@@ -947,7 +947,6 @@ class S3RightsTest {
     }
 
     @Test
-    @Tag("full")
     void aStrangersListOfUploads_costsNoFurtherRead_forThoseOfUsers() {
         setPolicy(statement("Allow", "*", "", ""));
         int before = gateway.service.queriesSeen();

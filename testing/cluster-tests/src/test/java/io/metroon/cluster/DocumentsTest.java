@@ -51,8 +51,17 @@ class DocumentsTest {
         return documents;
     }
 
-    static List<Document> documentsWithCommands() throws IOException {
+    static List<Document> pagesForUsers() throws IOException {
+        return documentsWithCommands(false);
+    }
+
+    static List<Document> pagesForOperators() throws IOException {
+        return documentsWithCommands(true);
+    }
+
+    private static List<Document> documentsWithCommands(boolean forOperators) throws IOException {
         return documents().stream()
+                .filter(document -> document.file().startsWith("docs/operations") == forOperators)
                 .filter(document -> document.blocks().stream().anyMatch(block -> block.when() == When.ALWAYS))
                 .toList();
     }
@@ -72,8 +81,19 @@ class DocumentsTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("documentsWithCommands")
-    void commandsOfADocument_printWhatItShows(Document document) throws Exception {
+    @MethodSource("pagesForUsers")
+    void commandsForUsers_printWhatTheirPageShows(Document document) throws Exception {
+        run(document);
+    }
+
+    @Tag("operations")
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("pagesForOperators")
+    void commandsForOperators_printWhatTheirPageShows(Document document) throws Exception {
+        run(document);
+    }
+
+    private void run(Document document) throws Exception {
         assumeTrue(hasCurl(), "needs curl");
         if (document.file().endsWith("s3.md")) {
             Program.require("aws");

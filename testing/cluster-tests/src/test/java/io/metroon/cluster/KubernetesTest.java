@@ -60,13 +60,19 @@ class KubernetesTest {
     /** Also the benchmark: it reports a writer's longest pauses, and a worker's memory. */
     @Test
     @Tag("many-volumes")
-    void volumes_haveTheirFeatures_andTwentyShareAWorker() throws Exception {
+    void twentyVolumes_shareAWorker() throws Exception {
+        assumeTrue(Program.mountsOutliveCrashes(), "needs Linux 6.9");
+        Engine.play("kubernetes", Map.of("WORKERS", "3"), "installation volumes volumes_database volumes_benchmark");
+    }
+
+    @Test
+    @Tag("volume-features")
+    void volumes_haveTheirFeatures() throws Exception {
         assumeTrue(Program.mountsOutliveCrashes(), "needs Linux 6.9");
         Engine.play(
                 "kubernetes",
                 Map.of("WORKERS", "3"),
-                "installation volumes volumes_database volumes_benchmark volumes_features volumes_registration"
-                        + " volumes_lost volumes_outside");
+                "installation volumes volumes_database volumes_features volumes_registration volumes_lost volumes_outside");
     }
 
     @Test

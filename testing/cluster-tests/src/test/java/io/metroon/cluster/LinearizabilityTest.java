@@ -133,6 +133,7 @@ class LinearizabilityTest {
 
     @Test
     @Tag("full")
+    @Tag("mutants")
     void historiesWithManyUnansweredChanges_areAccepted_whateverTheirOutcome() {
         for (int seed = 0; seed < 30; seed++) {
             List<Observed> history = withUnanswered(new Random(seed));

@@ -202,6 +202,7 @@ class PosixMountTest {
     }
 
     @Test
+    @Tag("mount-programs")
     void gitCompilersAndRsync_workWhileLeadersAreKilled() throws Exception {
         Program.require("git", "rsync", "make", "gcc", "javac", "setfacl", "setfattr");
         Path local = mounts.directory("local-programs");

@@ -123,6 +123,7 @@ class S3ClientsTest {
     }
 
     @Test
+    @Tag("clients")
     void aKey_worksInAClusterThatIsRestoredWithTheOldSecret() throws Exception {
         int restoredPort = Ports.freeBlock(1);
         try (Program user = new Program("s3");

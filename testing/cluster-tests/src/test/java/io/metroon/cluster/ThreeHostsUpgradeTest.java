@@ -10,7 +10,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Three servers with IPv4 addresses, TLS and users get this release's package in place of an earlier one. */
 @Tag("full")
-@Tag("upgrades")
+@Tag("package-upgrades")
 @ResourceLock("hosts")
 class ThreeHostsUpgradeTest {
 

@@ -60,6 +60,7 @@ class SnapshotStoreTest {
 
     @Test
     @Tag("full")
+    @Tag("damage")
     void powerFailsAtAnyOperation_leavesTheOldOrTheNewSnapshot_whole() throws IOException {
         MemoryDisk counting = new MemoryDisk(4_096);
         SnapshotStore first = open(counting);

@@ -43,6 +43,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Connections between two nodes with TLS on real sockets; node 1 is the honest one. */
 @Tag("full")
 @ExtendWith(VertxExtension.class)
+@Tag("logins")
 class PeerTlsTest {
     private static final ClusterId CLUSTER = new ClusterId(0xa, 0xb);
     private static final ClusterId ANOTHER_CLUSTER = new ClusterId(6, 6);

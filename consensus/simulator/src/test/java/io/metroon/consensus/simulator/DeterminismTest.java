@@ -16,6 +16,7 @@ class DeterminismTest {
     @Tag("full")
     @ParameterizedTest
     @EnumSource(EpochConfig.Engine.class)
+    @Tag("searches")
     void sameSeed_givesTheSameRun(EpochConfig.Engine engine) {
         SimulationOptions options = SimulationOptions.DEFAULT.withEngine(engine);
         for (long seed = 1; seed <= SEEDS; seed++) {
@@ -37,6 +38,7 @@ class DeterminismTest {
 
     @ParameterizedTest
     @ValueSource(longs = {4, 7})
+    @Tag("full")
     void timeline_changesNothing(long seed) {
         Report bare = Batch.run(seed, SimulationOptions.DEFAULT);
         Report told = Batch.run(seed, SimulationOptions.DEFAULT.withTimeline());

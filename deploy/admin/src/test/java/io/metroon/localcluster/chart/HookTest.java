@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What the hook decides, in states that a real cluster takes minutes to reach. Each test begins with three running nodes. */
 @Tag("full")
+@Tag("csi")
 class HookTest implements Nodes {
     private static final String DRIVER = "enabled: true";
 

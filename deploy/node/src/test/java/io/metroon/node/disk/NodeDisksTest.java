@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The disks of one node, without peers: no step of the operator may cost a chunk. */
+@Tag("full")
 class NodeDisksTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
@@ -291,7 +292,6 @@ class NodeDisksTest {
     }
 
     @Test
-    @Tag("full")
     void aReadOnlyDisk_countsForNothing_butGivesUpItsLastCopies() throws IOException {
         FaultyDisk old = disk("old");
         open(1, SECOND, old.path());
@@ -314,7 +314,6 @@ class NodeDisksTest {
     }
 
     @Test
-    @Tag("full")
     void anIdleDiskThatHangs_isAnAlarm_untilItAnswers() throws Exception {
         FaultyDisk disk = disk("disk");
         open(1, Duration.ofMillis(20), disk.path());

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Which tokens of an identity provider count. */
 @ExtendWith(VertxExtension.class)
 @Tag("full")
+@Tag("logins")
 class OpenIdProviderTest {
     private static final String AUDIENCE = "metroon";
     private static final long SKEW_SECONDS = 30;

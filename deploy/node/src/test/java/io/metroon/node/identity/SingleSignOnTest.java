@@ -25,6 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Users who log in with tokens of an identity provider. */
 @ExtendWith(VertxExtension.class)
 @Tag("full")
+@Tag("logins")
 class SingleSignOnTest {
     private static final String ROOT =
             "Basic " + Base64.getEncoder().encodeToString("root:long enough".getBytes(StandardCharsets.UTF_8));

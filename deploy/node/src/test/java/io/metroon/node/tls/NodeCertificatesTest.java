@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Certificates and keys in the forms that people have. */
 @ExtendWith(VertxExtension.class)
+@Tag("full")
 class NodeCertificatesTest {
     @TempDir
     private Path directory;
@@ -73,7 +74,6 @@ class NodeCertificatesTest {
     }
 
     @Test
-    @Tag("full")
     void whatSurroundsTheBlocks_andTheirOrder_doNotMatter() throws IOException {
         String root = Files.readString(authority.certificate());
         for (NodeCertificates loaded : List.of(
@@ -100,7 +100,6 @@ class NodeCertificatesTest {
     }
 
     @Test
-    @Tag("full")
     void hostNames_followARenewal() throws IOException {
         NodeCertificates loaded = load(certificate, key);
         Set<String> hosts = loaded.hosts();
@@ -112,7 +111,6 @@ class NodeCertificatesTest {
         assertThat(hosts).containsExactly("new.example");
     }
 
-    @Tag("full")
     @Test
     void aKeyForEd25519_servesConnections() throws Exception {
         Path file = directory.resolve("ed.p12");

@@ -159,6 +159,8 @@ class WriteTest {
 
     /** With a hundred times the pieces, and also as the first change since a snapshot. */
     @Test
+    @Tag("full")
+    @Tag("budgets")
     void aWriteAndATruncation_costAboutTheSame_inAFileOfAnySize() {
         for (int commands : new int[] {4, 400}) {
             FilePath file = path("/f" + commands);

@@ -22,6 +22,7 @@ import io.metroon.namespace.store.Table;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -122,6 +123,8 @@ class SessionTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("budgets")
     void tenThousandRequests_leaveAsManyRowsAsLanes() {
         int before = keyRows(tester);
         for (int i = 0; i < 10_000; i++) {

@@ -195,6 +195,8 @@ class ObjectsTest {
     }
 
     @Test
+    @Tag("budgets")
+    @Tag("full")
     void aPage_readsTheSameRows_inABucketOfAHundredTimesTheSize() {
         int large = Effort.of(5_000, 1_000_000);
         fill(0, large / 100);

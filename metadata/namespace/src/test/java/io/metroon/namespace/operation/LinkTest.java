@@ -89,6 +89,7 @@ class LinkTest {
 
     @Test
     @Tag("full")
+    @Tag("budgets")
     void aFile_hasAtMost1024Names_andAllCanBeDeletedAtOnce() throws IOException {
         tester.must(directory("/d"), content("/f", "bytes"));
         for (int i = 1; i < Command.Link.NAMES_MAX; i++) {

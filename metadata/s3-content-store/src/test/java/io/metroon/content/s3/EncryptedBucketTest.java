@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Encrypted chunks in a real S3 server, whose objects the test changes. */
 @Tag("full")
+@Tag("bucket")
 class EncryptedBucketTest implements KeySource {
     private static final String PREFIX = "some/cluster/";
     private static final int STORED_BLOCK = ObjectCipher.storedBytes(ChunkFormat.BLOCK_BYTES);

@@ -44,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a bucket costs in requests, and what its failures may cause. */
 @Tag("full")
+@Tag("bucket")
 class FarBucketTest {
     private static final int MIB = 1 << 20;
     private static final AtomicInteger PREFIXES = new AtomicInteger();

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The contract of every content store, and what is special about one that all nodes share. */
 @Tag("full")
+@Tag("bucket")
 class S3ContentStoreTest extends ContentStoreContract {
     @TempDir
     Path temporary;
