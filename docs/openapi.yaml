@@ -2248,6 +2248,7 @@ components:
         versionBytes: {type: integer, description: Sizes of the old versions of files}
         lockedVersionBytes: {type: integer, description: Sizes of those that are locked}
         lockedSnapshots: {type: integer, description: How many snapshots are locked}
+        lockedSnapshotBytes: {type: [integer, "null"], description: "What those hold of snapshotBytes. Counted in the background, so it lags; null at first"}
         waitingBytes: {type: integer, description: Chunks that wait for deletion}
         chunkBytes: {type: [integer, "null"], description: One copy of all chunks}
         encryption:

@@ -85,4 +85,17 @@ final class HistoryTest {
                 .contains("RFC 3339");
         assertThat(metroon.send("GET", "/v1/versions/?cursor=AAAA").text()).contains("previous answer");
     }
+
+    @Test
+    void aVersionWithLocksOfBothModes_showsTheOneThatEndsLast() {
+        configure("{\"lockMode\":\"governance\",\"lockSeconds\":3600}");
+        metroon.sendBytes("PUT", "/v1/content/both", new byte[] {'a'});
+        configure("{\"lockMode\":\"compliance\",\"lockSeconds\":86400}");
+        metroon.send("DELETE", "/v1/fs/both");
+        assertThat(metroon.send("GET", "/v1/versions/both")
+                        .json()
+                        .at("/versions/1/lockMode")
+                        .asText())
+                .isEqualTo("compliance");
+    }
 }

@@ -65,13 +65,18 @@ public final class Space {
                     waitingBytes,
                     chunkBytes,
                     bytesToMove,
-                    new History(0, 0, 0),
+                    new History(0, 0, 0, OptionalLong.empty()),
                     Optional.empty());
         }
     }
 
-    /** What old versions and locks hold. Sizes count whether their bytes are shared or not. */
-    public record History(long versionBytes, long lockedVersionBytes, long lockedSnapshots) {}
+    /**
+     * What old versions and locks hold. Sizes count whether their bytes are shared or not.
+     *
+     * @param lockedSnapshotBytes what snapshots would still keep without those that have no lock. It lags, and is empty until the node has counted it
+     */
+    public record History(
+            long versionBytes, long lockedVersionBytes, long lockedSnapshots, OptionalLong lockedSnapshotBytes) {}
 
     /**
      * What a cluster encrypts.
@@ -145,7 +150,8 @@ public final class Space {
                 new History(
                         json.path("versionBytes").asLong(),
                         json.path("lockedVersionBytes").asLong(),
-                        json.path("lockedSnapshots").asLong()),
+                        json.path("lockedSnapshots").asLong(),
+                        number(json.path("lockedSnapshotBytes"))),
                 Optional.ofNullable(json.get("encryption")).map(Space::encryption));
     }
 

@@ -22,6 +22,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -181,8 +182,10 @@ class LockedClusterTest {
                                     .sweep(Integer.parseInt(hash.substring(0, 2), 16))
                                     .kept()
                             > 0);
-            assertThat(client.blocking().space().status().history())
-                    .isEqualTo(new Space.History(bytes.length, bytes.length, 1));
+            soon().untilAsserted(
+                            () -> assertThat(client.blocking().space().status().history())
+                                    .isEqualTo(new Space.History(
+                                            bytes.length, bytes.length, 1, OptionalLong.of(AcknowledgedFiles.BYTES))));
             ByteArrayOutputStream read = new ByteArrayOutputStream();
             versions.read(file, id, read);
             assertThat(read.toByteArray()).isEqualTo(bytes);

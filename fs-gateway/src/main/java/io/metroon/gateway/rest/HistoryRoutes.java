@@ -159,11 +159,12 @@ record HistoryRoutes(NodeInfo node) {
         if (!info.user().isEmpty()) {
             json.writeStringField("user", info.user());
         }
-        RetentionLock retention = info.lock().retention();
+        VersionLock longest = info.lock().longest();
+        RetentionLock retention = longest.retention();
         if (retention != null) {
             json.writeStringField(
                     "lockedUntil", Instant.ofEpochMilli(retention.untilMillis()).toString());
-            json.writeStringField("lockMode", word(info.lock().mode()));
+            json.writeStringField("lockMode", word(longest.mode()));
         }
         json.writeBooleanField("legalHold", info.lock().held());
         if (!version.isMarker()) {

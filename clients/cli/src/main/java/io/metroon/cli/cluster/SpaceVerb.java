@@ -81,7 +81,10 @@ public final class SpaceVerb implements Runnable {
     }
 
     private static String history(Space.History kept) {
-        return (kept.lockedSnapshots() == 0 ? "" : " (locked snapshots: " + kept.lockedSnapshots() + ")")
+        String held = kept.lockedSnapshotBytes().isPresent()
+                ? ByteSize.text(kept.lockedSnapshotBytes().getAsLong())
+                : "an uncounted part";
+        return (kept.lockedSnapshots() == 0 ? "" : " (" + held + " locked by " + kept.lockedSnapshots() + " of them)")
                 + (kept.versionBytes() == 0
                         ? ""
                         : ", " + ByteSize.text(kept.versionBytes()) + " in old versions ("
@@ -98,6 +101,7 @@ public final class SpaceVerb implements Runnable {
                 .put("lockedSnapshots", space.history().lockedSnapshots())
                 .put("waitingBytes", space.waitingBytes())
                 .put("bytesToMove", bytesToMove(space));
+        space.history().lockedSnapshotBytes().ifPresent(bytes -> json.put("lockedSnapshotBytes", bytes));
         space.chunkBytes().ifPresent(bytes -> json.put("chunkBytes", bytes));
         space.encryption().ifPresent(encryption -> EncryptionText.fill(json.putObject("encryption"), encryption));
     }

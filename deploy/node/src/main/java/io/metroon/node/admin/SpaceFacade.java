@@ -63,6 +63,8 @@ public final class SpaceFacade implements Facade {
         json.writeNumberField("versionBytes", status.versions().usage().capped().bytes());
         json.writeNumberField("lockedVersionBytes", status.versions().lockedBytes());
         json.writeNumberField("lockedSnapshots", status.lockedSnapshots());
+        ClusterRoutes.write(
+                json, "lockedSnapshotBytes", status.lockedSnapshotBytes() < 0 ? null : status.lockedSnapshotBytes());
         json.writeNumberField("waitingBytes", status.waitingBytes());
         ClusterRoutes.write(json, "chunkBytes", status.chunkBytes() < 0 ? null : status.chunkBytes());
         json.writeArrayFieldStart("nodes");

@@ -5,6 +5,7 @@ import io.metroon.namespace.extent.ChunkSpace;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.machine.Retained;
 import io.metroon.namespace.model.Chunk;
+import io.metroon.namespace.snapshot.LockedPreimages;
 import io.metroon.namespace.store.NamespaceState;
 import io.metroon.node.status.EncryptionStatus;
 import io.metroon.node.status.SpaceStatus;
@@ -12,11 +13,13 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the space, from sums that the namespace keeps. Only the chunks from before those sums are read, once. Thread-safe. */
+/** Counts the space, from sums that the namespace keeps. The rest is read in the background. Thread-safe. */
 final class SpaceCount {
     private static final long PAUSE_NANOS_MAX = 10_000_000_000L;
+    private static final int PREIMAGES_PER_ROUND = 10_000;
 
     private final Namespace namespace;
+    private final LockedPreimages locked = new LockedPreimages();
     private volatile long earlierBytes = -1;
     private volatile long lingeringBytes;
     private boolean summed;
@@ -42,9 +45,12 @@ final class SpaceCount {
             summed = hasSums;
         }
         long began = System.nanoTime();
-        if (state.revision() != countedRevision && began - nextNanos >= 0) {
-            lingeringBytes = space.lingeringBytes();
-            countedRevision = state.revision();
+        if (began - nextNanos >= 0) {
+            if (state.revision() != countedRevision) {
+                lingeringBytes = space.lingeringBytes();
+                countedRevision = state.revision();
+            }
+            locked.step(state, System.currentTimeMillis(), namespace.nowMillis(), PREIMAGES_PER_ROUND);
             // About a hundredth of the time.
             nextNanos = began + Math.min(PAUSE_NANOS_MAX, 100 * (System.nanoTime() - began));
         }
@@ -54,6 +60,7 @@ final class SpaceCount {
     SpaceStatus status(@Nullable String bucket, long keepMillis, @Nullable EncryptionStatus encryption) {
         ChunkSpace space = new ChunkSpace(namespace.state().view());
         Retained retained = namespace.retained();
+        long lockedSnapshots = namespace.lockedSnapshots(System.currentTimeMillis());
         return new SpaceStatus(
                 bucket,
                 TimeUnit.MILLISECONDS.toHours(keepMillis),
@@ -61,7 +68,8 @@ final class SpaceCount {
                 retained.snapshotBytes(),
                 retained.trashBytes(),
                 namespace.versions(),
-                namespace.lockedSnapshots(System.currentTimeMillis()),
+                lockedSnapshots,
+                lockedSnapshots == 0 ? 0 : locked.bytes(),
                 lingeringBytes + space.waitingBytes(),
                 earlierBytes < 0 ? -1 : earlierBytes + space.heldGrowth() + space.waitingBytes(),
                 new TreeMap<>(),

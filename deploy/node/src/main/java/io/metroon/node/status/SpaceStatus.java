@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param liveBytes the sizes of all files outside the trash
  * @param snapshotBytes the sizes of the versions that snapshots keep, shared or not
  * @param trashBytes the sizes of the files in the trash
+ * @param lockedSnapshotBytes what locks hold of {@code snapshotBytes}; negative until the node has counted that
  * @param waitingBytes chunks of deleted and overwritten content that are not deleted yet
  * @param chunkBytes one copy of all chunks, also of those that wait; negative until the node has counted them
  * @param bytesToMove by member, what is still on its disk although there is a bucket; negative if it doesn't tell
@@ -25,6 +26,7 @@ public record SpaceStatus(
         long trashBytes,
         VersionTotals versions,
         long lockedSnapshots,
+        long lockedSnapshotBytes,
         long waitingBytes,
         long chunkBytes,
         SortedMap<Integer, Long> bytesToMove,
@@ -38,6 +40,7 @@ public record SpaceStatus(
                 trashBytes,
                 versions,
                 lockedSnapshots,
+                lockedSnapshotBytes,
                 waitingBytes,
                 chunkBytes,
                 left,

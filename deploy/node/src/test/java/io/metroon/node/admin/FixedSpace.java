@@ -36,6 +36,7 @@ final class FixedSpace implements SpaceAdmin {
                 3,
                 VersionTotals.NONE,
                 0,
+                0,
                 4,
                 -1,
                 new TreeMap<>(Map.of(1, 5L, 2, -1L)),

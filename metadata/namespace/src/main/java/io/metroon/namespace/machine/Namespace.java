@@ -77,6 +77,7 @@ import java.util.DoubleSummaryStatistics;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongPredicate;
@@ -146,7 +147,7 @@ public final class Namespace implements AutoCloseable {
                 sums.hidden(),
                 delegations,
                 changes.observer());
-        reads = new Queries(limits, changes, this::clockMillis, nanoTime);
+        reads = new Queries(limits, changes, history.store()::knownTops, this::clockMillis, nanoTime);
         state = store.publish(store.reopened().map(this::resume).orElseGet(this::format));
         changes.reset(state.revision());
     }
@@ -415,7 +416,10 @@ public final class Namespace implements AutoCloseable {
     /** How many snapshots are locked at a time of the wall clock. Reads a row for each snapshot. */
     public long lockedSnapshots(long wallMillis) {
         NamespaceState now = state;
-        return new Snapshots(now.view()).locked(wallMillis, clockMillis(now));
+        return new Snapshots(now.view())
+                .locked(wallMillis, clockMillis(now)).values().stream()
+                        .mapToLong(Set::size)
+                        .sum();
     }
 
     /** What old versions take. Reads a row for each directory that keeps any. */

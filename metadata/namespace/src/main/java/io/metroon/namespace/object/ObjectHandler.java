@@ -93,7 +93,7 @@ public record ObjectHandler(Tree tree, LockRules locks, DeleteHandler deletes, P
 
     /** Null unless the bucket of a key keeps versions. Reads no row in a cluster without any. */
     private @Nullable VersionedBucket versioned(ObjectKey key) {
-        return history.store().isUnused() ? null : VersionedBucket.find(tree, key.bucket());
+        return VersionedBucket.find(tree, key.bucket(), history.store().knownTops());
     }
 
     private @Nullable VersionedKey open(ObjectKey key) {
@@ -165,7 +165,11 @@ public record ObjectHandler(Tree tree, LockRules locks, DeleteHandler deletes, P
     private Reply handle(ObjectChange.Copy copy) {
         VisibleTree shown = VisibleTree.of(tree);
         ReadableObject from = ReadableObject.find(
-                shown, tree.level(), copy.source(), path -> tree.openLiteral(shown, path, UnaryOperator.identity()));
+                shown,
+                tree.level(),
+                history.store().knownTops(),
+                copy.source(),
+                path -> tree.openLiteral(shown, path, UnaryOperator.identity()));
         Inode source = from.inode();
         Stat stat = from.stat();
         ObjectVersion version = ObjectVersion.of(stat).orElse(null);

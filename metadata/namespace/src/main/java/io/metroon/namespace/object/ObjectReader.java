@@ -24,6 +24,7 @@ import io.metroon.namespace.tree.LookupResult;
 import io.metroon.namespace.tree.PathWalk;
 import io.metroon.namespace.tree.Permissions;
 import io.metroon.namespace.usage.Standings;
+import io.metroon.namespace.version.KnownTops;
 import io.metroon.namespace.version.VersionedPath;
 import java.util.Collections;
 import java.util.Iterator;
@@ -35,7 +36,7 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Answers the queries about objects from one state, by the rules of its feature level. */
-public record ObjectReader(VisibleTree tree, int level) {
+public record ObjectReader(VisibleTree tree, int level, KnownTops tops) {
     private static final int LIMIT_MAX = 1_000;
 
     /** Uploads are stored by id and listed by key, so a page reads all of a directory. */
@@ -129,7 +130,7 @@ public record ObjectReader(VisibleTree tree, int level) {
 
     private Reply answer(ObjectQuery.Get get) {
         requireStill(get.granted());
-        ReadableObject found = ReadableObject.find(tree, level, get.key(), this::find);
+        ReadableObject found = ReadableObject.find(tree, level, tops, get.key(), this::find);
         Inode object = found.inode();
         Stat stat = found.stat();
         if (!get.content()) {

@@ -8,6 +8,7 @@ import io.metroon.namespace.tree.Inode;
 import io.metroon.namespace.tree.PathWalk;
 import io.metroon.namespace.tree.Permissions;
 import io.metroon.namespace.tree.TreeView;
+import io.metroon.namespace.version.KnownTops;
 import io.metroon.namespace.version.OldVersion;
 import io.metroon.namespace.version.Versions;
 import java.util.Map;
@@ -19,8 +20,9 @@ import java.util.function.Function;
  * @param tree has its content and extended attributes
  */
 record ReadableObject(TreeView tree, Inode inode, Stat stat) {
-    static ReadableObject find(TreeView tree, int level, ObjectKey key, Function<FilePath, PathWalk.Found> walk) {
-        VersionedKey versioned = VersionedKey.find(key, VersionedBucket.find(tree, key.bucket()), walk);
+    static ReadableObject find(
+            TreeView tree, int level, KnownTops tops, ObjectKey key, Function<FilePath, PathWalk.Found> walk) {
+        VersionedKey versioned = VersionedKey.find(key, VersionedBucket.find(tree, key.bucket(), tops), walk);
         if (versioned != null && versioned.namedFile() == null) {
             return old(tree, versioned);
         }

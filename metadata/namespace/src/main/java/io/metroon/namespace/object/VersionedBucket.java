@@ -11,6 +11,7 @@ import io.metroon.namespace.tree.Dentry;
 import io.metroon.namespace.tree.Inode;
 import io.metroon.namespace.tree.Permissions;
 import io.metroon.namespace.tree.TreeView;
+import io.metroon.namespace.version.KnownTops;
 import io.metroon.namespace.version.OldVersion;
 import io.metroon.namespace.version.Versions;
 import java.util.Iterator;
@@ -30,9 +31,13 @@ record VersionedBucket(TreeView tree, FilePath path, long top, int topDepth, Ver
 
     /** Null unless versions are kept there. The bucket itself may be missing. */
     static @Nullable VersionedBucket find(TreeView tree, FilePath path) {
+        return find(tree, path, KnownTops.UNKNOWN);
+    }
+
+    static @Nullable VersionedBucket find(TreeView tree, FilePath path, KnownTops tops) {
         long at = TreeView.ROOT;
-        for (int depth = 0; tree.has(Feature.VERSIONS); depth++) {
-            VersionSettings settings = new Versions(tree).settings(at);
+        for (int depth = 0; tops.mayExist() && tree.has(Feature.VERSIONS); depth++) {
+            VersionSettings settings = tops.mayInclude(at) ? new Versions(tree).settings(at) : VersionSettings.OFF;
             if (settings.isOn()) {
                 return new VersionedBucket(tree, path, at, depth, settings);
             }
@@ -65,7 +70,8 @@ record VersionedBucket(TreeView tree, FilePath path, long top, int topDepth, Ver
     }
 
     /** The version of the file that a key has; null if it has none. */
-    @Nullable ObjectVersion current(String key) {
+    @Nullable
+    ObjectVersion current(String key) {
         long directory = top;
         for (Iterator<String> names = List.of((prefix() + key).split("/", -1)).iterator(); ; ) {
             byte[] name = ObjectKey.bytes(names.next());
@@ -80,7 +86,8 @@ record VersionedBucket(TreeView tree, FilePath path, long top, int topDepth, Ver
     }
 
     /** The old version or marker of a key with an id, or {@link ObjectKey#NULL_VERSION}. */
-    @Nullable OldVersion old(String key, long id) {
+    @Nullable
+    OldVersion old(String key, long id) {
         Versions versions = new Versions(tree);
         OldVersion found = id == ObjectKey.NULL_VERSION
                 ? versions.findNull(top, prefix() + key)

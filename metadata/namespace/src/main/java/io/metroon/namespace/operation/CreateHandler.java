@@ -19,6 +19,7 @@ import io.metroon.namespace.tree.OwnerRules;
 import io.metroon.namespace.tree.Preconditions;
 import io.metroon.namespace.tree.Tree;
 import io.metroon.namespace.tree.UsageCounter;
+import io.metroon.namespace.version.Versions;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -69,6 +70,7 @@ public record CreateHandler(Tree tree, LockRules locks) {
             throw Checks.refused(
                     ErrorCode.EMLINK, link.from(), "a file has at most " + Command.Link.NAMES_MAX + " names");
         }
+        new Versions(tree).requireLinkable(from, file, to);
         locks.requireUnlocked(from);
         locks.requireNamesUnlocked(to.path(), to.directory());
         UsageCounter.requireCountable(tree, file.size());

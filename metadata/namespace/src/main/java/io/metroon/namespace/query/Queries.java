@@ -14,15 +14,18 @@ import io.metroon.namespace.snapshot.VisibleTree;
 import io.metroon.namespace.store.NamespaceState;
 import io.metroon.namespace.tree.Permissions;
 import io.metroon.namespace.tree.Principal;
+import io.metroon.namespace.version.KnownTops;
 import io.metroon.namespace.watch.ChangeFeed;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /** Hands each query of a caller who was let in to the class that answers it. Thread-safe. */
 public final class Queries {
     private final Limits limits;
     private final ChangeFeed changes;
+    private final Supplier<KnownTops> tops;
     private final ToLongFunction<NamespaceState> clockMillis;
     private final PinnedRevisions pinned;
     private final Listings listings;
@@ -30,9 +33,14 @@ public final class Queries {
 
     /** {@code clockMillis} gives the log clock, by which tokens expire. */
     public Queries(
-            Limits limits, ChangeFeed changes, ToLongFunction<NamespaceState> clockMillis, LongSupplier nanoTime) {
+            Limits limits,
+            ChangeFeed changes,
+            Supplier<KnownTops> tops,
+            ToLongFunction<NamespaceState> clockMillis,
+            LongSupplier nanoTime) {
         this.limits = limits;
         this.changes = changes;
+        this.tops = tops;
         this.clockMillis = clockMillis;
         pinned = new PinnedRevisions(nanoTime);
         listings = new Listings(limits, pinned);
@@ -92,7 +100,11 @@ public final class Queries {
                 ? clockMillis.applyAsLong(at)
                 : at.head().logClockMillis();
         Reply reply = new QueryHandler(
-                        newest, at.revision(), nowMillis, at.head().counters().level())
+                        newest,
+                        at.revision(),
+                        nowMillis,
+                        at.head().counters().level(),
+                        tops.get().at(at.revision()))
                 .answer(query);
         if (reply instanceof Reply.Chunked file && ExtentReader.changed(at.view(), file.number()) != 0) {
             reply = new Reply.Chunked(file.stat(), file.number(), pinned.carry(at));

@@ -34,6 +34,7 @@ import io.metroon.namespace.tree.Inode;
 import io.metroon.namespace.tree.LookupResult;
 import io.metroon.namespace.tree.PathWalk;
 import io.metroon.namespace.tree.Permissions;
+import io.metroon.namespace.version.KnownTops;
 import io.metroon.namespace.version.VersionReader;
 import java.util.List;
 
@@ -41,7 +42,10 @@ import java.util.List;
  * Answers queries from one view. A listing must fit into one page, otherwise it is refused with E2BIG; {@link Listings}
  * handles listings of several pages.
  */
-public record QueryHandler(VisibleTree tree, long revision, long clockMillis, int level) {
+public record QueryHandler(VisibleTree tree, long revision, long clockMillis, int level, KnownTops tops) {
+    public QueryHandler(VisibleTree tree, long revision, long clockMillis, int level) {
+        this(tree, revision, clockMillis, level, KnownTops.UNKNOWN);
+    }
 
     /** The reply, or the refusal. */
     public Reply answer(Query query) {
@@ -83,7 +87,7 @@ public record QueryHandler(VisibleTree tree, long revision, long clockMillis, in
         } else if (query instanceof Query.GetSuccessor successor) {
             return handle(successor);
         } else if (query instanceof Query.OnObjects objects) {
-            return new ObjectReader(tree, level).answer(objects.about());
+            return new ObjectReader(tree, level, tops).answer(objects.about());
         } else if (query instanceof Query.OnVersions versions) {
             return new VersionReader(tree).answer(versions.about());
         } else if (query instanceof Query.GetLocks locks) {

@@ -162,7 +162,7 @@ public final class VersionRestore {
                 orSkip(() -> bringBack(version));
             }
         }
-        complete &= skipped == 0 && versions.completeSince(root.top()) <= restore.atNanos();
+        complete &= skipped == 0 && versions.isCompleteAt(root.top(), restore.atNanos());
         if (all.hasNext()) {
             return step(complete, new Cursor(cursor.firstId, complete, false, from).encode());
         }

@@ -20,7 +20,11 @@ import io.metroon.namespace.tree.TreeKey;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
 import java.util.OptionalLong;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The snapshots of directories at one revision. As thread-safe as its view. */
@@ -59,7 +63,8 @@ public record Snapshots(View view) {
         return view.contains(new SnapshotKey.Changed(directory));
     }
 
-    @Nullable DirectorySnapshot get(long directory, byte[] name) {
+    @Nullable
+    DirectorySnapshot get(long directory, byte[] name) {
         RowKey key = new SnapshotKey.Named(directory, name);
         byte[] value = view.get(key);
         return value == null ? null : decode(new Row(key.bytes(), value));
@@ -114,13 +119,16 @@ public record Snapshots(View view) {
         return snapshot;
     }
 
-    /** How many snapshots of the cluster are locked at these times. */
-    public long locked(long wallMillis, long logMillis) {
+    /** The revisions of the snapshots that are locked at these times, by their directory. */
+    public Map<Long, NavigableSet<Long>> locked(long wallMillis, long logMillis) {
         return !RetentionLocks.mayAnyHold(view, wallMillis, logMillis)
-                ? 0
+                ? Map.of()
                 : view.scan(Table.SNAPSHOT, new byte[0], 0).stream()
                         .filter(row -> isSnapshot(row)
                                 && RetentionLocks.holds(view, decode(row).lock(), wallMillis, logMillis))
-                        .count();
+                        .collect(Collectors.groupingBy(
+                                row -> row.keyNumber(0),
+                                Collectors.mapping(
+                                        row -> decode(row).revision(), Collectors.toCollection(TreeSet::new))));
     }
 }

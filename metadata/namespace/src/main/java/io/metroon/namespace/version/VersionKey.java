@@ -33,15 +33,15 @@ interface VersionKey {
         }
     }
 
-    /** The time from which on it lacks no version. */
-    record CompleteSince(long top) implements RowKey {
+    /** Its {@code Gaps}. */
+    record Missing(long top) implements RowKey {
         @Override
         public Encoded encode() {
             return Table.VERSION.tagged('G', top);
         }
     }
 
-    /** The same for a key that has lost versions by their number, while it has others. */
+    /** From when on a key that has lost versions by their number lacks none, while it has others. */
     record KeyCompleteSince(long top, String key) implements RowKey {
         @Override
         public Encoded encode() {

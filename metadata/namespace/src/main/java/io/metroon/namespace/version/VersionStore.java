@@ -27,6 +27,7 @@ import io.metroon.namespace.usage.UsageKey;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,7 @@ public final class VersionStore {
     private final Charges charges;
     private final Map<Long, VersionSettings> tops = new HashMap<>();
     private boolean topsChanged;
+    private volatile KnownTops known = KnownTops.UNKNOWN;
 
     public VersionStore(Tree tree, SumKeeper sums) {
         this.tree = tree;
@@ -60,8 +62,18 @@ public final class VersionStore {
                     .scan(new VersionKey.Settings(0), 1)
                     .forEachRemaining(
                             row -> tops.put(row.lastKeyNumber(), VersionSettings.read(RowFormat.payload(row.value()))));
+            publishTops();
         }
         topsChanged &= step == TreeObserver.Step.BACKDATED;
+    }
+
+    private void publishTops() {
+        known = new KnownTops(Set.copyOf(tops.keySet()), rows.revision());
+    }
+
+    /** Thread-safe. */
+    public KnownTops knownTops() {
+        return known;
     }
 
     Charges charges() {
@@ -89,7 +101,9 @@ public final class VersionStore {
         }
         new VersionLocks(tree, top).changeDefault(settings(top), settings);
         topsChanged = true;
-        tops.put(top, settings);
+        if (tops.put(top, settings) == null) {
+            publishTops();
+        }
         rows.putPayload(key, settings.encode());
         if (settings.isOn()) {
             versions.tops().add(rows, top);
@@ -103,17 +117,25 @@ public final class VersionStore {
     void forget(long top) {
         topsChanged = true;
         tops.remove(top);
+        publishTops();
         new Shares(tree).release(Pool.VERSIONED, new VersionKey.Settings(top));
         rows.remove(new VersionKey.Settings(top));
-        rows.remove(new VersionKey.CompleteSince(top));
+        rows.remove(new VersionKey.Missing(top));
         rows.remove(new VersionKey.FormerLock(top));
         Sweep.remove(rows, top);
     }
 
     /** Notes that versions which were current before a time may be missing. */
     void noteGap(long top, long nanos) {
-        if (nanos > versions.completeSince(top)) {
-            rows.putNumber(new VersionKey.CompleteSince(top), nanos);
+        noteGap(top, 0, nanos);
+    }
+
+    private void noteGap(long top, long sinceNanos, long untilNanos) {
+        Gaps gaps = sinceNanos < untilNanos ? Gaps.of(rows, top) : null;
+        if (gaps != null && !gaps.cover(sinceNanos, untilNanos)) {
+            rows.putPayload(
+                    new VersionKey.Missing(top),
+                    gaps.and(sinceNanos, untilNanos).encode());
         }
     }
 
@@ -140,12 +162,10 @@ public final class VersionStore {
     /** Lets a current version go for good, without a marker, unless it is locked. The same command must then delete its file. */
     public void discard(long top, LookupResult place, Inode file, boolean overrides) {
         VersionLocks locks = new VersionLocks(tree, top);
-        locks.requireRemovable(
-                place.path(),
-                locks.atEnd(settings(top), versions.head(top, place, file).info(), true),
-                overrides);
+        VersionInfo info = versions.head(top, place, file).info();
+        locks.requireRemovable(place.path(), locks.atEnd(settings(top), info, true), overrides);
         saveHead(top, place, Head.GONE);
-        noteGap(top, tree.nowNanos());
+        noteGap(top, info.sinceNanos(), tree.nowNanos());
     }
 
     // ---- old versions ----
@@ -307,7 +327,7 @@ public final class VersionStore {
                     .requireRemovable(path, version.info().lock(), overrides);
         }
         if (!version.isMarker()) {
-            noteGap(version.top(), version.untilNanos());
+            noteGap(version.top(), version.info().sinceNanos(), version.untilNanos());
         }
         free(version);
     }
@@ -371,7 +391,8 @@ public final class VersionStore {
     }
 
     /** The delete marker of a key if that has no other version; otherwise null. */
-    @Nullable OldVersion loneMarker(long top, String key) {
+    @Nullable
+    OldVersion loneMarker(long top, String key) {
         Lookahead<OldVersion> left = versions.of(top, key);
         OldVersion first = left.hasNext() ? left.next() : null;
         return first != null && first.isMarker() && !left.hasNext() ? first : null;

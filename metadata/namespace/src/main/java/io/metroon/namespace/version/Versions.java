@@ -63,6 +63,15 @@ public record Versions(TreeView tree) {
                         || !head(top, place, entry).info().isNull());
     }
 
+    /** Requires that only its owner links a file into a top: EPERM. Its versions count for that owner, and may get locked. */
+    public void requireLinkable(LookupResult from, Inode file, LookupResult to) {
+        long top = !tree.has(Feature.VERSIONS) || tree.permissions().isOwner(file) ? 0 : topOf(to.directory());
+        if (top != 0 && !tree.isAttached(from.directory(), top)) {
+            throw Checks.refused(
+                    ErrorCode.EPERM, to.path(), "only its owner links a file into a directory that keeps versions");
+        }
+    }
+
     /** The directories that an old version was in and that are old versions by now, by their depth below the top. */
     public SortedMap<Integer, OldVersion> formerParents(OldVersion version) {
         SortedMap<Integer, OldVersion> found = new TreeMap<>();
@@ -132,7 +141,12 @@ public record Versions(TreeView tree) {
 
     /** The time from which on a top lacks no version, apart from those. */
     public long completeSince(long top) {
-        return tree.view().number(new VersionKey.CompleteSince(top));
+        return Gaps.of(tree.view(), top).endNanos();
+    }
+
+    /** Whether a top has all versions of a time, apart from those. */
+    public boolean isCompleteAt(long top, long nanos) {
+        return !Gaps.of(tree.view(), top).cover(nanos, nanos + 1);
     }
 
     /** False while housekeeping writes the versions that a recursive delete or a large restore leaves. Until then, absence proves nothing. */

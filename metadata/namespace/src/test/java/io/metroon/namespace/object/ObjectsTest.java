@@ -43,6 +43,7 @@ import io.metroon.namespace.store.Table;
 import io.metroon.namespace.store.View;
 import io.metroon.namespace.tree.Overlay;
 import io.metroon.namespace.tree.Principal;
+import io.metroon.namespace.version.KnownTops;
 import io.metroon.testing.Effort;
 import io.metroon.testing.Seeds;
 import java.io.IOException;
@@ -238,7 +239,8 @@ class ObjectsTest {
         };
         new ObjectReader(
                         new VisibleTree(counting, counting, Overlay.NONE, Limits.DEFAULT, Principal.SYSTEM),
-                        FeatureLevel.NEWEST)
+                        FeatureLevel.NEWEST,
+                        KnownTops.UNKNOWN)
                 .answer(new ObjectQuery.Keys(BUCKET, "", delimited, "m1", 20));
         return rows.get();
     }

@@ -23,8 +23,10 @@ import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.Name;
 import io.metroon.namespace.store.NamespaceStore;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -172,5 +174,37 @@ class LockedSnapshotTest {
 
         assertThat(List.of(create, lock(DAY), schedule(DAY, DAY), bound(0)))
                 .allMatch(command -> held.refused(command).detail().contains("feature level 14"));
+    }
+
+    @Test
+    void theLockedBytes_areWhatStaysWithoutTheOtherSnapshots() {
+        Random random = new Random(1);
+        List<String> directories = List.of("/d", "/d/e", "/o");
+        List<Command> deletes = new ArrayList<>(
+                List.of(DELETE, new Command.Snapshot(new SnapshotChange.Delete(path("/"), Name.of("empty")))));
+        tester.must(directory("/d/e"), directory("/o"));
+        for (int i = 1; i <= 300; i++) {
+            String directory = directories.get(random.nextInt(3));
+            tester.must(content(directory + "/" + random.nextInt(8), "x".repeat(i)));
+            if (i % 70 == 0) {
+                tester.must(Tester.hardLink("/d/f", directory + "/link" + i), content("/d/f", "x".repeat(i)));
+                tester.must(
+                        new Command.Snapshot(new SnapshotChange.Create(path(directory), Name.of("s" + i), false, DAY)));
+            } else if (i % 7 == 0) {
+                tester.must(take(directory, "s" + i));
+                deletes.add(new Command.Snapshot(new SnapshotChange.Delete(path(directory), Name.of("s" + i))));
+            }
+        }
+        LockedPreimages locked = new LockedPreimages();
+        for (int step = 0; step < 100; step++) {
+            locked.step(tester.namespace.state(), tester.stampMillis, tester.stampMillis, 7);
+        }
+        assertThat(locked.bytes())
+                .isPositive()
+                .isLessThan(tester.namespace.retained().snapshotBytes());
+
+        deletes.forEach(tester::must);
+        tester.reclaim();
+        assertThat(locked.bytes()).isEqualTo(tester.namespace.retained().snapshotBytes());
     }
 }

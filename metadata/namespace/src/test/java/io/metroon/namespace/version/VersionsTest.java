@@ -35,22 +35,31 @@ import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.model.object.ObjectChange;
 import io.metroon.namespace.model.object.ObjectKey;
 import io.metroon.namespace.model.object.ObjectMatch;
+import io.metroon.namespace.model.object.ObjectQuery;
+import io.metroon.namespace.model.object.ObjectVersion;
 import io.metroon.namespace.model.version.VersionChange;
 import io.metroon.namespace.model.version.VersionLock;
 import io.metroon.namespace.model.version.VersionSettings;
 import io.metroon.namespace.model.version.VersionStep;
 import io.metroon.namespace.model.version.VersionTotals;
 import io.metroon.namespace.restore.RollbackTest;
+import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.Budget;
+import io.metroon.namespace.store.NamespaceState;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.store.Table;
+import io.metroon.namespace.store.View;
 import io.metroon.testing.Effort;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -500,5 +509,97 @@ class VersionsTest {
                         root.purge("/v", false).removed(),
                         root.purge("/v", true).removed()))
                 .containsExactly(0L, 1L);
+    }
+
+    private void deleteById(String file, int rank) {
+        ObjectKey key = new ObjectKey(path(file), 1, false)
+                .at(root.list(file).get(rank).info().id());
+        tester.must(new Command.OnObjects(new ObjectChange.Delete(key, ObjectMatch.NONE)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aVersionThatWasDeletedByItsId_isMissingOnlyAtItsOwnTime(int rank) {
+        tester.must(content("/v/f", "good"));
+        long good = root.moment();
+        tester.must(content("/v/f", "bad"), content("/v/new", "x"));
+        long bad = root.moment();
+        tester.must(content("/v/f", "worse"));
+        long worse = root.moment();
+        deleteById("/v/f", rank);
+
+        assertThat(root.restore("/v", rank == 0 ? worse : bad).complete()).isFalse();
+        assertThat(root.restore("/v", good)).isEqualTo(new VersionStep(1, 1, 0, 0, true, null));
+        assertThat(tester.read("/v/f")).isEqualTo("good");
+    }
+
+    @Test
+    @Tag("full")
+    void amongManyMissingVersions_noneIsForgotten() {
+        Random random = new Random(1);
+        List<Long> kept = new ArrayList<>();
+        for (int i = 0; i < 120; i++) {
+            tester.must(content("/v/f", "x"));
+            kept.add(0, root.moment());
+        }
+        List<Long> missing = new ArrayList<>();
+        while (missing.size() < 50) {
+            int rank = 1 + random.nextInt(kept.size() - 1);
+            deleteById("/v/f", rank);
+            missing.add(kept.remove(rank));
+        }
+        assertThat(missing).noneMatch(time -> root.restore("/v", time).complete());
+        assertThat(kept).filteredOn(time -> root.restore("/v", time).complete()).hasSizeGreaterThan(kept.size() / 2);
+    }
+
+    @Test
+    void anothersFile_isNotLinkedInFromOutside() {
+        tester.must(
+                directory("/open"), chmod("/open", 0777), by("ada", content("/open/f", "a")), chmod("/open/f", 0666));
+        assertThat(tester.refused(by("bob", hardLink("/open/f", "/v/f"))).code())
+                .isEqualTo(ErrorCode.EPERM);
+        tester.must(
+                by("ada", hardLink("/open/f", "/v/f")),
+                by("bob", hardLink("/v/f", "/v/g")),
+                by("bob", hardLink("/v/f", "/open/g")));
+    }
+
+    private Reply getObject(String file, NamespaceState at) {
+        return tester.namespace
+                .query(new Query.OnObjects(new ObjectQuery.Get(new ObjectKey(path(file), 1, false), false)), at)
+                .reply();
+    }
+
+    @Test
+    void aGetInAnotherBucket_readsNoRowOfVersions() {
+        tester.must(directory("/b"), content("/b/f", "a"));
+        NamespaceState now = tester.namespace.state();
+        List<Table> read = new ArrayList<>();
+        View noting = new View() {
+            @Override
+            public byte @Nullable [] get(Table table, byte[] key) {
+                read.add(table);
+                return now.view().get(table, key);
+            }
+
+            @Override
+            public Iterator<Row> scan(Table table, byte[] from) {
+                read.add(table);
+                return now.view().scan(table, from);
+            }
+        };
+        assertThat(getObject("/b/f", new NamespaceState(now.head(), noting, now.changes())))
+                .isInstanceOf(Reply.Stated.class);
+        assertThat(read).contains(Table.DENTRY).doesNotContain(Table.VERSION);
+    }
+
+    @Test
+    void aGetAtAnEarlierState_hasItsVersions() {
+        tester.must(content("/v/f", "a"));
+        NamespaceState before = tester.namespace.state();
+        tester.must(History.turn("/v", VersionSettings.State.OFF));
+        tester.reclaim();
+        assertThat(ObjectVersion.of(((Reply.Stated) getObject("/v/f", before)).stat()))
+                .isPresent();
     }
 }

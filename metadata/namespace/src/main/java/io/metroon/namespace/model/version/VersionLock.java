@@ -28,6 +28,15 @@ public record VersionLock(
         return new VersionLock(mode, retention, held, before.also);
     }
 
+    /** This lock or its {@link #also}, whichever has the retention that ends last. */
+    public VersionLock longest() {
+        return also != null && also.longest().untilMillis() > untilMillis() ? also.longest() : this;
+    }
+
+    private long untilMillis() {
+        return retention == null ? 0 : retention.untilMillis();
+    }
+
     public enum Mode {
         /** The owner of the versioned directory and superusers can override it. */
         GOVERNANCE,
