@@ -4,6 +4,8 @@
 set -eu
 box=$(dirname "$(realpath "$0")")/box.sh dir=$1
 "$box" start "$dir"
+# Writing and deleting the layers takes a slow disk two minutes. The volumes stay on it.
+"$box" in "$dir" mount --mkdir -t tmpfs tmpfs /var/lib/docker/overlay2
 "$box" spawn "$dir" dockerd --oom-score-adjust 0 --bip 10.23.200.1/24 --default-address-pool base=10.23.208.0/20,size=24
 mkdir -p "$dir/home/.docker/cli-plugins"; ln -sf "$TOOLS/conda/bin/docker-compose" "$dir/home/.docker/cli-plugins"
 docker() { "$box" in "$dir" /usr/bin/docker "$@"; }

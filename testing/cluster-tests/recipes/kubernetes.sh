@@ -1,5 +1,5 @@
 #!/bin/bash
-# The scenes of docs/operations/kubernetes.md. Each expects what those above it have left, up to "uninstall".
+# The scenes of docs/operations/kubernetes.md. Up to "copied_volumes" they expect "installation"; KubernetesTest has their sequences.
 BUCKET_HOST=10.23.0.254
 # shellcheck source=testing/cluster-tests/recipes/lib.sh
 . "$(dirname "$0")/lib.sh"

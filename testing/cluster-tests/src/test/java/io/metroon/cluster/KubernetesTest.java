@@ -77,19 +77,28 @@ class KubernetesTest {
 
     @Test
     @Tag("helm")
+    void lostVolumesAndALostWorker_loseNothingAcknowledged() throws Exception {
+        Engine.play("kubernetes", Map.of(), "installation first_volume_lost other_volumes worker_cut_off");
+    }
+
+    @Test
+    @Tag("helm-nodes")
     void everyChangeOfNodes_works_andLosesNothingAcknowledged() throws Exception {
-        Engine.play(
-                "kubernetes",
-                Map.of(),
-                "installation first_volume_lost other_volumes five_nodes_and_three mistakes one_node_and_three worker_cut_off");
+        Engine.play("kubernetes", Map.of(), "installation five_nodes_and_three mistakes one_node_and_three");
     }
 
     @Test
     @Tag("helm-recovery")
-    void restoresReinstallationAndTheUpgrade_work_andLoseNothingAcknowledged() throws Exception {
+    void restoresAndReinstallation_work_andLoseNothingAcknowledged() throws Exception {
+        Engine.play("kubernetes", Map.of(), "installation backup_and_restore lost_quorum uninstall");
+    }
+
+    @Test
+    @Tag("helm-secrets")
+    void ownSecrets_andThoseOfTheFirstChart_work_andLoseNothingAcknowledged() throws Exception {
         Engine.play(
                 "kubernetes",
                 Map.of("OLD", EarlierRelease.LEVEL_12.checkout().toString()),
-                "installation backup_and_restore lost_quorum uninstall own_secrets from_version_0_1");
+                "own_secrets from_version_0_1");
     }
 }
