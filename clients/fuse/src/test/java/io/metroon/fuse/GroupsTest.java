@@ -35,7 +35,7 @@ class GroupsTest {
                 .build();
     }
 
-    @Tag("full")
+    @Tag(Effort.SCALED)
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void randomChangesOfGroups_areFollowed_throughCrashesAndHandovers(boolean delegates) throws IOException {
@@ -46,7 +46,7 @@ class GroupsTest {
             root.blocking().accounts().addUser("ada", List.of("own"), PASSWORD);
             ChangingGroups model = new ChangingGroups(root.blocking(), new Random(Seeds.one("groups")));
             try (Machine here = Machine.ofUser(node, ada, delegates, Duration.ZERO)) {
-                model.play(here, Effort.of(100, 1_000));
+                model.play(here, Effort.of(20, 100, 1_000));
             }
         }
     }

@@ -41,6 +41,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * One seed of {@link MountModelTest}: two machines, and steps that are drawn at random. Most are calls on a few names, whose results must be
@@ -79,8 +80,8 @@ final class ModelRun implements AutoCloseable {
     /** The states of the tree that the cluster may have. */
     private final Set<Map<String, String>> answered = new HashSet<>(Set.of(Map.of()));
 
-    /** The machines whose kernel may have a name that the other has moved or removed. */
-    private final Set<Machine> mayHaveReplacedNames = new HashSet<>();
+    /** For each machine, the paths that the other has moved or removed, and that its kernel may still have. */
+    private final Map<Machine, Set<String>> replaced = new HashMap<>();
 
     private final List<Step> steps = new ArrayList<>();
     private final List<Machine> machines;
@@ -103,10 +104,7 @@ final class ModelRun implements AutoCloseable {
         machines = List.of(new Machine(node, top, delegates, bug), new Machine(node, top, delegates, bug));
         here = machines.get(0);
         add(12, "", () -> here = other());
-        add(2, "", () -> {
-            here.kernel.forget();
-            mayHaveReplacedNames.remove(here);
-        });
+        add(2, "", this::forgetNames);
         add(6, "", () -> other().feed.hold());
         add(2, "", () -> here.catchUp());
         add(1, "", () -> here.feed.loseNext());
@@ -224,8 +222,8 @@ final class ModelRun implements AutoCloseable {
         boolean flag = random.nextBoolean();
         String what = path + " as " + who;
         switch (random.nextInt(13)) {
-            case 0, 1, 2 -> compare("read " + what, () -> tree.read(who, path), () -> kernel.readFile(who, path));
-            case 3 -> compare("list " + what, () -> tree.list(who, path), () -> kernel.list(who, path));
+            case 0, 1, 2 -> compare("read " + what, () -> tree.read(who, path), () -> kernel.readFile(who, path), path);
+            case 3 -> compare("list " + what, () -> tree.list(who, path), () -> kernel.list(who, path), path);
             case 4, 5 ->
                 change(
                         "write " + what,
@@ -234,66 +232,78 @@ final class ModelRun implements AutoCloseable {
                             answered.add(tree.state());
                             tree.write(who, path, text);
                         },
-                        () -> kernel.writeFile(who, path, text));
-            case 6, 7 -> change("mkdir " + what, () -> tree.mkdir(who, path), () -> kernel.mkdir(who, path));
+                        () -> kernel.writeFile(who, path, text), path);
+            case 6, 7 -> change("mkdir " + what, () -> tree.mkdir(who, path), () -> kernel.mkdir(who, path), path);
             case 8, 9 ->
                 change(
                         (flag ? "rmdir " : "unlink ") + what,
                         () -> tree.remove(who, path, flag),
-                        () -> kernel.remove(who, path, flag));
+                        () -> kernel.remove(who, path, flag), path);
             case 10 ->
                 change(
                         (flag ? "restrict " : "permit ") + path,
                         () -> tree.setClosed(path, flag),
-                        () -> kernel.chmod(new Caller(0, 0, who.pid()), path, flag ? 0700 : 0777));
+                        () -> kernel.chmod(new Caller(0, 0, who.pid()), path, flag ? 0700 : 0777), path);
             default -> {
                 if (!path.startsWith(to) && !to.startsWith(path)) {
                     compare(
                             "rename " + what + " to " + to,
                             ok(() -> tree.rename(who, path, to)),
                             ok(() -> kernel.rename(who, path, to)),
-                            tree.errorsOfEachPath(who, path, to));
+                            List.of(path, to), tree.errorsOfEachPath(who, path, to));
                     answered.add(tree.state());
                 }
             }
         }
     }
 
-    private void change(String what, Runnable model, Runnable mount) {
-        compare(what, ok(model), ok(mount));
+    private void change(String what, Runnable model, Runnable mount, String path) {
+        compare(what, ok(model), ok(mount), path);
         answered.add(tree.state());
     }
 
-    private void compare(String what, Supplier<?> model, Supplier<?> mount) {
-        compare(what, model, mount, Set.of());
+    private void compare(String what, Supplier<?> model, Supplier<?> mount, String... paths) {
+        compare(what, model, mount, List.of(paths), Set.of());
     }
 
     /** POSIX leaves open which of several errors that apply a call reports. */
-    private void compare(String what, Supplier<?> model, Supplier<?> mount, Set<String> otherErrors) {
+    private void compare(String what, Supplier<?> model, Supplier<?> mount, List<String> paths, Set<String> otherErrors) {
         String expected = outcome(model);
         String actual = outcome(mount);
         history.add("machine " + machines.indexOf(here) + ": " + what + ": " + actual);
-        // The kernel refuses a cached name by its type without any request, so no mount that lets it cache can prevent
-        // that.
-        // Otherwise only a replaced name excuses an error in place of EACCES.
+        // The kernel refuses a cached name by its type without asking the mount.
+        // Otherwise only a replaced name on the way excuses an error in place of EACCES.
         boolean excused = List.of("ENOTDIR", "EISDIR").contains(actual)
-                || mayHaveReplacedNames.contains(here)
+                || paths.stream().anyMatch(this::passesReplacedName)
                 || !expected.equals("EACCES");
         if (!actual.equals(expected) && actual.startsWith("E") && here.kernel.failedByCache && excused) {
             if (what.startsWith("read") || what.startsWith("list")) {
                 // The mount would renew the name for a reader.
                 here.catchUp();
             }
-            here.kernel.forget();
+            forgetNames();
             actual = outcome(mount);
         }
         if (actual.equals(OK) && what.matches("(rename|rmdir|unlink) .*")) {
-            mayHaveReplacedNames.add(other());
+            replaced.computeIfAbsent(other(), first -> new HashSet<>()).addAll(paths);
+            if (what.startsWith("rename") && replaced.containsKey(here)) {
+                // Outdated names move with their directory.
+                replaced.get(here).addAll(paths);
+            }
         }
         if (!otherErrors.contains(actual)) {
             assertThat(actual).as(what).isEqualTo(expected);
         }
         trace.add(what + ": " + (otherErrors.contains(actual) ? "an error of either path" : actual));
+    }
+
+    private boolean passesReplacedName(String path) {
+        return replaced.getOrDefault(here, Set.of()).stream().anyMatch(path::startsWith);
+    }
+
+    private void forgetNames() {
+        here.kernel.forget();
+        replaced.remove(here);
     }
 
     private static Supplier<String> ok(Runnable call) {

@@ -45,9 +45,10 @@ class MountModelTest {
     }
 
     @Test
+    @Tag(Effort.SCALED)
     void aBoundedMount() {
         try (InMemoryNode node = InMemoryNode.start()) {
-            new BoundedReader(node, new Random(Seeds.one("mount")), "/m").play(Effort.of(600, 6_000), false, Bug.NONE);
+            new BoundedReader(node, new Random(Seeds.one("mount")), "/m").play(Effort.of(200, 600, 6_000), false, Bug.NONE);
         }
     }
 

@@ -38,9 +38,9 @@ import org.junit.jupiter.api.Test;
  * for one state and chosen in another, or twice. One more namespace applies each slot with {@link ModelFiles} beside it, and every replica
  * must have its digest. One seed again: {@code -Dsimulation.seed=N}; more: {@code -Dsimulation.seeds=N}.
  */
-@Tag("full")
+@Tag(Effort.SCALED)
 class FilesSimulationTest {
-    private static final int SEEDS = Effort.of(3, 12);
+    private static final int SEEDS = Effort.of(1, 3, 12);
     private static final int MEMORY_BYTES = 20_000;
 
     @Test
@@ -51,7 +51,7 @@ class FilesSimulationTest {
         // Faults leave some seeds hardly any commands.
         for (long seed = base;
                 seed < base + (one != null ? 1 : Integer.getInteger("simulation.seeds", SEEDS))
-                        || (one == null && !succeeded.containsAll(List.of("Link", "Write", "Lock", "Restore")));
+                        || (one == null && SEEDS > 1 && !succeeded.containsAll(List.of("Link", "Write", "Lock", "Restore")));
                 seed++) {
             assertThat(seed - base).as("seeds without %s", succeeded).isLessThan(10_000);
             Run run = new Run();

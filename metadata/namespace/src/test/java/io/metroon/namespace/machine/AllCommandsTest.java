@@ -259,7 +259,6 @@ class AllCommandsTest {
 
     @ParameterizedTest
     @MethodSource("delegationSeeds")
-    @Tag("full")
     void aLockedSnapshot_outlastsASuperuser_andAClockThatJumpsByAYear(long seed) throws IOException {
         beginWithUsers(seed);
         Map<Long, Locked> locked = new HashMap<>();

@@ -382,12 +382,12 @@ public class LargeRestoreTest {
     }
 
     static LongStream seeds() {
-        return Seeds.of("namespace", Effort.of(3, 20));
+        return Seeds.of("namespace", Effort.of(1, 3, 20));
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
-    @Tag("full")
+    @Tag(Effort.SCALED)
     void afterEveryStep_theDirectoryIsAsInTheSnapshot_alsoOnAReplicaThatLoadsTheState(long seed) throws IOException {
         Random random = new Random(seed);
         int level = seed % 2 == 0 ? FeatureLevel.TENTH : FeatureLevel.NEWEST;

@@ -105,11 +105,12 @@ public class RollbackTest {
     }
 
     static LongStream seeds() {
-        return Seeds.of("namespace", Effort.of(39, 200));
+        return Seeds.of("namespace", Effort.of(5, 39, 200));
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag(Effort.SCALED)
     void afterRandomCommands_theDirectoryIsAsInTheSnapshot(long seed) throws IOException {
         Random random = new Random(seed);
         RandomCommands commands = new RandomCommands(random);
@@ -141,7 +142,7 @@ public class RollbackTest {
     /** Random commands seldom move directories into each other. */
     @ParameterizedTest
     @MethodSource("seeds")
-    @Tag("full")
+    @Tag(Effort.SCALED)
     void afterDirectoriesWereShuffled_everySnapshotIsAsItWas_andCanBeReturnedTo(long seed) throws IOException {
         Random random = new Random(seed);
         List<Map<String, String>> taken = new ArrayList<>();
