@@ -41,7 +41,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * One seed of {@link MountModelTest}: two machines, and steps that are drawn at random. Most are calls on a few names, whose results must be
@@ -232,25 +231,29 @@ final class ModelRun implements AutoCloseable {
                             answered.add(tree.state());
                             tree.write(who, path, text);
                         },
-                        () -> kernel.writeFile(who, path, text), path);
+                        () -> kernel.writeFile(who, path, text),
+                        path);
             case 6, 7 -> change("mkdir " + what, () -> tree.mkdir(who, path), () -> kernel.mkdir(who, path), path);
             case 8, 9 ->
                 change(
                         (flag ? "rmdir " : "unlink ") + what,
                         () -> tree.remove(who, path, flag),
-                        () -> kernel.remove(who, path, flag), path);
+                        () -> kernel.remove(who, path, flag),
+                        path);
             case 10 ->
                 change(
                         (flag ? "restrict " : "permit ") + path,
                         () -> tree.setClosed(path, flag),
-                        () -> kernel.chmod(new Caller(0, 0, who.pid()), path, flag ? 0700 : 0777), path);
+                        () -> kernel.chmod(new Caller(0, 0, who.pid()), path, flag ? 0700 : 0777),
+                        path);
             default -> {
                 if (!path.startsWith(to) && !to.startsWith(path)) {
                     compare(
                             "rename " + what + " to " + to,
                             ok(() -> tree.rename(who, path, to)),
                             ok(() -> kernel.rename(who, path, to)),
-                            List.of(path, to), tree.errorsOfEachPath(who, path, to));
+                            List.of(path, to),
+                            tree.errorsOfEachPath(who, path, to));
                     answered.add(tree.state());
                 }
             }
@@ -267,7 +270,8 @@ final class ModelRun implements AutoCloseable {
     }
 
     /** POSIX leaves open which of several errors that apply a call reports. */
-    private void compare(String what, Supplier<?> model, Supplier<?> mount, List<String> paths, Set<String> otherErrors) {
+    private void compare(
+            String what, Supplier<?> model, Supplier<?> mount, List<String> paths, Set<String> otherErrors) {
         String expected = outcome(model);
         String actual = outcome(mount);
         history.add("machine " + machines.indexOf(here) + ": " + what + ": " + actual);

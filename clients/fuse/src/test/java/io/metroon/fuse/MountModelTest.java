@@ -48,7 +48,8 @@ class MountModelTest {
     @Tag(Effort.SCALED)
     void aBoundedMount() {
         try (InMemoryNode node = InMemoryNode.start()) {
-            new BoundedReader(node, new Random(Seeds.one("mount")), "/m").play(Effort.of(200, 600, 6_000), false, Bug.NONE);
+            new BoundedReader(node, new Random(Seeds.one("mount")), "/m")
+                    .play(Effort.of(200, 600, 6_000), false, Bug.NONE);
         }
     }
 

@@ -51,7 +51,9 @@ class FilesSimulationTest {
         // Faults leave some seeds hardly any commands.
         for (long seed = base;
                 seed < base + (one != null ? 1 : Integer.getInteger("simulation.seeds", SEEDS))
-                        || (one == null && SEEDS > 1 && !succeeded.containsAll(List.of("Link", "Write", "Lock", "Restore")));
+                        || (one == null
+                                && SEEDS > 1
+                                && !succeeded.containsAll(List.of("Link", "Write", "Lock", "Restore")));
                 seed++) {
             assertThat(seed - base).as("seeds without %s", succeeded).isLessThan(10_000);
             Run run = new Run();

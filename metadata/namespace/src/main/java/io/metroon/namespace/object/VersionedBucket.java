@@ -70,8 +70,7 @@ record VersionedBucket(TreeView tree, FilePath path, long top, int topDepth, Ver
     }
 
     /** The version of the file that a key has; null if it has none. */
-    @Nullable
-    ObjectVersion current(String key) {
+    @Nullable ObjectVersion current(String key) {
         long directory = top;
         for (Iterator<String> names = List.of((prefix() + key).split("/", -1)).iterator(); ; ) {
             byte[] name = ObjectKey.bytes(names.next());
@@ -86,8 +85,7 @@ record VersionedBucket(TreeView tree, FilePath path, long top, int topDepth, Ver
     }
 
     /** The old version or marker of a key with an id, or {@link ObjectKey#NULL_VERSION}. */
-    @Nullable
-    OldVersion old(String key, long id) {
+    @Nullable OldVersion old(String key, long id) {
         Versions versions = new Versions(tree);
         OldVersion found = id == ObjectKey.NULL_VERSION
                 ? versions.findNull(top, prefix() + key)

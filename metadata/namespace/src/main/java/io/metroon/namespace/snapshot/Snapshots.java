@@ -63,8 +63,7 @@ public record Snapshots(View view) {
         return view.contains(new SnapshotKey.Changed(directory));
     }
 
-    @Nullable
-    DirectorySnapshot get(long directory, byte[] name) {
+    @Nullable DirectorySnapshot get(long directory, byte[] name) {
         RowKey key = new SnapshotKey.Named(directory, name);
         byte[] value = view.get(key);
         return value == null ? null : decode(new Row(key.bytes(), value));

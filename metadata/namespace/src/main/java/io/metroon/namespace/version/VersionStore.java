@@ -391,8 +391,7 @@ public final class VersionStore {
     }
 
     /** The delete marker of a key if that has no other version; otherwise null. */
-    @Nullable
-    OldVersion loneMarker(long top, String key) {
+    @Nullable OldVersion loneMarker(long top, String key) {
         Lookahead<OldVersion> left = versions.of(top, key);
         OldVersion first = left.hasNext() ? left.next() : null;
         return first != null && first.isMarker() && !left.hasNext() ? first : null;
