@@ -52,10 +52,17 @@ def overwrite(port: http.client.HTTPConnection, top: str) -> None:
             raise RuntimeError(f"a write in {top}: {result}")
 
 
-def compare(jobs: dict[str, Callable[[str], object]], rounds: int) -> None:
-    """The first round warms up."""
+def compare(jobs: dict[str, Callable[[str], object]], chosen: argparse.Namespace) -> None:
+    def all_jobs() -> float:
+        began = time.monotonic()
+        for job in jobs.values():
+            for top in TOPS:
+                job(top)
+        return time.monotonic() - began
+
+    mounts.warm_up("both directories", all_jobs, chosen.warm_up)
     ratios: dict[str, list[float]] = {title: [] for title in jobs}
-    for number in range(rounds + 1):
+    for number in range(chosen.rounds):
         for title, job in jobs.items():
             seconds = {}
             for top in TOPS[::1 if number % 2 else -1]:
@@ -63,7 +70,7 @@ def compare(jobs: dict[str, Callable[[str], object]], rounds: int) -> None:
                 job(top)
                 seconds[top] = time.monotonic() - began
             ratios[title].append(seconds["kept"] / seconds["plain"])
-    for title, (_, *counted) in ratios.items():
+    for title, counted in ratios.items():
         print(f"| {title} | {statistics.median(counted):.2f} | {min(counted):.2f} to {max(counted):.2f} |", flush=True)
 
 
@@ -84,19 +91,21 @@ def measure(machine: mounts.Machine, chosen: argparse.Namespace) -> None:
         "puts of 4 KiB, new files": puts,
         "the same over existing files": puts,
         "`rm -r` in the mount": lambda top: mounts.run("rm", "-r", point / top / "tree"),
-    }, chosen.rounds)
+    }, chosen)
 
     while (count := json.loads(persist(node, "GET", "/v1/versioning/metroon/kept"))["versions"]) < chosen.versions:
         if count % (100 * FILES) < FILES:
             print(f"{time.strftime('%X')} {count:,} versions", file=sys.stderr, flush=True)
-        overwrite(node, "kept")
+        # Both, since a row that was often rewritten is in more files of the store, with versions or without.
+        for top in TOPS:
+            overwrite(node, top)
     for top in TOPS:
         overwrite(node, top)
     compare({
         f"stats beside {count:,} versions": lambda top: [ask(node, "GET", f"/v1/fs/metroon/{top}/{n}") for n in range(FILES)],
         # A pattern keeps them out of the cache of listings.
         "listings of 1,000 files": lambda top: [ask(node, "GET", f"/v1/fs/metroon/{top}?list&glob=*") for _ in range(100)],
-    }, chosen.rounds)
+    }, chosen)
 
 
 def main() -> None:
@@ -104,7 +113,8 @@ def main() -> None:
     parser.add_argument("--port", type=int, default=18420, help="of the first node")
     parser.add_argument("--files", type=int, default=500, help="in each job that writes")
     parser.add_argument("--versions", type=int, default=1_000_000)
-    parser.add_argument("--rounds", type=int, default=7)
+    parser.add_argument("--rounds", type=int, default=15)
+    parser.add_argument("--warm-up", type=int, default=120, metavar="SECONDS", help="until the rate levels off, at most for so long")
     chosen = parser.parse_args()
     os.environ.setdefault("METROON", str(mounts.CHECKOUT / "deploy/metroon"))
     with tempfile.TemporaryDirectory() as work, mounts.Machine(Path(work)) as machine:
