@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * plugins and an S3 client write all the while, and keep files, a lock and an upload open.
  */
 @Tag("full")
+@Tag("held-upgrade")
 class HeldUpgradeTest {
     private static final EarlierRelease EARLIER = EarlierRelease.LEVEL_13;
     private static final int EARLIER_LEVEL = 13;
