@@ -97,7 +97,7 @@ record Credentials(TlsFiles files, Buffer certificate, Buffer key, Buffer author
     }
 
     /** Vert.x reads keys for RSA and elliptic curves, but not for EdDSA. */
-    KeyCertOptions keyCertificate() {
+    private KeyCertOptions keyCertificate() {
         try {
             if (!own().getPublicKey().getAlgorithm().startsWith("Ed")) {
                 return new PemKeyCertOptions().setCertValue(certificate).setKeyValue(key);
@@ -122,15 +122,17 @@ record Credentials(TlsFiles files, Buffer certificate, Buffer key, Buffer author
     }
 
     /**
-     * Checks that everything can be used.
+     * Checks that everything can be used, and returns the key with its certificate. Keep the result: Vert.x loads a key in PEM format through
+     * an encrypted key store, which takes five runs of PBKDF2, and would do so for each new server and client.
      *
      * @throws IOException naming the file and what is wrong
      */
-    void check(Vertx vertx) throws IOException {
+    KeyCertOptions load(Vertx vertx) throws IOException {
         X509Certificate own = own();
+        KeyManagerFactory factory;
         try {
-            X509KeyManager keys = (X509KeyManager)
-                    keyCertificate().getKeyManagerFactory(vertx).getKeyManagers()[0];
+            factory = keyCertificate().getKeyManagerFactory(vertx);
+            X509KeyManager keys = (X509KeyManager) factory.getKeyManagers()[0];
             String[] aliases = keys.getServerAliases(own.getPublicKey().getAlgorithm(), null);
             if (aliases == null || !isPair(keys.getPrivateKey(aliases[0]), own)) {
                 throw new IOException(files.key() + " is not the key of " + files.certificate());
@@ -153,6 +155,7 @@ record Credentials(TlsFiles files, Buffer certificate, Buffer key, Buffer author
                 throw new IOException(files.authority() + " has a damaged certificate", e);
             }
         }
+        return KeyCertOptions.wrap(factory);
     }
 
     private int revocations() {

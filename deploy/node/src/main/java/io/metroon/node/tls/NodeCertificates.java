@@ -6,6 +6,7 @@ import io.metroon.replica.transport.PeerTls;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.net.ClientSSLOptions;
+import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
 import io.vertx.core.net.SSLOptions;
 import io.vertx.core.net.ServerSSLOptions;
@@ -58,20 +59,32 @@ public final class NodeCertificates implements PeerTls {
     private volatile String refusal = "";
 
     /**
-     * The credentials in use.
+     * What the files contain.
      *
      * @param nodes for other nodes; absent if they are reached without TLS
      * @param clients for clients
-     * @param expiry when the first of them runs out
-     * @param due when the first of them should have been renewed
      */
-    private record Loaded(@Nullable Credentials nodes, Credentials clients, Instant expiry, Instant due) {}
+    private record Contents(@Nullable Credentials nodes, Credentials clients) {}
+
+    /**
+     * The {@link Contents} in use.
+     *
+     * @param nodesKey the key that other nodes see: that for clients if there is no other
+     * @param expiry when the first certificate runs out
+     * @param due when the first certificate should have been renewed
+     */
+    private record Loaded(
+            @Nullable Credentials nodes,
+            Credentials clients,
+            KeyCertOptions nodesKey,
+            KeyCertOptions clientsKey,
+            Instant expiry,
+            Instant due) {}
 
     private NodeCertificates(Vertx vertx, NodeConfig config) throws IOException {
         this.vertx = vertx;
         this.config = config;
-        loaded = read();
-        check(loaded);
+        loaded = load(read());
         toGateways = toGateways(loaded);
         users = users(loaded);
         hosts.addAll(loaded.clients.hosts());
@@ -120,11 +133,19 @@ public final class NodeCertificates implements PeerTls {
         return names.stream().distinct().toList();
     }
 
-    private Loaded read() throws IOException {
+    private Contents read() throws IOException {
         TlsFiles between = config.tls();
         TlsFiles forClients = config.http().tls();
         Credentials nodes = between == null ? null : Credentials.read(between);
         Credentials clients = forClients == null ? Objects.requireNonNull(nodes) : Credentials.read(forClients);
+        return new Contents(nodes, clients);
+    }
+
+    private Loaded load(Contents contents) throws IOException {
+        Credentials nodes = contents.nodes;
+        Credentials clients = contents.clients;
+        KeyCertOptions clientsKey = clients.load(vertx);
+        KeyCertOptions nodesKey = nodes == null || nodes.equals(clients) ? clientsKey : nodes.load(vertx);
         List<Credentials> all = nodes == null ? List.of(clients) : List.of(clients, nodes);
         Instant expiry = Instant.MAX;
         Instant due = Instant.MAX;
@@ -132,14 +153,7 @@ public final class NodeCertificates implements PeerTls {
             expiry = each.expiry().isBefore(expiry) ? each.expiry() : expiry;
             due = each.due().isBefore(due) ? each.due() : due;
         }
-        return new Loaded(nodes, clients, expiry, due);
-    }
-
-    private void check(Loaded read) throws IOException {
-        read.clients.check(vertx);
-        if (read.nodes != null) {
-            read.nodes.check(vertx);
-        }
+        return new Loaded(nodes, clients, nodesKey, clientsKey, expiry, due);
     }
 
     /**
@@ -148,12 +162,12 @@ public final class NodeCertificates implements PeerTls {
      */
     public synchronized boolean reload() {
         try {
-            Loaded found = read();
-            if (found.equals(loaded)) {
+            Contents contents = read();
+            if (contents.equals(new Contents(loaded.nodes, loaded.clients))) {
                 refusal = "";
                 return false;
             }
-            check(found);
+            Loaded found = load(contents);
             UserCertificates named = users(found);
             if (found.expiry.isBefore(Instant.now()) && found.expiry.isBefore(loaded.expiry)) {
                 throw new IOException("the new certificate ran out on " + day(found.expiry));
@@ -187,7 +201,7 @@ public final class NodeCertificates implements PeerTls {
         ServerSSLOptions options = new ServerSSLOptions()
                 .setUseAlpn(true)
                 .setApplicationLayerProtocols(List.of("h2", "http/1.1"))
-                .setKeyCertOptions(now.clients.keyCertificate())
+                .setKeyCertOptions(now.clientsKey)
                 .setClientAuth(requiresCertificate() ? ClientAuth.REQUIRED : ClientAuth.REQUEST);
         List<Credentials> trusted = trusted(now);
         refuseRevoked(options, trusted);
@@ -258,7 +272,7 @@ public final class NodeCertificates implements PeerTls {
     private ClientSSLOptions toGateways(Loaded now) {
         ClientSSLOptions options = new ClientSSLOptions()
                 .setHostnameVerificationAlgorithm("HTTPS")
-                .setKeyCertOptions((now.nodes == null ? now.clients : now.nodes).keyCertificate())
+                .setKeyCertOptions(now.nodesKey)
                 .setTrustOptions(config.http().tls() == null ? authorities(trusted(now)) : authoritiesOfAll(now));
         refuseRevoked(options, trusted(now));
         return options;
@@ -301,9 +315,10 @@ public final class NodeCertificates implements PeerTls {
 
     @Override
     public ServerSSLOptions incoming() {
-        Credentials nodes = Objects.requireNonNull(loaded.nodes);
+        Loaded now = loaded;
+        Credentials nodes = Objects.requireNonNull(now.nodes);
         ServerSSLOptions options = new ServerSSLOptions()
-                .setKeyCertOptions(nodes.keyCertificate())
+                .setKeyCertOptions(now.nodesKey)
                 .setTrustOptions(authorities(List.of(nodes)))
                 .setClientAuth(ClientAuth.REQUIRED);
         refuseRevoked(options, List.of(nodes));
@@ -312,9 +327,10 @@ public final class NodeCertificates implements PeerTls {
 
     @Override
     public ClientSSLOptions outgoing() {
-        Credentials nodes = Objects.requireNonNull(loaded.nodes);
+        Loaded now = loaded;
+        Credentials nodes = Objects.requireNonNull(now.nodes);
         ClientSSLOptions options = new ClientSSLOptions()
-                .setKeyCertOptions(nodes.keyCertificate())
+                .setKeyCertOptions(now.nodesKey)
                 .setTrustOptions(authorities(List.of(nodes)))
                 .setHostnameVerificationAlgorithm("");
         refuseRevoked(options, List.of(nodes));

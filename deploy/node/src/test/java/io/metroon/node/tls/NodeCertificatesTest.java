@@ -13,8 +13,10 @@ import io.metroon.node.config.NodeConfig;
 import io.metroon.node.config.TlsFiles;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.ConnectOptions;
+import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetServerOptions;
+import io.vertx.core.net.SSLOptions;
 import io.vertx.junit5.VertxExtension;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +25,7 @@ import java.security.KeyStore;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
+import javax.net.ssl.KeyManagerFactory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -100,6 +103,28 @@ class NodeCertificatesTest {
     }
 
     @Test
+    void allServersAndClients_shareOneLoadedKey_untilARenewal() throws Exception {
+        NodeCertificates loaded = load(certificate, key);
+        KeyManagerFactory first = keyOf(loaded.forClients());
+        assertThat(loaded.reload()).isFalse();
+        for (SSLOptions options : List.of(loaded.toGateways(), loaded.incoming(), loaded.outgoing())) {
+            assertThat(keyOf(options)).isSameAs(first);
+        }
+
+        issue("new.example");
+        write(certificate.getBytes(UTF_8), key.getBytes(UTF_8));
+        assertThat(loaded.reload()).isTrue();
+        for (SSLOptions options : List.of(loaded.toGateways(), loaded.incoming(), loaded.outgoing())) {
+            assertThat(keyOf(options)).isSameAs(keyOf(loaded.forClients())).isNotSameAs(first);
+        }
+    }
+
+    /** Vert.x copies the options for each server and client. */
+    private KeyManagerFactory keyOf(SSLOptions options) throws Exception {
+        return options.copy().getKeyCertOptions().getKeyManagerFactory(vertx);
+    }
+
+    @Test
     void hostNames_followARenewal() throws IOException {
         NodeCertificates loaded = load(certificate, key);
         Set<String> hosts = loaded.hosts();
@@ -148,8 +173,11 @@ class NodeCertificatesTest {
                 .setPort(server.actualPort())
                 .setSsl(true)
                 .setSslOptions(loaded.outgoing());
-        assertThat(vertx.createNetClient().connect(to).await().peerCertificates())
-                .containsExactly(store.getCertificate("mykey"));
+        // Vert.x closes a client or server that the garbage collector has found unused.
+        NetClient client = vertx.createNetClient();
+        assertThat(client.connect(to).await().peerCertificates()).containsExactly(store.getCertificate("mykey"));
+        client.close().await();
+        server.close().await();
         assertThatIOException().isThrownBy(() -> load(own, key)).withMessageContaining("is not the key of");
     }
 
