@@ -166,9 +166,7 @@ def start(machine: mounts.Machine, port: int) -> list[System]:
 
 
 def row(title: str, own: list[float], peer: list[float]) -> str:
-    ratios = [seconds / other for seconds, other in zip(own, peer, strict=True)]
-    spread = f" ({min(ratios):.2f} to {max(ratios):.2f})" if len(ratios) > 1 else ""
-    return f"| {title} | {statistics.median(own):.2f} | {statistics.median(peer):.2f} | {statistics.median(ratios):.2f}{spread} |"
+    return f"| {title} | {statistics.median(own):.2f} | {statistics.median(peer):.2f} | {lone.ratio(own, peer)} |"
 
 
 def table(times: Times) -> str:

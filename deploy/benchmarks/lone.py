@@ -77,11 +77,16 @@ def by_http(node: str, calls: int) -> float:
         return milliseconds(lambda number: put(f"{directory}/{number}"), calls)
 
 
+def ratio(own: list[float], others: list[float]) -> str:
+    """The median of the ratios within each round, and their range."""
+    ratios = [one / other for one, other in zip(own, others, strict=True)]
+    return f"{statistics.median(ratios):.2f}" + (f" ({min(ratios):.2f} to {max(ratios):.2f})" if len(ratios) > 1 else "")
+
+
 def table(heading: str, rounds: Rounds, unit: str, unit_title: str) -> str:
-    """With the ratios to the row `unit`, if there is one. They are taken within each round."""
+    """With the ratios to the row `unit`, if there is one."""
     lines = [f"| {heading} | ms | ÷ {unit_title} |", "|---|---|---|"]
     for title, own in rounds.items():
-        ratios = [one / other for one, other in zip(own, rounds[unit], strict=True)] if unit in rounds and title != unit else []
-        ratio = f"{statistics.median(ratios):.2f} ({min(ratios):.2f} to {max(ratios):.2f})" if ratios else ""
-        lines.append(f"| {title} | {statistics.median(own):.2f} | {ratio} |")
+        compared = ratio(own, rounds[unit]) if unit in rounds and title != unit else ""
+        lines.append(f"| {title} | {statistics.median(own):.2f} | {compared} |")
     return "\n".join(lines)

@@ -3,10 +3,10 @@
 Metroon has three nodes and syncs every change. It is mounted twice, once with --delegate. SeaweedFS has one master, one filer and
 three volume servers with a copy each, and otherwise its defaults, which sync nothing. MooseFS has one master and three chunk servers with a
 copy each, and syncs its log and each close. bindfs passes calls to the local disk. The systems
-take turns in each round, and ratios are taken within a round: of the mount with --delegate if it takes part, but to a baseline in the same mode.
+take turns in each round, and ratios are taken within a round. A table shows their median and their range.
 
 MooseFS needs root, for a network namespace. The baseline is another release of Metroon, whose launcher the variable BASELINE names.
-The system "secured" is a further cluster with TLS and a user who isn't root, and takes part only if it is named.
+Two further clusters take part only if they are named: "secured" has TLS and a user who isn't root, and "raft" the other engine.
 
 The job "lone" times one create after the other beside the floor, and "new" the first 2,000 in a new cluster and mount, also of the baseline.
 With --distant as the first option, it measures a large tree over a slow link instead. --creates is short for --systems metroon --jobs lone.
@@ -15,6 +15,7 @@ import argparse
 import contextlib
 import dataclasses
 import functools
+import itertools
 import json
 import os
 import random
@@ -385,6 +386,13 @@ def secured(machine: Machine, port: int) -> Path:
     return machine.mount("secured", lambda point: [launcher, "mount", "--foreground", "--token-file", token, "--data", data, "/secured", point])
 
 
+def raft(machine: Machine, port: int) -> Path:
+    launcher, data = Path(os.environ["METROON"]).absolute(), machine.work / "raft"
+    up(machine, launcher, data, port + 75, "--engine", "raft")
+    run(launcher, "mkdir", "/raft", "--data", data)
+    return machine.mount("raft", lambda point: [launcher, "mount", "--foreground", "--data", data, "/raft", point])
+
+
 def baseline(machine: Machine, port: int) -> Path:
     return metroon(machine, port + 50, "baseline", variable="BASELINE")
 
@@ -473,6 +481,7 @@ SYSTEMS = {
     "metroon": System("Metroon", "java", metroon),
     "delegated": System("with `--delegate`", "java", delegated),
     "secured": System("with TLS and a user", "java", secured),
+    "raft": System("with Raft", "java", raft),
     "baseline": System("baseline", "java", baseline, "BASELINE"),
     "baseline-delegated": System("baseline with `--delegate`", "java", baseline_delegated, "BASELINE"),
     "moosefs": System("MooseFS", "mfsmaster", moosefs, "OWN_ADDRESS"),
@@ -480,6 +489,8 @@ SYSTEMS = {
     "bindfs": System("bindfs", "bindfs", bindfs),
 }
 OWN = ("metroon", "delegated")
+VARIANTS = ("secured", "raft")
+PEERS = ("moosefs", "seaweedfs", "bindfs")
 # Jobs with tables of their own.
 LONE_JOBS = ["lone", "new"]
 BASELINES = {"baseline": "metroon", "baseline-delegated": "delegated"}
@@ -523,7 +534,7 @@ def lone_calls(machine: Machine, points: dict[str, Path], chosen: argparse.Names
     calls: dict[str, Callable[[int], float]] = {lone.FLOOR: functools.partial(lone.floor, machine.work)} if shutil.which("cc") else {}
     if "metroon" in points:
         calls["a create by HTTP"] = functools.partial(lone.by_http, f"http://{HOST}:{machine.ports[points['metroon']]}")
-    for name in (name for name in ("metroon", "secured", "baseline") if name in points):
+    for name in (name for name in ("metroon", *VARIANTS, "baseline") if name in points):
         calls[f"an empty file in the mount: {SYSTEMS[name].title}"] = functools.partial(lone.in_mount, points[name])
     for title, call in calls.items():
         if title != lone.FLOOR:
@@ -568,16 +579,15 @@ def measure(ports: dict[Path, int], points: dict[str, Path], jobs: list[str], in
 
 def table(times: Times, inputs: Inputs) -> str:
     systems = list(next(iter(times.values())))
-    compared = next((system for system in reversed(OWN) if system in systems), "")
-    pairs = [(BASELINES.get(other, compared), other) for other in systems if other not in (*OWN, "secured")]
-    pairs = [pair for pair in [*pairs, ("secured", "metroon")] if set(pair) <= set(systems)]
+    pairs = [*itertools.product(OWN, PEERS), *((own, old) for old, own in BASELINES.items()), *((one, "metroon") for one in VARIANTS)]
+    pairs = [pair for pair in pairs if set(pair) <= set(systems)]
     rows = [["Seconds"] + [SYSTEMS[system].title for system in systems] + [
-        f"{'secured ' if one == 'secured' else ''}÷ {SYSTEMS[other].title}" for one, other in pairs]]
+        f"{SYSTEMS[one].title} ÷ {SYSTEMS[other].title}" for one, other in pairs]]
     files = len(inputs.names)
     for job, of in times.items():
-        ratios = ([own / theirs for own, theirs in zip(of[one], of[other], strict=True)] for one, other in pairs)
+        ratios = [lone.ratio(of[one], of[other]) for one, other in pairs]
         title = JOBS[job].title.format(files=files, stats=files * STATS_PER_FILE, mebibytes=inputs.mebibytes)
-        rows.append([title] + [f"{statistics.median(figures):.2f}" for figures in (*of.values(), *ratios)])
+        rows.append([title] + [f"{statistics.median(seconds):.2f}" for seconds in of.values()] + ratios)
     lines = ["| " + " | ".join(row) + " |" for row in rows]
     return "\n".join([lines[0], "|" + "---|" * len(rows[0]), *lines[1:]])
 
@@ -599,7 +609,7 @@ def options() -> argparse.Namespace:
     parser.add_argument("--files", type=int, default=1000, help="files, appends and random accesses of a job (default: 1000)")
     parser.add_argument("--mebibytes", type=int, default=256, help="size of the large file (default: 256)")
     parser.add_argument("--jobs", type=some_of([*JOBS, *LONE_JOBS]), default=[*JOBS, "lone"], help=",".join([*JOBS, *LONE_JOBS]))
-    parser.add_argument("--systems", type=some_of(list(SYSTEMS)), default=[name for name in SYSTEMS if name != "secured"],
+    parser.add_argument("--systems", type=some_of(list(SYSTEMS)), default=[name for name in SYSTEMS if name not in VARIANTS],
                         help=",".join(SYSTEMS))
     parser.add_argument("--port", type=int, default=22000, help="the first of 220 ports that may be used (default: 22000)")
     parser.add_argument("--directory", type=Path, help="where the data goes while it runs (default: the temporary directory)")

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Measures Metroon beside ZooKeeper, etcd and HDFS on this machine, each as three processes that sync every change, and
 # writes a report. --help lists the options. Builds what changed, and gets ZooKeeper and HDFS from Maven Central. etcd must
-# be on the PATH, or it is left out. Take 3.5 or newer: Debian 12's etcd-server is 3.4.
+# be on the PATH, or it is left out. Take 3.5 or newer: Debian 13 has it, Debian 12 and conda-forge have 3.4.
 set -eu
 
 home=$("$(dirname -- "$0")/../../testing/benchmarks/build.sh" peers)
