@@ -97,4 +97,12 @@ class PartsTest {
         }
         assertThat(picked).isEqualTo(slices);
     }
+
+    @Test
+    void withoutTheReleasesInTheHistory_noSliceIsPickedThatNeedsThem() throws Exception {
+        tree.run(1, "git", "init", "-q");
+        assertThat(tree.run(1, PARTS, "possible").lines())
+                .contains("tools")
+                .doesNotContain("held-upgrade", "upgrades", "package-upgrades", "systemd");
+    }
 }
