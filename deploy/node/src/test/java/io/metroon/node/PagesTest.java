@@ -114,8 +114,10 @@ class PagesTest {
 
     @Test
     void theRatiosOfTheReadme_areThoseOfThePerformancePage() throws IOException {
+        String page = Files.readString(CHECKOUT.resolve("docs/performance.md"));
         // A row is the measure, Metroon's own figure if the table has it, and the ratios to three peers.
-        Map<String, List<String>> measured = rows(Files.readString(CHECKOUT.resolve("docs/performance.md"))).stream()
+        // The README leaves out their ranges.
+        Map<String, List<String>> measured = rows(page.replaceAll(" \\([0-9.]+ to [0-9.]+\\)", "")).stream()
                 .filter(row -> row.size() == 5)
                 .collect(Collectors.toMap(row -> row.get(0), row -> row.subList(2, 5)));
         assertThat(rows(Files.readString(CHECKOUT.resolve("README.md"))))
