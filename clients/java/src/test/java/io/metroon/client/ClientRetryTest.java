@@ -180,7 +180,7 @@ class ClientRetryTest {
     @ParameterizedTest
     @EnumSource(
             value = Fault.class,
-            names = {"UNAVAILABLE", "UNAVAILABLE_FOR_A_SECOND"})
+            names = {"UNAVAILABLE", "UNAVAILABLE_FOR_A_WHILE"})
     void clusterChange_isRepeated_ifNothingHappened(Fault fault) {
         cluster.node(1).fail(fault);
         try (MetroonClient client = client(cluster.endpoints()).build()) {
@@ -193,7 +193,7 @@ class ClientRetryTest {
     @ParameterizedTest
     @EnumSource(
             value = Fault.class,
-            names = {"UNAVAILABLE", "UNAVAILABLE_FOR_A_SECOND"},
+            names = {"UNAVAILABLE", "UNAVAILABLE_FOR_A_WHILE"},
             mode = EnumSource.Mode.EXCLUDE)
     void clusterChange_isNotRepeated_ifItMayHaveHappened(Fault fault) {
         cluster.node(1).fail(fault);
@@ -318,10 +318,10 @@ class ClientRetryTest {
     @Test
     void status503FromAllNodes_isUnavailable() {
         for (int id = 1; id <= 3; id++) {
-            cluster.node(id).fail(Fault.UNAVAILABLE_FOR_A_SECOND);
+            cluster.node(id).retryAfter(Duration.ofMinutes(1));
+            cluster.node(id).fail(Fault.UNAVAILABLE_FOR_A_WHILE);
         }
-        try (MetroonClient client =
-                client(cluster.endpoints()).timeout(Duration.ofMillis(500)).build()) {
+        try (MetroonClient client = client(cluster.endpoints()).build()) {
             assertThatThrownBy(() -> client.blocking().createFile("/x")).isInstanceOf(UnavailableException.class);
             assertThat(cluster.effects()).isZero();
         }
@@ -360,7 +360,8 @@ class ClientRetryTest {
 
     @Test
     void retryAfter_isRespected_whileOtherNodesAreTried() {
-        cluster.node(1).fail(Fault.UNAVAILABLE_FOR_A_SECOND);
+        cluster.node(1).retryAfter(Duration.ofMinutes(1));
+        cluster.node(1).fail(Fault.UNAVAILABLE_FOR_A_WHILE);
         try (MetroonClient client = client(cluster.endpoints()).build()) {
             client.blocking().createFile("/x");
             client.blocking().createFile("/y");
@@ -385,9 +386,9 @@ class ClientRetryTest {
     @Test
     void unknownOutcome_staysUnknown_after503() {
         try (LoopbackCluster one = LoopbackCluster.start(1);
-                MetroonClient client =
-                        client(one.endpoints()).timeout(Duration.ofSeconds(1)).build()) {
-            one.node(1).fail(Fault.TIMEOUT_AFTER, Fault.UNAVAILABLE_FOR_A_SECOND);
+                MetroonClient client = client(one.endpoints()).build()) {
+            one.node(1).retryAfter(Duration.ofMinutes(1));
+            one.node(1).fail(Fault.TIMEOUT_AFTER, Fault.UNAVAILABLE_FOR_A_WHILE);
             assertThatThrownBy(() -> client.blocking().createFile("/x")).isInstanceOf(OutcomeUnknownException.class);
         }
     }

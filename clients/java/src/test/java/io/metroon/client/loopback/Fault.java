@@ -4,8 +4,8 @@ package io.metroon.client.loopback;
 public enum Fault {
     /** Replies 503 without executing the request. */
     UNAVAILABLE,
-    /** Replies 503 with {@code Retry-After: 1} without executing the request. */
-    UNAVAILABLE_FOR_A_SECOND,
+    /** Replies 503 with {@link LoopbackNode#retryAfter Retry-After} without executing the request. */
+    UNAVAILABLE_FOR_A_WHILE,
     /** Replies 504 without executing the request. */
     TIMEOUT_BEFORE,
     /** Executes the request, then replies 504. */

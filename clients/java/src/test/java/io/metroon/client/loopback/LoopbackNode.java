@@ -37,6 +37,7 @@ public final class LoopbackNode {
     private final CountDownLatch stopping = new CountDownLatch(1);
     private final Queue<Fault> faults = new ConcurrentLinkedQueue<>();
     private final List<String> requests = new CopyOnWriteArrayList<>();
+    private volatile Duration retryAfter = Duration.ofSeconds(1);
     private volatile byte[] backup = {};
     private volatile Duration backupPreparation = Duration.ZERO;
     private volatile boolean rangesIgnored;
@@ -66,6 +67,11 @@ public final class LoopbackNode {
     /** Adds faults for the next requests, one for each. Requests for {@code /v1/cluster} are not affected. */
     public void fail(Fault... next) {
         faults.addAll(List.of(next));
+    }
+
+    /** The pause that {@link Fault#UNAVAILABLE_FOR_A_WHILE} asks for, by default a second. */
+    public void retryAfter(Duration pause) {
+        retryAfter = pause;
     }
 
     /** The received requests: method, target, read mode and range. */
@@ -121,8 +127,8 @@ public final class LoopbackNode {
         }
         switch (fault) {
             case UNAVAILABLE -> problem(exchange, 503, "EAGAIN");
-            case UNAVAILABLE_FOR_A_SECOND -> {
-                exchange.getResponseHeaders().set("Retry-After", "1");
+            case UNAVAILABLE_FOR_A_WHILE -> {
+                exchange.getResponseHeaders().set("Retry-After", Long.toString(retryAfter.toSeconds()));
                 problem(exchange, 503, "EAGAIN");
             }
             case TIMEOUT_BEFORE, TIMEOUT_AFTER -> problem(exchange, 504, "ETIMEDOUT");
