@@ -175,7 +175,7 @@ final class LogWriter {
         }
         segments = log.segments();
         observer.onSynced(durable, batch.records().size(), synced - from);
-        environment.loop().execute(() -> {
+        environment.loop().executeHere(() -> {
             syncedLsn = durable;
             onDurable.accept(durable);
         });

@@ -40,13 +40,23 @@ final class Mailbox {
         schedule();
     }
 
+    /** As {@link #post}, but the caller may run the turn: see {@link SerialExecutor#executeHere}. */
+    void postHere(Runnable task) {
+        tasks.add(task);
+        if (scheduled.compareAndSet(false, true)) {
+            loop.executeHere(this::runTurn);
+        }
+    }
+
     private void schedule() {
         if (scheduled.compareAndSet(false, true)) {
-            loop.execute(() -> {
-                scheduled.set(false);
-                turn.run();
-            });
+            loop.execute(this::runTurn);
         }
+    }
+
+    private void runTurn() {
+        scheduled.set(false);
+        turn.run();
     }
 
     /** Posts a task that holds a frame from a peer; drops it if too many bytes of frames are waiting. */

@@ -409,7 +409,7 @@ final class ReplicaLoop<R> {
             if (marks.isEmpty() && !hasFailed() && !isQuarantined()) { // marks are first compared with the other nodes'
                 results.forEach(proposals::answer);
             }
-            post(() -> appliedUpTo(slot, results, marks));
+            mailbox.postHere(() -> appliedUpTo(slot, results, marks));
         } catch (RuntimeException | InternalError e) {
             // After damage the rebuild applies these entries.
             if (!health.defers(entries.get(entries.size() - 1).slot())) {

@@ -3,7 +3,7 @@ package io.metroon.replica.transport;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The frames that wait to be sent to one peer, bounded in bytes. Many threads may add frames; one removes them. */
+/** The frames that wait to be sent to one peer, bounded in bytes. Thread-safe. */
 final class FrameQueue {
     private static final byte[] NONE = {};
 

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The outgoing connection to one peer. When it breaks, it is made again after 10 ms at first and 1 s at most, or as soon as the peer
- * connects to this node. {@link #send} may be called on any thread, everything else on the link's context.
+ * connects to this node. {@link #send} and {@link #drain} may be called on any thread, everything else on the link's context.
  *
  * <p>Frames wait in a queue bounded in bytes; a full queue drops new ones. All that have gathered are sent in one write. Frames for a
  * peer that is not connected are dropped, since they would be outdated later.
@@ -38,6 +38,7 @@ final class PeerLink {
     private final IntConsumer onDown;
     private final FrameQueue queue = new FrameQueue(QUEUE_BYTES_MAX);
     private @Nullable NetSocket socket;
+    private volatile @Nullable LinkWriter writer;
     private boolean proven;
     /** The position of the peer's log when this connection began. Until the peer answers, its own connection may report a later one. */
     private long heardLsn = PeerPositions.UNKNOWN;
@@ -121,7 +122,6 @@ final class PeerLink {
         });
         connected.exceptionHandler(failure -> broken(connected, failure));
         connected.closeHandler(ignored -> disconnected());
-        connected.drainHandler(ignored -> drain());
         String impostor = greeting.impostor(connected.sslSession(), peer.node());
         if (!impostor.isEmpty()) {
             refused(connected, name() + " is not the peer it should be: " + impostor);
@@ -193,6 +193,7 @@ final class PeerLink {
                 return;
             }
             welcome = true;
+            writer = new LinkWriter(connected, queue, counters);
             backoffMillis = BACKOFF_MILLIS_MIN;
             lastComplaint = "";
             LOG.info("connected to {}", name());
@@ -220,6 +221,7 @@ final class PeerLink {
     private void disconnected() {
         boolean wasWelcome = welcome;
         socket = null;
+        writer = null;
         welcome = false;
         dropQueue();
         if (wasWelcome) {
@@ -252,33 +254,10 @@ final class PeerLink {
 
     /** Writes the queued frames, as far as the connection accepts them. */
     void drain() {
-        NetSocket connected = socket;
-        if (connected == null || !welcome) {
-            return;
+        LinkWriter current = writer;
+        if (current != null) {
+            current.drain();
         }
-        while (!connected.writeQueueFull()) {
-            Buffer gathered = Buffer.buffer();
-            int frames = gather(gathered);
-            if (frames == 0) {
-                return;
-            }
-            counters.framesSent.add(frames);
-            counters.bytesSent.add(gathered.length());
-            connected.write(gathered);
-        }
-    }
-
-    private int gather(Buffer into) {
-        int frames = 0;
-        while (into.length() < WRITE_BYTES) {
-            byte[] frame = queue.poll();
-            if (frame.length == 0) {
-                break;
-            }
-            into.appendInt(frame.length).appendBytes(frame);
-            frames++;
-        }
-        return frames;
     }
 
     static void write(NetSocket socket, byte[] frame) {

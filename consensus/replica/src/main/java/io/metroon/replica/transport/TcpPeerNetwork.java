@@ -114,7 +114,7 @@ public final class TcpPeerNetwork implements PeerNetwork {
                 : server.updateSSLOptions(tls.incoming()).mapEmpty();
     }
 
-    /** The event loop of all connections to and from other nodes. If it is the loop lane, too, no message changes threads. */
+    /** The event loop of all connections to and from other nodes. If it is the loop lane, too, no arriving message changes threads. */
     public Context context() {
         return context;
     }
@@ -239,16 +239,8 @@ public final class TcpPeerNetwork implements PeerNetwork {
     public void flush() {
         if (unflushedBytes > 0) {
             unflushedBytes = 0;
-            if (Vertx.currentContext() == context) {
-                drain();
-            } else {
-                context.runOnContext(ignored -> drain()); // one wake-up of the event loop for all peers
-            }
+            links.values().forEach(PeerLink::drain);
         }
-    }
-
-    private void drain() {
-        links.values().forEach(PeerLink::drain);
     }
 
     @Override

@@ -100,9 +100,11 @@ class PeerTlsTest {
 
     private static final class Inbox implements PeerNetwork.Receiver {
         final Queue<Integer> senders = new ConcurrentLinkedQueue<>();
+        final Queue<byte[]> frames = new ConcurrentLinkedQueue<>();
 
         @Override
         public void onFrame(int from, byte[] frame) {
+            frames.add(frame);
             senders.add(from);
         }
 
@@ -188,6 +190,16 @@ class PeerTlsTest {
         connect(first, 2, two);
         connect(second, 1, one);
         assertThat(two.senders).containsOnly(1);
+    }
+
+    @Test
+    void framesThatTheSocketHadNoRoomFor_followInOrderAndWhole() throws Exception {
+        Inbox two = new Inbox();
+        TcpPeerNetwork first = start(1, new Inbox(), new Certificates("node-1"));
+        TcpPeerNetwork second = start(2, two, new Certificates("node-2"));
+        connect(first, 2, two);
+
+        TcpPeerNetworkTest.assertWholeAfterBackPressure(first, 2, second, two.frames);
     }
 
     /** Node 2 shows the certificate of somebody else. */

@@ -24,6 +24,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -180,6 +182,80 @@ class TcpPeerNetworkTest {
                         .map(frame -> ByteBuffer.wrap(frame).getInt())
                         .filter(number -> number >= 0))
                 .containsExactlyElementsOf(expected));
+    }
+
+    @Test
+    void aFrame_leavesWhileTheEventLoopIsBusy() throws Exception {
+        TcpPeerNetwork first = start(1, new Inbox());
+        Inbox inbox = new Inbox();
+        vertx = Vertx.vertx();
+        try {
+            TcpPeerNetwork second = start(2, inbox);
+            connect(first, 2, inbox);
+
+            Runnable release = block(first);
+            try {
+                first.send(2, numbered(0, 8));
+                first.flush();
+                assertNumbered(inbox, 1);
+            } finally {
+                release.run();
+            }
+            started.remove(second);
+            second.close().await();
+        } finally {
+            vertx.close().await();
+        }
+    }
+
+    /** Keeps the event loop of a network busy until the result is run. */
+    static Runnable block(TcpPeerNetwork network) {
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        network.context().runOnContext(ignored -> {
+            begun.complete(null);
+            released.join();
+        });
+        begun.join();
+        return () -> released.complete(null);
+    }
+
+    /** Sends frames of many sizes, more than the sockets hold, while nobody reads them. They must all arrive, in order and unchanged. */
+    static void assertWholeAfterBackPressure(
+            TcpPeerNetwork from, int to, TcpPeerNetwork receiver, Queue<byte[]> arrived) {
+        Random random = new Random(1);
+        List<byte[]> sent = new ArrayList<>();
+        Runnable release = block(receiver);
+        try {
+            for (long bytes = 0; bytes < 14 << 20; bytes += sent.get(sent.size() - 1).length) {
+                // Longer than the frames of connect(). Some end just where a piece does.
+                byte[] frame =
+                        new byte[random.nextBoolean() ? 9 + random.nextInt(200_000) : 65_536 - random.nextInt(12)];
+                random.nextBytes(frame);
+                sent.add(frame);
+                from.send(to, frame);
+                if (random.nextBoolean()) {
+                    from.flush();
+                }
+            }
+            from.flush();
+        } finally {
+            release.run();
+        }
+
+        await().until(() -> arrived.stream().filter(frame -> frame.length > 8).count() >= sent.size());
+        assertThat(arrived.stream().filter(frame -> frame.length > 8).map(ByteBuffer::wrap))
+                .containsExactlyElementsOf(sent.stream().map(ByteBuffer::wrap).toList());
+    }
+
+    @Test
+    void framesThatTheSocketHadNoRoomFor_followInOrderAndWhole() throws Exception {
+        Inbox inbox = new Inbox();
+        TcpPeerNetwork first = start(1, new Inbox());
+        TcpPeerNetwork second = start(2, inbox);
+        connect(first, 2, inbox);
+
+        assertWholeAfterBackPressure(first, 2, second, inbox.frames);
     }
 
     @Test

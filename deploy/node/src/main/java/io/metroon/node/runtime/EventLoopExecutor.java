@@ -4,28 +4,41 @@ import io.metroon.replica.disk.SerialExecutor;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import java.time.Duration;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs tasks in order on an event loop, after what that has read from its connections. So a task that answers a message needs no
- * other thread.
+ * Runs tasks in order, one at a time. They run on an event loop, after what that has read from its connections, so a task that answers a
+ * message needs no other thread. While no task runs, {@link #executeHere} lets its caller run them instead of waking the event loop.
+ *
+ * <p>Invariants: only the thread that has set {@code running} runs tasks. It looks at the queue again after it has cleared that, and leaves what
+ * it finds to the event loop. So no task waits for a thread that has gone back to its disk. The timer always belongs to the event loop.
  */
 final class EventLoopExecutor implements SerialExecutor, AutoCloseable {
     /** Periodic runs that are made up for after a pause, unless more were allowed to be late. */
     private static final int LATE_RUNS_MAX = 10;
+
+    /** Enough for a task and those that it causes. Then a caller has its own work to do, and the event loop its connections to read. */
+    private static final int TASKS_IN_A_ROW_MAX = 4;
 
     private static final long NO_TIMER = -1;
 
     private final Vertx vertx;
     private final Context context;
     private final Consumer<Throwable> onFailure;
-    private @Nullable Periodic periodic;
+    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean running = new AtomicBoolean();
+    private final AtomicBoolean woken = new AtomicBoolean();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private volatile @Nullable Periodic periodic;
     private long timer = NO_TIMER;
-    private long timerDue;
+    private volatile long timerDue;
     private volatile boolean closed;
 
     /** A periodic task, its period in nanoseconds, and when it is due next by {@link System#nanoTime}. */
@@ -35,23 +48,22 @@ final class EventLoopExecutor implements SerialExecutor, AutoCloseable {
         final IntSupplier lateMax;
         long due;
 
+        /** When the event loop must wake if nothing else wakes it. */
+        volatile long latest;
+
         Periodic(Runnable task, long period, IntSupplier lateMax) {
             this.task = task;
             this.period = period;
             this.lateMax = lateMax;
             this.due = System.nanoTime() + period;
-        }
-
-        /** When the event loop must wake if nothing else wakes it. */
-        long latest() {
-            return due + lateMax.getAsInt() * period;
+            this.latest = due;
         }
     }
 
     /**
      * Uses the event loop of this context.
      *
-     * @param onFailure called on the event loop when a task threw; it should stop the node, since the event loop continues
+     * @param onFailure called when a task threw, on its thread; it should stop the node, since later tasks still run
      */
     EventLoopExecutor(Vertx vertx, Context context, Consumer<Throwable> onFailure) {
         this.vertx = vertx;
@@ -61,25 +73,67 @@ final class EventLoopExecutor implements SerialExecutor, AutoCloseable {
 
     @Override
     public void execute(Runnable task) {
-        context.runOnContext(ignored -> {
-            if (!closed) {
-                catchUp();
-                runOne(task);
-                setTimer();
+        if (!closed) {
+            tasks.add(task);
+            if (!running.get()) {
+                wake();
             }
-        });
+        }
+    }
+
+    @Override
+    public void executeHere(Runnable task) {
+        if (!closed) {
+            tasks.add(task);
+            runSome();
+            Periodic timed = periodic;
+            if (timed != null && timerDue - timed.latest > timed.period / 2) {
+                wake();
+            }
+        }
     }
 
     /**
      * Runs one task periodically between the others. Runs that are due come before other tasks. After a pause, those beyond
      * {@code lateMax} and {@value #LATE_RUNS_MAX} are skipped.
      *
-     * @param lateMax by how many periods a run may be late, rather than wake the event loop; called on the event loop
+     * @param lateMax by how many periods a run may be late, rather than wake the event loop; called between tasks
      * @return ends the periodic runs; a run that has begun continues
      */
     AutoCloseable every(Duration period, Runnable task, IntSupplier lateMax) {
-        execute(() -> periodic = new Periodic(task, period.toNanos(), lateMax));
+        execute(() -> {
+            periodic = new Periodic(task, period.toNanos(), lateMax);
+            wake();
+        });
         return () -> execute(() -> periodic = null);
+    }
+
+    private void wake() {
+        if (woken.compareAndSet(false, true)) {
+            context.runOnContext(ignored -> {
+                woken.set(false);
+                runSome();
+                setTimer();
+            });
+        }
+    }
+
+    private void runSome() {
+        if (!running.compareAndSet(false, true)) {
+            return;
+        }
+        for (int count = 0; count < TASKS_IN_A_ROW_MAX && !closed && !tasks.isEmpty(); count++) {
+            catchUp();
+            runOne(tasks.remove());
+        }
+        Periodic timed = periodic;
+        if (timed != null) {
+            timed.latest = timed.due + timed.lateMax.getAsInt() * timed.period;
+        }
+        running.set(false);
+        if (!closed && !tasks.isEmpty()) {
+            wake();
+        }
     }
 
     private void catchUp() {
@@ -98,12 +152,13 @@ final class EventLoopExecutor implements SerialExecutor, AutoCloseable {
         }
     }
 
+    /** On the event loop. */
     private void setTimer() {
         Periodic timed = periodic;
-        if (timed == null) {
+        if (timed == null || closed) {
             return;
         }
-        long latest = timed.latest();
+        long latest = timed.latest;
         if (timer != NO_TIMER && Math.abs(timerDue - latest) > timed.period / 2) {
             vertx.cancelTimer(timer);
             timer = NO_TIMER;
@@ -113,8 +168,13 @@ final class EventLoopExecutor implements SerialExecutor, AutoCloseable {
             long millis = TimeUnit.NANOSECONDS.toMillis(latest - System.nanoTime()) + 1;
             timer = vertx.setTimer(Math.max(1, millis), ignored -> {
                 timer = NO_TIMER;
-                execute(() -> {});
+                tasks.add(() -> {});
+                wake();
             });
+        }
+        // Another thread has made a run urgent meanwhile, and may have compared it with the old timer.
+        if (timerDue - timed.latest > timed.period / 2) {
+            wake();
         }
     }
 
@@ -128,14 +188,15 @@ final class EventLoopExecutor implements SerialExecutor, AutoCloseable {
         }
     }
 
-    /** Runs the waiting tasks, and no later ones. Must not be called on the event loop. */
+    /** Runs the waiting tasks, and no later ones. Must not be called on the event loop, or by a task. */
     @Override
     public void close() {
-        CompletableFuture<Void> ended = new CompletableFuture<>();
-        context.runOnContext(ignored -> {
+        execute(() -> {
             closed = true;
-            vertx.cancelTimer(timer);
-            ended.complete(null);
+            context.runOnContext(ignored -> {
+                vertx.cancelTimer(timer);
+                ended.complete(null);
+            });
         });
         ended.join();
     }

@@ -1,6 +1,7 @@
 package io.metroon.node.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
@@ -12,6 +13,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -102,6 +105,96 @@ class EventLoopExecutorTest {
         ran.await();
         periodic.close();
         assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofMillis(2_500));
+    }
+
+    /** Returns once a task of this caller has run on its thread, which it does as soon as the loop is idle. */
+    private void runHere(Runnable task) {
+        Thread caller = Thread.currentThread();
+        await().pollInSameThread().until(() -> {
+            CompletableFuture<Boolean> here = new CompletableFuture<>();
+            loop.executeHere(() -> {
+                if (Thread.currentThread() == caller) {
+                    task.run();
+                }
+                here.complete(Thread.currentThread() == caller);
+            });
+            return here.join();
+        });
+    }
+
+    @Test
+    void aCallerThatMakesTheNextRunUrgent_wakesTheEventLoopForIt() throws Exception {
+        AtomicInteger lateMax = new AtomicInteger(1_000_000);
+        AtomicInteger runs = new AtomicInteger();
+        AutoCloseable periodic = loop.every(Duration.ofMillis(10), runs::incrementAndGet, lateMax::get);
+        int before = after(Duration.ofMillis(30), runs);
+
+        runHere(() -> lateMax.set(0));
+
+        int caughtUp = runs.get();
+        await().until(() -> runs.get() > Math.max(before, caughtUp) + 2);
+        periodic.close();
+    }
+
+    @Test
+    void aCaller_leavesAnEndlessChainOfTasksToTheEventLoop() {
+        CompletableFuture<Void> onEventLoop = new CompletableFuture<>();
+
+        runHere(new Runnable() {
+            @Override
+            public void run() {
+                if (Context.isOnEventLoopThread()) {
+                    onEventLoop.complete(null);
+                } else {
+                    loop.execute(this);
+                }
+            }
+        });
+
+        assertThat(onEventLoop).succeedsWithin(Duration.ofMinutes(1));
+    }
+
+    @Test
+    void aCaller_doesNotWaitForATaskThatRuns() {
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        CompletableFuture<Void> release = new CompletableFuture<>();
+        CompletableFuture<Boolean> ranAfterIt = new CompletableFuture<>();
+        loop.execute(() -> {
+            begun.complete(null);
+            release.join();
+        });
+        begun.join();
+
+        loop.executeHere(() -> ranAfterIt.complete(release.isDone()));
+        release.complete(null);
+
+        assertThat(ranAfterIt.join()).isTrue();
+    }
+
+    /** Each caller waits for its task, so one that nobody runs stops the test. */
+    @Test
+    void tasksOfManyCallers_allRun_oneAtATime() {
+        AtomicInteger running = new AtomicInteger();
+        AtomicInteger overlaps = new AtomicInteger();
+        Stream<Consumer<Runnable>> ways = Stream.of(loop::execute, loop::executeHere, loop::executeHere);
+
+        CompletableFuture<?>[] callers = ways.map(way -> CompletableFuture.runAsync(
+                        () -> {
+                            for (int i = 0; i < 5_000; i++) {
+                                CompletableFuture<Void> ran = new CompletableFuture<>();
+                                way.accept(() -> {
+                                    overlaps.addAndGet(running.getAndIncrement());
+                                    ran.complete(null);
+                                    running.decrementAndGet();
+                                });
+                                ran.join();
+                            }
+                        },
+                        task -> new Thread(task).start()))
+                .toArray(CompletableFuture<?>[]::new);
+
+        assertThat(CompletableFuture.allOf(callers)).succeedsWithin(Duration.ofMinutes(2));
+        assertThat(overlaps).hasValue(0);
     }
 
     @Test
