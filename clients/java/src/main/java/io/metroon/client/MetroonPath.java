@@ -3,6 +3,7 @@ package io.metroon.client;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -130,6 +131,17 @@ public final class MetroonPath implements Comparable<MetroonPath> {
     public MetroonPath resolve(Octets name) {
         MetroonPath entry = entry(beginningOfEntries(), name);
         return anchor instanceof Anchor.Inode ? entry.anchored(anchor) : entry;
+    }
+
+    /** The same as {@link #resolve(Octets)} with one name after the other, in linear time. */
+    public MetroonPath resolveAll(Collection<Octets> names) {
+        StringBuilder path = new StringBuilder(isRoot() ? "" : encoded());
+        for (Octets name : names) {
+            path.append('/').append(requireLegal(name).encoded());
+        }
+        return names.isEmpty()
+                ? this
+                : new MetroonPath(path.toString(), anchor instanceof Anchor.Inode ? anchor : null);
     }
 
     /** The anchor; null if there is none. */

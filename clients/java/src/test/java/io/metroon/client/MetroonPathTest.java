@@ -3,6 +3,7 @@ package io.metroon.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,6 +28,19 @@ class MetroonPathTest {
         assertThat(resolved).isEqualTo(MetroonPath.of("/a/b%")).hasToString("/a/b%");
         assertThat(resolved.encoded()).isEqualTo("/a/b%25");
         assertThat(resolved.hashCode()).isEqualTo(MetroonPath.of("/a/b%").hashCode());
+    }
+
+    @Test
+    void severalNames_resolveAsOneAfterTheOther() {
+        MetroonPath anchored = MetroonPath.of("/top").ofInode(7);
+
+        for (MetroonPath start : List.of(MetroonPath.ROOT, anchored, anchored.through(new Handle(1, 2)))) {
+            MetroonPath all = start.resolveAll(List.of(Octets.of("a"), Octets.of("b%")));
+            assertThat(all).isEqualTo(start.resolve("a").resolve("b%"));
+            assertThat(all.anchor()).isEqualTo(start.resolve("a").resolve("b%").anchor());
+            assertThat(start.resolveAll(List.of())).isSameAs(start);
+        }
+        assertThatThrownBy(() -> anchored.resolveAll(List.of(Octets.of("..")))).isInstanceOf(RefusedException.class);
     }
 
     @Test

@@ -249,11 +249,7 @@ public final class NodeTable {
             names.push(link.name);
             top = link.directory;
         }
-        MetroonPath path = top == root || top.stray == null ? rootPath : top.stray;
-        for (Octets name : names) {
-            path = path.resolve(name);
-        }
-        return path;
+        return (top == root || top.stray == null ? rootPath : top.stray).resolveAll(names);
     }
 
     private MetroonPath pathOrRoot(Node node) {

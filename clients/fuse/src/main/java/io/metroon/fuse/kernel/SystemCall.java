@@ -1,12 +1,11 @@
 package io.metroon.fuse.kernel;
 
-import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The system call in which a thread waits. A request doesn't tell what it is for, so this comes from {@code /proc/PID/syscall}. For
@@ -28,7 +27,9 @@ public record SystemCall(int pid, List<String> words) {
 
     private static final int PATH_BYTES_MAX = 4_096;
 
-    private static final SystemCallFiles FILES = new SystemCallFiles();
+    private static final int LINE_BYTES_MAX = 256;
+    private static final ProcFiles CALLS = new ProcFiles("syscall");
+    private static final ProcFiles MEMORY = new ProcFiles("mem");
 
     /** By number, on this processor. */
     private static final Map<String, Kind> KINDS = kinds(System.getProperty("os.arch", ""));
@@ -91,7 +92,7 @@ public record SystemCall(int pid, List<String> words) {
 
     /** The call of a request that has no answer yet. */
     public static SystemCall of(Caller caller) {
-        String text = FILES.read(caller.pid());
+        String text = line(caller);
         // It may not have fallen asleep yet, above all if this thread has taken its processor.
         for (int i = 0; i < LOOKS_MAX && text.startsWith("running"); i++) {
             if (i == 0) {
@@ -100,10 +101,15 @@ public record SystemCall(int pid, List<String> words) {
             } else {
                 LockSupport.parkNanos(FIRST_PAUSE_NANOS << i);
             }
-            text = FILES.read(caller.pid());
+            text = line(caller);
         }
         List<String> words = List.of(text.split(" ", -1));
         return new SystemCall(caller.pid(), words.size() == WORDS ? words : List.of());
+    }
+
+    private static String line(Caller caller) {
+        byte[] bytes = new byte[LINE_BYTES_MAX];
+        return new String(bytes, 0, CALLS.read(caller.pid(), 0, bytes), StandardCharsets.ISO_8859_1);
     }
 
     /** False if it can't be seen. */
@@ -138,13 +144,11 @@ public record SystemCall(int pid, List<String> words) {
     }
 
     private boolean endsWith(Kind kind, byte[] name) {
-        try (RandomAccessFile memory = new RandomAccessFile("/proc/" + pid + "/mem", "r")) {
-            return isOnlyLast(
-                    new String(name, StandardCharsets.ISO_8859_1),
-                    (kind.oldPath == 0 ? "" : path(memory, kind.oldPath)) + "/" + path(memory, kind.newPath));
-        } catch (IOException hidden) {
-            return false;
-        }
+        String oldPath = kind.oldPath == 0 ? "" : path(kind.oldPath);
+        String newPath = path(kind.newPath);
+        return oldPath != null
+                && newPath != null
+                && isOnlyLast(new String(name, StandardCharsets.ISO_8859_1), oldPath + "/" + newPath);
     }
 
     /** Whether a name is the last of a path, and none of the others. */
@@ -154,15 +158,15 @@ public record SystemCall(int pid, List<String> words) {
         return first >= 0 && first == whole.length() - name.length() - 2;
     }
 
-    private String path(RandomAccessFile memory, int index) throws IOException {
+    /** Null if it can't be seen. */
+    private @Nullable String path(int index) {
         byte[] bytes = new byte[PATH_BYTES_MAX];
-        memory.seek(argument(index));
-        for (int length = memory.read(bytes), end = 0; end < length; end++) {
+        for (int length = MEMORY.read(pid, argument(index), bytes), end = 0; end < length; end++) {
             if (bytes[end] == 0) {
                 return new String(bytes, 0, end, StandardCharsets.ISO_8859_1);
             }
         }
-        throw new IOException("a path without an end");
+        return null;
     }
 
     private long argument(int index) {

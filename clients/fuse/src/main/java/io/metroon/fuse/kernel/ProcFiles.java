@@ -3,46 +3,50 @@ package io.metroon.fuse.kernel;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps {@code /proc/PID/syscall} of the last callers open. An open costs several times as much as a read, which a lookup of each name needs. Thread-safe. */
-final class SystemCallFiles {
+/** Keeps one file in {@code /proc/PID} of the last callers open. An open costs several times as much as a read, which a lookup of each name needs. Thread-safe. */
+final class ProcFiles {
     private static final int FILES_MAX = 32;
-    private static final int LINE_BYTES_MAX = 256;
+
+    private final String name;
 
     /** A thread takes a file out while it reads. */
     private final AtomicReferenceArray<@Nullable Open> idle = new AtomicReferenceArray<>(FILES_MAX);
 
     private record Open(int pid, RandomAccessFile file) {}
 
-    /** Empty if the call can't be seen. */
-    String read(int pid) {
-        int slot = Math.floorMod(pid, FILES_MAX);
-        Open open = idle.getAndSet(slot, null);
-        // The file of a thread that has ended can't be read, even if a new one has its id.
-        String line = open != null && open.pid == pid ? line(open) : "";
-        if (line.isEmpty()) {
-            close(open);
-            try {
-                open = new Open(pid, new RandomAccessFile("/proc/" + pid + "/syscall", "r"));
-            } catch (IOException hidden) {
-                return "";
-            }
-            line = line(open);
-        }
-        close(idle.getAndSet(slot, open));
-        return line;
+    ProcFiles(String name) {
+        this.name = name;
     }
 
-    private static String line(Open open) {
-        byte[] bytes = new byte[LINE_BYTES_MAX];
+    /** Returns how many bytes it has read; 0 if the file is hidden, or has none there. */
+    int read(int pid, long offset, byte[] into) {
+        int slot = Math.floorMod(pid, FILES_MAX);
+        Open open = idle.getAndSet(slot, null);
+        // The file of a thread that has ended can't be read, even if a new one has its id. Nor can the memory that an
+        // exec has freed.
+        int count = open != null && open.pid == pid ? read(open, offset, into) : 0;
+        if (count == 0) {
+            close(open);
+            try {
+                open = new Open(pid, new RandomAccessFile("/proc/" + pid + "/" + name, "r"));
+            } catch (IOException hidden) {
+                return 0;
+            }
+            count = read(open, offset, into);
+        }
+        close(idle.getAndSet(slot, open));
+        return count;
+    }
+
+    private static int read(Open open, long offset, byte[] into) {
         try {
-            open.file.seek(0);
-            return new String(bytes, 0, Math.max(0, open.file.read(bytes)), StandardCharsets.ISO_8859_1);
+            open.file.seek(offset);
+            return Math.max(0, open.file.read(into));
         } catch (IOException hidden) {
-            return "";
+            return 0;
         }
     }
 
