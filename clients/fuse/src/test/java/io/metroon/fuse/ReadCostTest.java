@@ -146,6 +146,29 @@ class ReadCostTest {
     }
 
     @Test
+    void aFileThatIsMovedByLinkAndUnlink_staysCached_untilAnotherClientChangesIt() throws IOException {
+        try (Machine here = mount(false)) {
+            here.kernel.mkdir(ROOT, "d");
+            here.feed.hold();
+            here.kernel.writeFile(ROOT, "d/draft", "text");
+            here.kernel.link(ROOT, "d/draft", "d/final");
+            here.kernel.remove(ROOT, "d/draft", false);
+            here.catchUp();
+            here.kernel.stat(ROOT, "d");
+
+            long before = here.client.requestsSent();
+            Operations.Status cached = here.kernel.stat(ROOT, "d/final");
+            assertThat(here.client.requestsSent()).isEqualTo(before);
+            assertThat(cached.links()).isEqualTo(1);
+            assertThat(cached.ctime()).isEqualTo(rest.stat("/m/d/final").ctime());
+
+            rest.putContent("/m/d/final", "longer text");
+            here.catchUp();
+            assertThat(here.kernel.stat(ROOT, "d/final").size()).isEqualTo("longer text".length());
+        }
+    }
+
+    @Test
     void theFirstOpenOfAFileThatWasWrittenHere_dropsItsPagesByItsReply() throws IOException {
         try (Machine here = mount(false)) {
             // The event of a write drops pages too, if it overtakes the answer or finds a reader.

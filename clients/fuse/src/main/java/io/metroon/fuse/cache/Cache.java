@@ -286,6 +286,17 @@ public final class Cache {
         return link == null ? null : link.node;
     }
 
+    /** A second name that an entry has in the same directory; null if none is known. */
+    public synchronized @Nullable Octets otherName(Node directory, Octets name) {
+        Node node = child(directory, name);
+        for (Link link : node == null ? List.<Link>of() : node.links) {
+            if (link.directory == directory && !link.name.equals(name)) {
+                return link.name;
+            }
+        }
+        return null;
+    }
+
     /** Whether a name is the only one of a regular file or directory that the kernel has, or had before it needed the memory. */
     public synchronized boolean isOnlyNameShown(Node directory, Octets name) {
         Node node = child(directory, name);
@@ -620,8 +631,14 @@ public final class Cache {
         return new Found(node, node.stat, false, false);
     }
 
-    /** Takes the removal of a name, with the attributes of the directory after it if they are known. */
-    public synchronized void removed(Node directory, Octets name, @Nullable Stat after, Ticket ticket) {
+    /**
+     * Takes the removal of a name.
+     *
+     * @param after the attributes of the directory after it, if they are known
+     * @param file those that its {@link #otherName} has shown then
+     */
+    public synchronized void removed(
+            Node directory, Octets name, @Nullable Stat after, @Nullable Stat file, Ticket ticket) {
         Link link = directory.child(name);
         directory.listedVersion = -1;
         if (after == null) {
@@ -630,7 +647,12 @@ public final class Cache {
             learn(directory, after, ticket);
         }
         if (link != null) {
+            boolean current = isCurrent(link.node, ticket);
             lose(link, after == null ? Instant.now() : after.ctime(), ticket);
+            if (file != null && current) {
+                // The loss of the name has outdated the ticket, and nothing else has.
+                learn(link.node, file, ticket());
+            }
         }
         recent.note(directory.inode);
     }

@@ -504,7 +504,8 @@ final class LocalChanges {
                                     new Operation.Delete(path, false, Precondition.NONE),
                                     0,
                                     Subject.named(parent, node));
-                            cache.removed(parent, name, Stats.with(parent.stat, now, now, links), cache.localTicket());
+                            cache.removed(
+                                    parent, name, Stats.with(parent.stat, now, now, links), null, cache.localTicket());
                             cache.vacated(parent, new Node.Absent(name, held.lease));
                             if (stays) {
                                 files.move(path, cache.path(node).anchored(null));

@@ -28,6 +28,7 @@ import io.metroon.fuse.kernel.Operations.Entry;
 import io.metroon.fuse.kernel.Operations.NewName;
 import io.metroon.fuse.kernel.Operations.Space;
 import io.metroon.fuse.kernel.Operations.Status;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -237,10 +238,23 @@ public record FileSystem(
 
     private void delete(Node parent, MetroonPath directory, MetroonPath entry, Precondition condition) {
         Ticket ticket = cache.ticket();
-        List<Outcome> both = remote.client.batch(
-                List.of(new Operation.Delete(entry, false, condition), new Operation.GetStat(directory, false)));
-        both.get(0).done();
-        cache.removed(parent, entry.name(), both.get(1) instanceof Outcome.Done after ? after.entry() : null, ticket);
+        List<Operation> operations = new ArrayList<>();
+        operations.add(new Operation.Delete(entry, false, condition));
+        operations.add(new Operation.GetStat(directory, false));
+        // Programs move a file by a link and an unlink to replace nothing, and then go on using it. Without the
+        // condition, its attributes
+        // could show another client's change, of which the kernel has not heard.
+        Octets other = condition.equals(Precondition.NONE) ? null : cache.otherName(parent, entry.name());
+        if (other != null) {
+            operations.add(new Operation.GetStat(directory.resolve(other), false));
+        }
+        List<Outcome> outcomes = remote.client.batch(operations);
+        outcomes.get(0).done();
+        cache.removed(parent, entry.name(), statIn(outcomes, 1), statIn(outcomes, 2), ticket);
+    }
+
+    private static @Nullable Stat statIn(List<Outcome> outcomes, int index) {
+        return index < outcomes.size() && outcomes.get(index) instanceof Outcome.Done done ? done.entry() : null;
     }
 
     /** Tries a change of the entry that has a name. If that returns false, finds out which entry has the name now, and tries again. */
