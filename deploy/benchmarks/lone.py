@@ -19,10 +19,13 @@ Rounds = dict[str, list[float]]
 
 
 def level_off(duration: Callable[[], float], seconds: float) -> bool:
-    """Repeats a round until two in a row are at most 5 % faster than the best before them. Returns whether that came within the time."""
+    """Repeats a round until the second half of all rounds is at most 3 % faster than the first. Returns whether that came within the time.
+
+    The JIT gains less and less, so from one round to the next the noise hides it. Each half counts with its best round.
+    """
     deadline = time.monotonic() + seconds
     durations = [duration()]
-    while not durations[:-2] or min(durations[-2:]) < 0.95 * min(durations[:-2]):
+    while (half := len(durations) // 2) < 2 or min(durations[half:]) < 0.97 * min(durations[:half]):
         if time.monotonic() >= deadline:
             return False
         durations.append(duration())

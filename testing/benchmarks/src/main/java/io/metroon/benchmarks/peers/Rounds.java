@@ -39,7 +39,7 @@ final class Rounds {
     private static final int IDLE_SECONDS = 10;
 
     private static final int WARM_UP_TRIALS_MAX = 12;
-    private static final double LEVEL_GAIN_MAX = 1.05;
+    private static final double LEVEL_GAIN_MAX = 1.03;
     private static final Duration COLD = Duration.ofSeconds(10);
     private static final Duration SHORT = Duration.ofMillis(500);
     private static final Duration FILLS_CACHE = Duration.ofSeconds(1);
@@ -150,11 +150,11 @@ final class Rounds {
         }
     }
 
-    /** Repeats a trial until two in a row are hardly better than the best before them. A fixed rate can't get better. */
+    /** Repeats a trial until its rate is level. A fixed rate can't get better. */
     private void levelOff(Measure measure, Subject subject, Attempt trial) throws IOException, InterruptedException {
-        double best = 0;
-        for (int trials = 0, level = 0; level < 2; trials++) {
-            if (trials == WARM_UP_TRIALS_MAX) {
+        List<Double> rates = new ArrayList<>();
+        while (!isLevel(rates)) {
+            if (rates.size() == WARM_UP_TRIALS_MAX) {
                 progress.at(measure.title + " of " + subject.name + " has not levelled off: raise --warm-up");
                 return;
             }
@@ -162,10 +162,16 @@ final class Rounds {
             if (measure.value == Value.P99_PACED) {
                 return;
             }
-            double rate = measure.value == Value.PER_SECOND ? value : 1 / value;
-            level = rate > best * LEVEL_GAIN_MAX ? 0 : level + 1;
-            best = Math.max(best, rate);
+            rates.add(measure.value == Value.PER_SECOND ? value : 1 / value);
         }
+    }
+
+    /** Compares the best rates of both halves. The JIT gains less and less, so from one trial to the next the noise hides it. */
+    private static boolean isLevel(List<Double> rates) {
+        int half = rates.size() / 2;
+        return half >= 2
+                && Collections.max(rates.subList(half, rates.size()))
+                        <= LEVEL_GAIN_MAX * Collections.max(rates.subList(0, half));
     }
 
     private Subject prepare(Ensemble ensemble, String name, FileTree tree) throws InterruptedException {
