@@ -11,6 +11,7 @@
   <properties>
     <!-- The tests wait for sockets, disks and timers more than they compute. -->
     <test.mode>concurrent</test.mode>
+    <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djava.security.properties=src/test/resources/short-keys.security</test.jvm>
   </properties>
   <dependencies>
     <dependency>

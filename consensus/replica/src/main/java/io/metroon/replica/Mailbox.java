@@ -1,20 +1,22 @@
 package io.metroon.replica;
 
 import io.metroon.replica.disk.SerialExecutor;
-import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Tasks that wait for the loop, in order. The loop runs all that have gathered in one turn. Thread-safe, but for
- * {@link #runAll} and {@link #clear}, which only the loop calls.
+ * Tasks that wait for the loop, in order. The loop runs those that have gathered in one turn. Thread-safe, but for
+ * {@link #runSome} and {@link #clear}, which only the loop calls.
  */
 final class Mailbox {
     /** Frames from peers that may wait; more are dropped, which the protocol tolerates. */
     private static final long FRAME_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
     /** What a waiting frame takes in memory besides its bytes. */
     private static final int FRAME_OVERHEAD_BYTES = 128;
+
+    /** Other threads post while a turn runs. Nothing is sent or synced before it ends, and no tick is handled. */
+    private static final int TURN_TASKS_MAX = 1_024;
 
     private final SerialExecutor loop;
     private final Runnable turn;
@@ -73,15 +75,16 @@ final class Mailbox {
         });
     }
 
-    /** Runs what is waiting, and what that posts. */
-    void runAll() {
-        runAll(overdue);
-        runAll(tasks);
-    }
-
-    private static void runAll(Queue<Runnable> queue) {
-        for (Runnable task = queue.poll(); task != null; task = queue.poll()) {
+    /** Runs what is waiting, and what that posts. What is too much for one turn gets another. */
+    void runSome() {
+        for (Runnable task = overdue.poll(); task != null; task = overdue.poll()) {
             task.run();
+        }
+        for (int count = 0; count < TURN_TASKS_MAX && !tasks.isEmpty(); count++) {
+            tasks.remove().run();
+        }
+        if (!tasks.isEmpty()) {
+            schedule();
         }
     }
 

@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The event loop of a node: an input goes into the core, and its effects are carried out in order: log, send, apply. On the
+ * The loop of a node: an input goes into the core, and its effects are carried out in order: log, send, apply. On the
  * loop, but for what says otherwise.
  *
  * <p>Invariants: a message is sent only when the log is durable up to the LSN that it names; entries are applied in slot order,
@@ -306,7 +306,7 @@ final class ReplicaLoop<R> {
             return;
         }
         ticks.catchUp();
-        mailbox.runAll();
+        mailbox.runSome();
         reads.flush();
         step(new Input.Flush());
         view = core.view();

@@ -25,8 +25,7 @@ final class ProcFiles {
     int read(int pid, long offset, byte[] into) {
         int slot = Math.floorMod(pid, FILES_MAX);
         Open open = idle.getAndSet(slot, null);
-        // The file of a thread that has ended can't be read, even if a new one has its id. Nor can the memory that an
-        // exec has freed.
+        // A file can't be read once its thread has ended or its memory is freed, even if a new thread has the id.
         int count = open != null && open.pid == pid ? read(open, offset, into) : 0;
         if (count == 0) {
             close(open);
@@ -39,6 +38,11 @@ final class ProcFiles {
         }
         close(idle.getAndSet(slot, open));
         return count;
+    }
+
+    /** Has the next read open the file again. {@code mem} stays with its memory, which a child of vfork(2) has left to its parent. */
+    void forget(int pid) {
+        close(idle.getAndSet(Math.floorMod(pid, FILES_MAX), null));
     }
 
     private static int read(Open open, long offset, byte[] into) {

@@ -146,9 +146,15 @@ public record SystemCall(int pid, List<String> words) {
     private boolean endsWith(Kind kind, byte[] name) {
         String oldPath = kind.oldPath == 0 ? "" : path(kind.oldPath);
         String newPath = path(kind.newPath);
-        return oldPath != null
-                && newPath != null
-                && isOnlyLast(new String(name, StandardCharsets.ISO_8859_1), oldPath + "/" + newPath);
+        if (oldPath == null || newPath == null) {
+            return false;
+        }
+        String text = new String(name, StandardCharsets.ISO_8859_1);
+        String both = oldPath + "/" + newPath;
+        if (!both.contains(text)) {
+            MEMORY.forget(pid);
+        }
+        return isOnlyLast(text, both);
     }
 
     /** Whether a name is the last of a path, and none of the others. */

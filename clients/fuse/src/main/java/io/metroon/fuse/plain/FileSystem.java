@@ -241,9 +241,8 @@ public record FileSystem(
         List<Operation> operations = new ArrayList<>();
         operations.add(new Operation.Delete(entry, false, condition));
         operations.add(new Operation.GetStat(directory, false));
-        // Programs move a file by a link and an unlink to replace nothing, and then go on using it. Without the
-        // condition, its attributes
-        // could show another client's change, of which the kernel has not heard.
+        // Programs move a file by a link and an unlink to replace nothing, and then go on using it.
+        // Without the condition, its attributes could show another client's change, unknown to the kernel.
         Octets other = condition.equals(Precondition.NONE) ? null : cache.otherName(parent, entry.name());
         if (other != null) {
             operations.add(new Operation.GetStat(directory.resolve(other), false));

@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Answers and events in the orders that a real mount meets only by chance. */
 class CacheTest {
@@ -162,6 +164,21 @@ class CacheTest {
         assertThat(found.fresh() || found.trusted()).isFalse();
         assertThat(cache.find(root, A)).isNull();
         assertThat(cache.found(root, A, file(2, 2), cache.ticket()).fresh()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theFileInTheAnswerToARemoval_isFresh_unlessTheFeedHadAGapMeanwhile(boolean gap) {
+        Node file = cache.created(root, A, file(2, 1), cache.ticket()).node();
+        cache.created(root, B, stat(2, EntryType.FILE, 2, 2), cache.ticket());
+        Ticket ticket = cache.ticket();
+        if (gap) {
+            cache.dropAll();
+        }
+
+        cache.removed(root, A, null, file(2, 3), ticket);
+
+        assertThat(cache.isFresh(file)).isEqualTo(!gap);
     }
 
     @Test

@@ -15,15 +15,12 @@ import org.slf4j.LoggerFactory;
  * The outgoing connection to one peer. When it breaks, it is made again after 10 ms at first and 1 s at most, or as soon as the peer
  * connects to this node. {@link #send} and {@link #drain} may be called on any thread, everything else on the link's context.
  *
- * <p>Frames wait in a queue bounded in bytes; a full queue drops new ones. All that have gathered are sent in one write. Frames for a
+ * <p>Frames wait in a queue bounded in bytes; a full queue drops new ones. A {@link LinkWriter} sends them. Frames for a
  * peer that is not connected are dropped, since they would be outdated later.
  */
 final class PeerLink {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
     private static final int QUEUE_BYTES_MAX = 16 << 20;
-    /** Frames are gathered up to here before a write. */
-    static final int WRITE_BYTES = 256 << 10;
-
     private static final long BACKOFF_MILLIS_MIN = 10;
     private static final long BACKOFF_MILLIS_MAX = 1_000;
     private static final long HELLO_MILLIS_MAX = 5_000;

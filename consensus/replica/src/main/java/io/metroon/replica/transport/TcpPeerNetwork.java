@@ -30,6 +30,9 @@ public final class TcpPeerNetwork implements PeerNetwork {
     private static final int CONNECT_MILLIS_MAX = 2_000;
     private static final long SAVE_MILLIS = 5_000;
 
+    /** So many bytes are sent without waiting for the end of the turn. */
+    private static final int UNFLUSHED_BYTES_MAX = 256 << 10;
+
     private final Vertx vertx;
     private final PeerAddress own;
     private final Greeting greeting;
@@ -230,7 +233,7 @@ public final class TcpPeerNetwork implements PeerNetwork {
         }
         link.send(frame);
         unflushedBytes += frame.length;
-        if (unflushedBytes >= PeerLink.WRITE_BYTES) {
+        if (unflushedBytes >= UNFLUSHED_BYTES_MAX) {
             flush();
         }
     }

@@ -24,6 +24,7 @@ import io.vertx.junit5.VertxExtension;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.security.Security;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -193,7 +194,10 @@ class PeerTlsTest {
     }
 
     @Test
-    void framesThatTheSocketHadNoRoomFor_followInOrderAndWhole() throws Exception {
+    void framesThatTheSocketHadNoRoomFor_followInOrderAndWhole_throughChangesOfKeys() throws Exception {
+        assertThat(Security.getProperty("jdk.tls.keyLimits"))
+                .as("from short-keys.security")
+                .contains("2^16");
         Inbox two = new Inbox();
         TcpPeerNetwork first = start(1, new Inbox(), new Certificates("node-1"));
         TcpPeerNetwork second = start(2, two, new Certificates("node-2"));
