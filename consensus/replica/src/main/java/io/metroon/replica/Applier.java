@@ -127,6 +127,16 @@ final class Applier<R> {
         return results;
     }
 
+    /** Offers an entry that is not chosen yet to the state machine, if it is a command and the next. */
+    void prepare(Entry entry) {
+        if (entry.slot() == slot + 1 && machine.appliedSlot() == slot && entry.kind() == EntryKind.COMMAND) {
+            SessionCall call = SessionCall.decode(entry.payload());
+            if (!call.isOpening()) {
+                machine.prepare(entry.slot(), entry.stamp(), call.command());
+            }
+        }
+    }
+
     /**
      * Whether the state can become a snapshot. A state machine may be ahead of this slot if an earlier release closed it, and a node
      * that joined late doesn't know the configuration of early slots.

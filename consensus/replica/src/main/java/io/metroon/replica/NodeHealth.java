@@ -140,6 +140,11 @@ final class NodeHealth<R> {
         return rebuild.takes(upTo);
     }
 
+    /** Whether the state is damaged or wrong, and a rebuild has it; on the apply lane. */
+    boolean isRebuilding() {
+        return defers(0);
+    }
+
     // ---- time ----
 
     /** Whether space is short or the state is wrong. What ends that is tried again after a number of single ticks. */

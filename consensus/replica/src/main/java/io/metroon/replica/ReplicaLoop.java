@@ -5,6 +5,7 @@ import io.metroon.consensus.CoreView;
 import io.metroon.consensus.Effect;
 import io.metroon.consensus.Entry;
 import io.metroon.consensus.Input;
+import io.metroon.consensus.LogRecord;
 import io.metroon.consensus.epoch.Admin;
 import io.metroon.consensus.epoch.AdminOutcome;
 import io.metroon.consensus.epoch.EpochConfig;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The loop of a node: an input goes into the core, and its effects are carried out in order: log, send, apply. On the
@@ -58,6 +60,10 @@ final class ReplicaLoop<R> {
     private final List<Effect> effects = new ArrayList<>();
 
     private long appendedLsn;
+
+    /** The entry of this turn that would be applied next, while a caller waits at this node. */
+    private @Nullable Entry awaited;
+
     private volatile long durableLsn;
     private volatile long applied;
     private volatile CoreView view;
@@ -312,6 +318,11 @@ final class ReplicaLoop<R> {
         view = core.view();
         network.flush(); // first: the way to another node's disk is longer
         log.flush(view.chosenUpTo());
+        Entry next = awaited;
+        if (next != null) {
+            awaited = null;
+            environment.applyLane().execute(() -> prepare(next));
+        }
     }
 
     private void tick(int count) {
@@ -339,6 +350,7 @@ final class ReplicaLoop<R> {
         if (effect instanceof Effect.Append append) {
             appendedLsn = append.lastLsn();
             log.append(append);
+            noteAwaited(append);
         } else if (effect instanceof Effect.Send send) {
             peers.send(send);
         } else if (effect instanceof Effect.Commit commit) {
@@ -394,6 +406,28 @@ final class ReplicaLoop<R> {
     }
 
     // ---- applying ----
+
+    /** Only an idle state machine gains by {@link StateMachine#prepare}, and only for a caller of this node. */
+    private void noteAwaited(Effect.Append append) {
+        if (proposals.size() > 0
+                && append.records().get(0) instanceof LogRecord.Accepted vote
+                && vote.entry().slot() == applied + 1) {
+            awaited = vote.entry();
+        }
+    }
+
+    /** On the apply lane. */
+    private void prepare(Entry entry) {
+        try {
+            if (!health.isRebuilding()) {
+                applier.prepare(entry);
+            }
+        } catch (RuntimeException | InternalError e) {
+            if (!health.isRebuilding()) {
+                fail("a command could not be applied", e);
+            }
+        }
+    }
 
     /** On the apply lane. */
     private void apply(Effect.Commit commit) {

@@ -27,6 +27,14 @@ public interface StateMachine<R> {
     R apply(long slot, long stampMillis, byte[] command);
 
     /**
+     * Offers the command that will probably be applied next, while the log is still syncing it. The machine may execute it now, so that
+     * {@link #apply} has little left to do. The command is not chosen, and may never be: no reader and no other method may see its effects.
+     *
+     * @param slot the one after {@link #appliedSlot}
+     */
+    default void prepare(long slot, long stampMillis, byte[] command) {}
+
+    /**
      * Passes a slot without a command.
      *
      * @param slot higher than every slot applied before

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.metroon.consensus.Ballot;
 import io.metroon.consensus.ConsensusSettings;
 import io.metroon.consensus.Entry;
+import io.metroon.consensus.EntryKind;
 import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.consensus.epoch.Member;
 import io.metroon.consensus.epoch.StoreId;
@@ -43,6 +44,7 @@ class ApplierTest {
         private final List<Kept> kept = new ArrayList<>();
         private final byte[] opened;
         private Supplier<byte[]> notes = () -> new byte[0];
+        private final List<Long> prepared = new ArrayList<>();
         private long slot;
 
         Counter(long slot, byte[] note, List<Kept> kept) {
@@ -60,6 +62,11 @@ class ApplierTest {
         public Long apply(long at, long stampMillis, byte[] command) {
             slot = at;
             return at;
+        }
+
+        @Override
+        public void prepare(long at, long stampMillis, byte[] command) {
+            prepared.add(at);
         }
 
         @Override
@@ -130,6 +137,27 @@ class ApplierTest {
 
     private static Applier<Long> applier(Counter machine) {
         return new Applier<>(machine, EVERY_FIVE_SLOTS, Observer.NONE, ALONE);
+    }
+
+    @Test
+    void onlyTheCommandOfTheNextSlot_isPrepared() {
+        Counter machine = new Counter(0, new byte[0], List.of());
+        Applier<Long> applier = applier(machine);
+        applier.apply(entries(1, 2), () -> {});
+        byte[] command = new SessionCall(1, 1, 1, new byte[1]).encode();
+
+        for (long slot = 2; slot <= 4; slot++) {
+            applier.prepare(Entry.noop(slot, new Ballot(1, 1)));
+            applier.prepare(Entry.of(
+                    slot,
+                    new Ballot(1, 1),
+                    EntryKind.COMMAND,
+                    0,
+                    SessionCall.opening(7).encode()));
+            applier.prepare(Entry.of(slot, new Ballot(1, 1), EntryKind.COMMAND, 0, command));
+        }
+
+        assertThat(machine.prepared).containsExactly(3L);
     }
 
     @Test

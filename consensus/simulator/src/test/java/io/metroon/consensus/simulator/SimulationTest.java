@@ -68,6 +68,8 @@ class SimulationTest {
             "vote of a witness was decisive",
             "entries fetched from a node that doesn't lead",
             "repeated command had no second effect",
+            "prepared command applied",
+            "prepared command replaced",
             "snapshot installed below votes that remain",
             "snapshot source switched midway",
             "damaged snapshot set aside",

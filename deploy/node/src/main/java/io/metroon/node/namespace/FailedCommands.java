@@ -59,6 +59,11 @@ final class FailedCommands {
                 : Arrays.stream(revisions.split(",", -1)).map(Long::valueOf).collect(Collectors.toSet());
     }
 
+    /** Whether the operator is dealing with an entry that ends the process. Nothing may then be executed but by {@link #attempt}. */
+    boolean isIsolatingEntry() {
+        return traces || !refused.isEmpty();
+    }
+
     /** Applies an entry; empty if that failed, and has changed nothing. */
     Optional<RevisionedReply> attempt(long revision, Supplier<RevisionedReply> apply) {
         if (refused.contains(revision)) {

@@ -474,6 +474,13 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
     }
 
     @Override
+    public void prepare(long slot, long stampMillis, byte[] command) {
+        if (!failures.isIsolatingEntry()) {
+            namespace.prepare(slot, stampMillis, command);
+        }
+    }
+
+    @Override
     public void skip(long slot, long stampMillis) {
         namespace.advance(slot, stampMillis);
         if (listener != null) {

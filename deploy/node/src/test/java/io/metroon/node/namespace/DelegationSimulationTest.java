@@ -283,6 +283,11 @@ class DelegationSimulationTest {
         }
 
         @Override
+        public void prepare(long slot, long stampMillis, byte[] command) {
+            machine.prepare(slot, stampMillis, command);
+        }
+
+        @Override
         public void skip(long slot, long stampMillis) {
             machine.skip(slot, stampMillis);
         }

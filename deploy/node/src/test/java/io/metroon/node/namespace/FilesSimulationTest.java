@@ -157,6 +157,11 @@ class FilesSimulationTest {
         }
 
         @Override
+        public void prepare(long slot, long stampMillis, byte[] command) {
+            machine.prepare(slot, stampMillis, command);
+        }
+
+        @Override
         public void skip(long slot, long stampMillis) {
             machine.skip(slot, stampMillis);
             run.applied(namespace, stampMillis, null);

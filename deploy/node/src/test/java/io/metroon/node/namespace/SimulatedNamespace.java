@@ -108,6 +108,11 @@ final class SimulatedNamespace implements StateMachine<Heard> {
     }
 
     @Override
+    public void prepare(long slot, long stamp, byte[] command) {
+        machine.prepare(slot, stamp, command);
+    }
+
+    @Override
     public void skip(long slot, long stamp) {
         stampMillis = stamp;
         follow(slot);

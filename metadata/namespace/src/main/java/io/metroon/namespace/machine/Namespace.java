@@ -3,6 +3,7 @@ package io.metroon.namespace.machine;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.FeatureLevel;
+import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.Refusal;
@@ -72,6 +73,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.DoubleSummaryStatistics;
 import java.util.Iterator;
@@ -90,7 +92,7 @@ import org.jspecify.annotations.Nullable;
  * depends only on the entries: inode numbers, times and expiry come from them. Two namespaces that applied the same
  * entries, or loaded a snapshot of them, have equal digests.
  *
- * <p>Threads: call {@link #apply}, {@link #advance}, {@link #loadSnapshot}, {@link #close} and what says so from one
+ * <p>Threads: call {@link #apply}, {@link #prepare}, {@link #advance}, {@link #loadSnapshot}, {@link #close} and what says so from one
  * thread, the apply thread. All other methods are thread-safe, never wait, and see only the state between entries.
  *
  * <p>Errors: an invalid request gets a {@link Refusal}, an ordinary reply that is equal on every replica. A
@@ -112,6 +114,16 @@ public final class Namespace implements AutoCloseable {
     private final ChangeFeed changes;
     private volatile NamespaceState state;
     private ChunkListener chunks = ChunkListener.NONE;
+
+    /** The entry that is executed and not published. Whatever else uses or saves the rows must first {@link #takeBack} its changes. */
+    private @Nullable Prepared prepared;
+
+    private record Prepared(
+            long revision, long stampMillis, byte[] command, CommandCodec.Request request, RevisionedReply answer) {
+        boolean is(long otherRevision, long otherStampMillis, byte[] otherCommand) {
+            return revision == otherRevision && stampMillis == otherStampMillis && Arrays.equals(command, otherCommand);
+        }
+    }
 
     /** A namespace on an empty or sealed store, with the machine's monotonic clock. */
     public Namespace(NamespaceStore store, Limits limits) {
@@ -166,14 +178,19 @@ public final class Namespace implements AutoCloseable {
     }
 
     private StateHeader resume(StateHeader stored) {
+        reset(stored);
+        clock.read(stored.logClockMillis());
+        return stored;
+    }
+
+    /** Forgets all that is derived from the rows, which are those of this header again. */
+    private void reset(StateHeader stored) {
         rows.reset(stored);
         // Refuses a restore that this release can't finish.
         Restores.of(rows);
         keys.reset();
         commands.accounts().reset();
         tree.reset();
-        clock.read(stored.logClockMillis());
-        return stored;
     }
 
     /**
@@ -186,26 +203,80 @@ public final class Namespace implements AutoCloseable {
      * @throws CommandFailedException if the rules threw; the entry is then not applied
      */
     public RevisionedReply apply(long revision, long stampMillis, byte[] command) {
+        Prepared ahead = prepared;
+        if (ahead != null && ahead.is(revision, stampMillis, command)) {
+            prepared = null;
+            return finish(ahead.request(), ahead.answer());
+        }
+        takeBack();
         CommandCodec.Request request;
         try {
-            request = CommandCodec.decode(command);
-            // As a release that supports only the level in force refuses it.
-            if (request.command().featureLevel() > featureLevel()) {
-                throw Checks.invalid(
-                        "this command needs feature level " + request.command().featureLevel());
-            }
+            request = decode(command);
         } catch (RefusedException unknown) {
             advance(revision, stampMillis);
             return new RevisionedReply(revision, Refusal.of(unknown), false);
         }
-        // Raising the feature level writes no rows. So an empty cluster needn't reserve space in each table for it.
-        if (!(request.command() instanceof Command.RaiseLevel)) {
-            store.awaitRoom();
+        return finish(request, execute(revision, stampMillis, request));
+    }
+
+    /**
+     * Executes an entry that will probably be the next, and publishes nothing. If it is, {@link #apply} only has to publish it. Otherwise
+     * its changes are taken back, which costs as much as reading the list of snapshots again. Fails as {@link #apply} does, but only by
+     * the disk.
+     */
+    public void prepare(long revision, long stampMillis, byte[] command) {
+        takeBack();
+        try {
+            CommandCodec.Request request = decode(command);
+            if (isHiddenUntilPublished(request.command())) {
+                prepared =
+                        new Prepared(revision, stampMillis, command, request, execute(revision, stampMillis, request));
+            }
+        } catch (RefusedException | CommandFailedException leftToApply) {
+            // Nothing has changed.
         }
+    }
+
+    /**
+     * The changes of entries, by which clients wait most often. Other commands change what readers ask beside their state, such as
+     * {@link #hasUsers}.
+     */
+    private static boolean isHiddenUntilPublished(Command command) {
+        if (command instanceof Command.As as) {
+            return isHiddenUntilPublished(as.command());
+        } else if (command instanceof Command.Guarded guarded) {
+            return isHiddenUntilPublished(guarded.command());
+        } else if (command instanceof Command.Transaction transaction) {
+            return transaction.commands().stream().allMatch(Operation.class::isInstance);
+        }
+        return command instanceof Operation || command instanceof Command.Batch;
+    }
+
+    private void takeBack() {
+        if (prepared != null) {
+            prepared = null;
+            discard();
+        }
+    }
+
+    private void discard() {
+        store.discard();
+        reset(state.head());
+    }
+
+    private CommandCodec.Request decode(byte[] command) {
+        CommandCodec.Request request = CommandCodec.decode(command);
+        // As a release that supports only the level in force refuses it.
+        if (request.command().featureLevel() > featureLevel()) {
+            throw Checks.invalid(
+                    "this command needs feature level " + request.command().featureLevel());
+        }
+        return request;
+    }
+
+    private RevisionedReply finish(CommandCodec.Request request, RevisionedReply answer) {
         // At the first level the stamp moves the clock, also for the entry that raises the level.
-        boolean tellsTime = request.clockMillis() > 0 || !rows.has(Feature.LOG_CLOCK);
-        begin(revision, stampMillis, clockAt(stampMillis, request));
-        RevisionedReply answer = execute(request);
+        boolean tellsTime = request.clockMillis() > 0 || !Feature.LOG_CLOCK.isIn(featureLevel());
         publish();
         if (tellsTime) {
             clock.read(logClockMillis());
@@ -213,7 +284,12 @@ public final class Namespace implements AutoCloseable {
         return answer;
     }
 
-    private RevisionedReply execute(CommandCodec.Request request) {
+    private RevisionedReply execute(long revision, long stampMillis, CommandCodec.Request request) {
+        // Raising the feature level writes no rows. So an empty cluster needn't reserve space in each table for it.
+        if (!(request.command() instanceof Command.RaiseLevel)) {
+            store.awaitRoom();
+        }
+        begin(revision, stampMillis, clockAt(stampMillis, request));
         try {
             RevisionedReply answer = commands.execute(request.command(), request.key());
             sums.flush();
@@ -221,9 +297,7 @@ public final class Namespace implements AutoCloseable {
         } catch (UncheckedIOException | UnknownFormatException ofThisNode) {
             throw ofThisNode;
         } catch (RuntimeException e) {
-            long revision = rows.revision();
-            store.discard();
-            resume(state.head());
+            discard();
 
             throw new CommandFailedException(revision, e);
         }
@@ -231,6 +305,7 @@ public final class Namespace implements AutoCloseable {
 
     /** Applies a log entry without a command: advances the revision and, at the first feature level, the log clock. */
     public void advance(long revision, long stampMillis) {
+        takeBack();
         begin(revision, stampMillis, clockAt(stampMillis, null));
         publish();
     }
@@ -591,6 +666,7 @@ public final class Namespace implements AutoCloseable {
     }
 
     private void clear() {
+        prepared = null;
         reads.clear();
         store.clear();
     }
@@ -609,6 +685,7 @@ public final class Namespace implements AutoCloseable {
 
     /** Writes a checkpoint of the state after the last entry; see {@link NamespaceStore#keep}. Apply thread. */
     public CompletableFuture<Void> checkpoint() {
+        takeBack();
         return store.keep();
     }
 
@@ -628,6 +705,7 @@ public final class Namespace implements AutoCloseable {
     }
 
     private void continueAt(StateHeader head) {
+        prepared = null;
         reads.clear();
         state = store.publish(resume(head));
         changes.reset(state.revision());
@@ -668,6 +746,9 @@ public final class Namespace implements AutoCloseable {
     @Override
     public void close() {
         reads.clear();
+        if (prepared != null) {
+            store.discard();
+        }
         store.seal();
     }
 }

@@ -68,7 +68,7 @@ class LockModelTest {
     private static final class Run {
         private final long seed;
         private final Random random;
-        private final Tester tester = new Tester();
+        private final Tester tester = new Tester().preparing();
         private final ModelTree tree = new ModelTree(Limits.DEFAULT);
         private final List<byte[]> log = new ArrayList<>();
         private final List<Long> stamps = new ArrayList<>();

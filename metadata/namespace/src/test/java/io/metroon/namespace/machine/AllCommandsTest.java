@@ -89,7 +89,7 @@ class AllCommandsTest {
     private static final List<String> USERS = List.of("root", "root", "root", "ada", "bob");
 
     private final Tester replica = new Tester(LIMITS);
-    private Tester tester = new Tester(LIMITS);
+    private Tester tester = new Tester(LIMITS).preparing();
     private Random random = new Random(0);
     private RandomCommands commands = new RandomCommands(random);
     private List<Stat> entries = List.of();
@@ -106,8 +106,8 @@ class AllCommandsTest {
         commands = new RandomCommands(random, "/d");
         int raisedAt = random.nextBoolean() ? 0 : random.nextInt(STEPS);
         int stepsPerWrite = 2 + random.nextInt(30);
-        tester =
-                new Tester(new NamespaceStore(new MemoryRunFiles(), Runnable::run, 20_000), LIMITS, FeatureLevel.TENTH);
+        tester = new Tester(new NamespaceStore(new MemoryRunFiles(), Runnable::run, 20_000), LIMITS, FeatureLevel.TENTH)
+                .preparing();
         tester.must(chmod("/", 0777), directory("/d"), chmod("/d", 0777), take("/d", "first"));
         for (String user : List.of("root", "ada", "bob")) {
             tester.run(by("root", account(new AccountChange.PutUser(user, true, List.of(user, "dev"), new byte[1]))));

@@ -50,7 +50,8 @@ class FilesModelTest {
     @MethodSource("seeds")
     void everythingReadsAsInTheModel_andNothingIsLeftInTheEnd(long seed) throws IOException {
         Random random = new Random(seed);
-        Tester tester = new Tester(new NamespaceStore(new MemoryRunFiles(), Runnable::run, 20_000), ModelFiles.LIMITS);
+        Tester tester = new Tester(new NamespaceStore(new MemoryRunFiles(), Runnable::run, 20_000), ModelFiles.LIMITS)
+                .preparing();
         Tester replica = new Tester(ModelFiles.LIMITS);
         ModelFiles model = new ModelFiles(tester);
         RandomFiles commands = new RandomFiles(random, model);

@@ -111,7 +111,7 @@ public class ModelComparisonTest {
                             FeatureLevel.NEWEST)
                     .get(random.nextInt(6));
             raisedAt = random.nextInt(STEPS);
-            tester = new Tester(store, LIMITS, level);
+            tester = new Tester(store, LIMITS, level).preparing();
             model.run(new Command.RaiseLevel(level));
         }
 

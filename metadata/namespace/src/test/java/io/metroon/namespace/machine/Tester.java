@@ -61,6 +61,8 @@ public final class Tester {
     public long skewMillis;
 
     private final RecordedLog log = new RecordedLog();
+    private boolean prepares;
+    private byte[] lastEntry = {};
 
     public Tester() {
         this(Limits.DEFAULT);
@@ -103,9 +105,30 @@ public final class Tester {
 
     public RevisionedReply apply(Command command, @Nullable IdempotencyKey key) {
         byte[] entry = CommandCodec.encode(command, key, stampMillis);
+        if (prepares) {
+            prepare(entry);
+        }
         RevisionedReply reply = namespace.apply(namespace.revision() + 1, stampMillis + skewMillis, entry);
         log.add(namespace, stampMillis + skewMillis, entry);
         return reply;
+    }
+
+    /** From now on, most entries follow one that was prepared: the same, the same at another time, or the one before. */
+    public Tester preparing() {
+        prepares = true;
+        return this;
+    }
+
+    private void prepare(byte[] entry) {
+        long revision = namespace.revision() + 1;
+        long stamp = stampMillis + skewMillis;
+        switch (Math.floorMod(Arrays.hashCode(entry), 4)) {
+            case 0 -> namespace.prepare(revision, stamp, entry);
+            case 1 -> namespace.prepare(revision, stamp + 1, entry);
+            case 2 -> namespace.prepare(revision, stamp, lastEntry);
+            default -> {}
+        }
+        lastEntry = entry;
     }
 
     public Reply run(Command command) {

@@ -56,7 +56,7 @@ class ObjectVersionsModelTest {
     private static final long STEP_MILLIS = 61_000;
     private static final long YEAR_MILLIS = Duration.ofDays(366).toMillis();
 
-    private final Tester tester = new Tester();
+    private final Tester tester = new Tester().preparing();
     private final SortedMap<String, List<Version>> stacks = new TreeMap<>();
     private Random random = new Random(0);
     private String top = "";

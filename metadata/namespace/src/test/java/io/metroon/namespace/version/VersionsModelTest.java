@@ -74,8 +74,9 @@ class VersionsModelTest {
     private static final int STEPS = Effort.of(120, 300);
     private static final int ENTRIES_MAX = 30;
 
-    private final Tester tester =
-            new Tester(new Namespace(new NamespaceStore(new MemoryRunFiles(), Runnable::run, 20_000), LIMITS));
+    private final Tester tester = new Tester(
+                    new Namespace(new NamespaceStore(new MemoryRunFiles(), Runnable::run, 20_000), LIMITS))
+            .preparing();
     private final Tester replica = new Tester(LIMITS);
     private final List<String> snapshots = new ArrayList<>();
     private Random random = new Random(0);
