@@ -16,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 
 /** Passes everything that a node's state machine does to the checker: slots applied, snapshots written and loaded. */
 final class WatchedStateMachine<R, M extends StateMachine<R>> implements StateMachine<R> {
@@ -26,7 +25,8 @@ final class WatchedStateMachine<R, M extends StateMachine<R>> implements StateMa
     private final M machine;
     private final StateMachineFactory<R, M> factory;
     private final SimulatedCluster<R, M> cluster;
-    private byte @Nullable [] prepared;
+    private byte[] prepared = {};
+    private long preparedSlot;
 
     /** Forwards to {@code inner}, which changes {@code machine}. */
     WatchedStateMachine(int node, StateMachine<R> inner, M machine, SimulatedCluster<R, M> cluster) {
@@ -45,10 +45,9 @@ final class WatchedStateMachine<R, M extends StateMachine<R>> implements StateMa
     @Override
     public R apply(long slot, long stampMillis, byte[] command) {
         long before = machine.appliedSlot();
-        if (prepared != null) {
+        if (preparedSlot == slot) {
             cluster.coverage()
                     .saw(Arrays.equals(prepared, command) ? "prepared command applied" : "prepared command replaced");
-            prepared = null;
         }
         R reply = inner.apply(slot, stampMillis, command);
         cluster.host(node).appliedCommand();
@@ -59,6 +58,7 @@ final class WatchedStateMachine<R, M extends StateMachine<R>> implements StateMa
     @Override
     public void prepare(long slot, long stampMillis, byte[] command) {
         prepared = command;
+        preparedSlot = slot;
         inner.prepare(slot, stampMillis, command);
     }
 

@@ -50,6 +50,7 @@ class NamespaceSimulationTest {
     private int starts;
     private long snapshotsLoaded;
     private long statesRestored;
+    private long prepared;
     private long served;
     private long turnedAway;
     private long whileRestoring;
@@ -207,6 +208,11 @@ class NamespaceSimulationTest {
                 whileRestoring,
                 failures.size()));
         assertThat(failures).isEmpty();
+        if (one == null && seeds >= SEEDS) {
+            assertThat(prepared)
+                    .as("commands that were executed before they were chosen")
+                    .isPositive();
+        }
     }
 
     private @Nullable String run(long seed, Supplier<RunFiles> files, boolean verbose) {
@@ -219,6 +225,7 @@ class NamespaceSimulationTest {
             starts += run.starts();
             snapshotsLoaded += report.coverage().count("snapshot loaded");
             statesRestored += report.coverage().count("kept state restored");
+            prepared += report.coverage().count("prepared command applied");
             served += run.users().served();
             turnedAway += run.users().turnedAway();
             whileRestoring += run.whileRestoring();

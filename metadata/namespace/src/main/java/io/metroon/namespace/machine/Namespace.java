@@ -113,10 +113,14 @@ public final class Namespace implements AutoCloseable {
     private final Queries reads;
     private final ChangeFeed changes;
     private volatile NamespaceState state;
+    private final UnpublishedChunks unpublishedChunks = new UnpublishedChunks();
     private ChunkListener chunks = ChunkListener.NONE;
 
-    /** The entry that is executed and not published. Whatever else uses or saves the rows must first {@link #takeBack} its changes. */
+    /** The entry that is executed and not published. Whatever else saves the rows must first {@link #dropPrepared drop} it. */
     private @Nullable Prepared prepared;
+
+    /** Whether the handlers and observers still remember a prepared entry that was dropped. */
+    private boolean needsReset;
 
     private record Prepared(
             long revision, long stampMillis, byte[] command, CommandCodec.Request request, RevisionedReply answer) {
@@ -159,6 +163,7 @@ public final class Namespace implements AutoCloseable {
                 sums.hidden(),
                 delegations,
                 changes.observer());
+        tree.extents().listen(unpublishedChunks);
         reads = new Queries(limits, changes, history.store()::knownTops, this::clockMillis, nanoTime);
         state = store.publish(store.reopened().map(this::resume).orElseGet(this::format));
         changes.reset(state.revision());
@@ -191,6 +196,9 @@ public final class Namespace implements AutoCloseable {
         keys.reset();
         commands.accounts().reset();
         tree.reset();
+        changes.dropNudges();
+        unpublishedChunks.clear();
+        needsReset = false;
     }
 
     /**
@@ -238,7 +246,7 @@ public final class Namespace implements AutoCloseable {
     }
 
     /**
-     * The changes of entries, by which clients wait most often. Other commands change what readers ask beside their state, such as
+     * The operations that a batch can have, for which clients wait most often. Other commands change what readers ask beside their state, such as
      * {@link #hasUsers}.
      */
     private static boolean isHiddenUntilPublished(Command command) {
@@ -252,16 +260,21 @@ public final class Namespace implements AutoCloseable {
         return command instanceof Operation || command instanceof Command.Batch;
     }
 
-    private void takeBack() {
+    /** Reads no row, so it works on a damaged disk too. */
+    private void dropPrepared() {
         if (prepared != null) {
             prepared = null;
-            discard();
+            store.discard();
+            needsReset = true;
         }
     }
 
-    private void discard() {
-        store.discard();
-        reset(state.head());
+    /** Precedes the execution of an entry. */
+    private void takeBack() {
+        dropPrepared();
+        if (needsReset) {
+            reset(state.head());
+        }
     }
 
     private CommandCodec.Request decode(byte[] command) {
@@ -297,8 +310,8 @@ public final class Namespace implements AutoCloseable {
         } catch (UncheckedIOException | UnknownFormatException ofThisNode) {
             throw ofThisNode;
         } catch (RuntimeException e) {
-            discard();
-
+            store.discard();
+            reset(state.head());
             throw new CommandFailedException(revision, e);
         }
     }
@@ -329,6 +342,7 @@ public final class Namespace implements AutoCloseable {
     private void publish() {
         // First the changes: a reader of the new state may ask for all changes up to its revision.
         changes.add(rows.revision());
+        unpublishedChunks.passTo(chunks);
         state = store.publish(new StateHeader(rows.revision(), tree.clockMillis(), rows.counters(), rows.digest()));
         chunks.applied(state.revision());
         changes.published();
@@ -569,7 +583,6 @@ public final class Namespace implements AutoCloseable {
     /** Sets who is told of chunks. Call it before the first entry is applied. */
     public void listen(ChunkListener listener) {
         chunks = listener;
-        tree.extents().listen(listener);
         listener.replaced(revision());
     }
 
@@ -666,7 +679,7 @@ public final class Namespace implements AutoCloseable {
     }
 
     private void clear() {
-        prepared = null;
+        dropPrepared();
         reads.clear();
         store.clear();
     }
@@ -685,7 +698,7 @@ public final class Namespace implements AutoCloseable {
 
     /** Writes a checkpoint of the state after the last entry; see {@link NamespaceStore#keep}. Apply thread. */
     public CompletableFuture<Void> checkpoint() {
-        takeBack();
+        dropPrepared();
         return store.keep();
     }
 
@@ -705,7 +718,7 @@ public final class Namespace implements AutoCloseable {
     }
 
     private void continueAt(StateHeader head) {
-        prepared = null;
+        dropPrepared();
         reads.clear();
         state = store.publish(resume(head));
         changes.reset(state.revision());
@@ -746,9 +759,7 @@ public final class Namespace implements AutoCloseable {
     @Override
     public void close() {
         reads.clear();
-        if (prepared != null) {
-            store.discard();
-        }
+        dropPrepared();
         store.seal();
     }
 }

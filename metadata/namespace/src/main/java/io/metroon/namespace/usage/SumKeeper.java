@@ -92,9 +92,17 @@ public final class SumKeeper implements TreeObserver {
 
     @Override
     public void on(Step step) {
-        if (step == Step.BACKDATED) {
-            return;
+        if (step != Step.BACKDATED) {
+            settle(step);
         }
+        // Not at the end of an entry, which may never be chosen.
+        if (step == Step.BEGIN || step == Step.RESET) {
+            mayHaveQuotas =
+                    step == Step.RESET || (mayHaveQuotas && rows.uncounted().contains(new UsageKey.Quotas()));
+        }
+    }
+
+    private void settle(Step step) {
         for (Line line : changed) {
             line.now = step == Step.ROLLBACK ? Objects.requireNonNull(line.saved) : line.now;
             line.saved = null;
@@ -105,8 +113,6 @@ public final class SumKeeper implements TreeObserver {
         countedIsRead &= step == Step.SAVEPOINT;
         if (step == Step.BEGIN || step == Step.RESET) {
             lines.clear();
-            mayHaveQuotas =
-                    step == Step.RESET || (mayHaveQuotas && rows.uncounted().contains(new UsageKey.Quotas()));
         }
     }
 
@@ -133,7 +139,7 @@ public final class SumKeeper implements TreeObserver {
                 rows.put(line.key, line.now.encode(rows.revision()));
             }
         }
-        on(Step.BEGIN);
+        settle(Step.BEGIN);
     }
 
     private Line line(RowKey key) {

@@ -66,6 +66,11 @@ public final class ChangeFeed {
         nudges.add(path);
     }
 
+    /** The current log entry is taken back. */
+    public void dropNudges() {
+        nudges.clear();
+    }
+
     /** To be called when readers see the state after the entry. */
     public void published() {
         nudges.forEach(watched::nudge);

@@ -29,6 +29,7 @@ import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.Search;
 import io.metroon.namespace.SnapshotChange;
+import io.metroon.namespace.codec.CommandCodec;
 import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.Caller;
@@ -460,7 +461,28 @@ class AllCommandsTest {
         return reply.toString().replaceAll("(revision|cursor)=[^,]*|@\\p{XDigit}+", "");
     }
 
+    /** Prepares a command that is never chosen. What readers see must not change. */
+    private void prepareAnother() {
+        Namespace namespace = tester.namespace;
+        List<Long> before = below(FilePath.ROOT).stream().map(Stat::version).toList();
+        boolean hadQuotas = namespace.quotas().getCount() > 0;
+        Command stray = by(pick(USERS), command());
+
+        namespace.prepare(
+                namespace.revision() + 1,
+                tester.stampMillis + tester.skewMillis,
+                CommandCodec.encode(stray, null, tester.stampMillis));
+
+        assertThat(below(FilePath.ROOT).stream().map(Stat::version))
+                .as("%s", stray)
+                .containsExactlyElementsOf(before);
+        assertThat(namespace.mayHaveQuotas() || !hadQuotas).as("%s", stray).isTrue();
+    }
+
     private Reply apply(Command command, @Nullable IdempotencyKey key) throws IOException {
+        if (!entries.isEmpty() && random.nextInt(3) == 0) {
+            prepareAnother();
+        }
         return random.nextInt(4) > 0 ? tester.apply(command, key).reply() : applyAlsoAfterAReload(command, key);
     }
 

@@ -14,6 +14,7 @@ import io.metroon.namespace.Command;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.codec.CommandCodec;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.store.NamespaceStore;
@@ -53,6 +54,10 @@ class FailedCommandTest {
         both(file("/before"));
         long revision = tester.namespace.revision();
 
+        tester.namespace.prepare(
+                revision + 1,
+                tester.stampMillis,
+                CommandCodec.encode(command, Tester.key("outer"), tester.stampMillis));
         assertThatThrownBy(() -> tester.apply(command, Tester.key("outer"))).isInstanceOf(CommandFailedException.class);
         tester.namespace.advance(revision + 1, tester.stampMillis);
         healthy.namespace.advance(revision + 1, tester.stampMillis);

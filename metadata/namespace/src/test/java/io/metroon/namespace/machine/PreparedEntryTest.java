@@ -11,12 +11,15 @@ import io.metroon.namespace.Command;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.codec.CommandCodec;
+import io.metroon.namespace.extent.ChunkListener;
+import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.store.MemoryRunFiles;
 import io.metroon.namespace.store.NamespaceStore;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,6 +67,54 @@ class PreparedEntryTest {
         assertThat(namespace.digest()).isEqualTo(other.namespace.digest());
         both(batch);
         assertThat(changesAfter(revision)).hasSize(1);
+    }
+
+    /** Taking an entry back counts as a change of the accounts, after which a node looks all logins up again. */
+    @Test
+    void isOnlyPublished_whenItIsChosen() {
+        long accounts = namespace.accountsRevision();
+
+        prepare(file("/d/a"));
+        both(file("/d/a"));
+        assertThat(namespace.accountsRevision()).isEqualTo(accounts);
+
+        prepare(file("/d/b"));
+        both(file("/d/c"));
+        assertThat(namespace.accountsRevision()).isGreaterThan(accounts);
+    }
+
+    @Test
+    void namesItsChunks_onlyIfItIsChosen() {
+        List<Chunk> named = new ArrayList<>();
+        namespace.listen(new ChunkListener() {
+            @Override
+            public void named(long revision, Chunk chunk) {
+                named.add(chunk);
+            }
+        });
+        Chunk dropped = Tester.chunk(1, 100_000, tester.stampMillis + 60_000);
+        Chunk chosen = Tester.chunk(2, 100_000, tester.stampMillis + 60_000);
+
+        prepare(write(dropped));
+        prepare(write(chosen));
+        assertThat(named).isEmpty();
+
+        both(write(chosen));
+        assertThat(named).containsExactly(chosen);
+    }
+
+    private static Command write(Chunk chunk) {
+        return Tester.write(Tester.path("/d/old"), 0, new Command.Data.Chunks(null, List.of(chunk)));
+    }
+
+    @Test
+    void theLastQuota_countsUntilItsRemovalIsChosen() {
+        both(directory("/limited"));
+        both(Tester.quota("/limited", 10, 10));
+
+        prepare(delete("/limited"));
+
+        assertThat(namespace.mayHaveQuotas()).isTrue();
     }
 
     @Test
