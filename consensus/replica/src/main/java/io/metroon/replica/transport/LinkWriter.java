@@ -9,7 +9,6 @@ import io.vertx.core.net.NetSocket;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
-import java.util.Arrays;
 import java.util.concurrent.Executor;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
@@ -122,8 +121,8 @@ final class LinkWriter {
             channel.write(bytes);
         }
         if (bytes.hasRemaining()) {
-            byte[] rest = Arrays.copyOfRange(bytes.array(), bytes.position(), bytes.limit());
-            bytes.position(bytes.limit());
+            byte[] rest = new byte[bytes.remaining()];
+            bytes.get(rest);
             stopped = true;
             // In a task of its own, or a queue of writes that end at once would nest.
             socket.write(Buffer.buffer(rest)).onSuccess(written -> eventLoop.execute(this::resume));
