@@ -1,8 +1,8 @@
 package io.metroon.client;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -90,16 +90,14 @@ public final class MetroonPath implements Comparable<MetroonPath> {
         if (bytes.length == 1) {
             return ROOT;
         }
-        StringBuilder path = new StringBuilder(bytes.length + 16);
         int start = 1;
         for (int at = 1; at <= bytes.length; at++) {
             if (at == bytes.length || bytes[at] == '/') {
-                Octets name = Octets.owned(Arrays.copyOfRange(bytes, start, at));
-                path.append('/').append(requireLegal(name).encoded());
+                requireLegal(bytes, start, at);
                 start = at + 1;
             }
         }
-        return new MetroonPath(path.toString());
+        return new MetroonPath(PercentCode.encodePath(bytes));
     }
 
     /** The path as bytes, not encoded. The inverse of {@link #ofBytes}. */
@@ -110,17 +108,19 @@ public final class MetroonPath implements Comparable<MetroonPath> {
     }
 
     private static Octets requireLegal(Octets name) {
-        byte[] bytes = name.bytes();
-        boolean dotted = bytes.length > 0 && bytes.length <= 2 && bytes[0] == '.' && bytes[bytes.length - 1] == '.';
-        if (bytes.length == 0 || dotted) {
+        requireLegal(name.bytes(), 0, name.length());
+        return name;
+    }
+
+    private static void requireLegal(byte[] bytes, int from, int to) {
+        if (from == to || (to - from <= 2 && bytes[from] == '.' && bytes[to - 1] == '.')) {
             throw RefusedException.invalid("a name must not be empty, \".\" or \"..\"");
         }
-        for (byte b : bytes) {
-            if (b == 0 || b == '/') {
+        for (int at = from; at < to; at++) {
+            if (bytes[at] == 0 || bytes[at] == '/') {
                 throw RefusedException.invalid("a name must not contain \"/\" or NUL");
             }
         }
-        return name;
     }
 
     /**
@@ -135,13 +135,19 @@ public final class MetroonPath implements Comparable<MetroonPath> {
 
     /** The same as {@link #resolve(Octets)} with one name after the other, in linear time. */
     public MetroonPath resolveAll(Collection<Octets> names) {
-        StringBuilder path = new StringBuilder(isRoot() ? "" : encoded());
-        for (Octets name : names) {
-            path.append('/').append(requireLegal(name).encoded());
+        if (names.isEmpty()) {
+            return this;
         }
-        return names.isEmpty()
-                ? this
-                : new MetroonPath(path.toString(), anchor instanceof Anchor.Inode ? anchor : null);
+        int length = 0;
+        for (Octets name : names) {
+            length += 1 + requireLegal(name).length();
+        }
+        ByteBuffer below = ByteBuffer.allocate(length);
+        for (Octets name : names) {
+            below.put((byte) '/').put(name.bytes());
+        }
+        String path = (isRoot() ? "" : encoded()).concat(PercentCode.encodePath(below.array()));
+        return new MetroonPath(path, anchor instanceof Anchor.Inode ? anchor : null);
     }
 
     /** The anchor; null if there is none. */
@@ -161,7 +167,12 @@ public final class MetroonPath implements Comparable<MetroonPath> {
 
     /** The same with the lease of another {@linkplain Anchor.Inode#delegation delegation} than this path has; 0 for none. */
     public MetroonPath ofInode(long inode, long delegation) {
-        int depth = isRoot() ? 0 : (int) encoded().chars().filter(c -> c == '/').count();
+        String path = encoded();
+        int depth = 0;
+        // The slash of the root begins no name.
+        for (int at = 0; at < path.length() - 1; at++) {
+            depth += path.charAt(at) == '/' ? 1 : 0;
+        }
         return anchored(
                 new Anchor.Inode(depth, inode, delegation, anchor instanceof Anchor.Inode own ? own.rights() : 0));
     }
@@ -193,7 +204,7 @@ public final class MetroonPath implements Comparable<MetroonPath> {
 
     /** Whether one of the names is {@link #SNAPSHOTS}. */
     public boolean isInSnapshot() {
-        return names().contains(SNAPSHOTS);
+        return encoded().contains(SNAPSHOTS.encoded()) && names().contains(SNAPSHOTS);
     }
 
     /** The parent directory, without an anchor. The parent of the root is the root. */

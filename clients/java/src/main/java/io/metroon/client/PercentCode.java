@@ -12,18 +12,31 @@ final class PercentCode {
     private PercentCode() {}
 
     static String encode(byte[] bytes) {
+        return encode(bytes, false);
+    }
+
+    /** Encodes the names of a path, and leaves its slashes. */
+    static String encodePath(byte[] path) {
+        return encode(path, true);
+    }
+
+    private static String encode(byte[] bytes, boolean keepsSlashes) {
         for (byte b : bytes) {
-            if (!isUnreserved(b)) {
-                return escaped(bytes);
+            if (!isKept(b, keepsSlashes)) {
+                return escaped(bytes, keepsSlashes);
             }
         }
         return new String(bytes, StandardCharsets.ISO_8859_1);
     }
 
-    private static String escaped(byte[] bytes) {
+    private static String escaped(byte[] bytes, boolean keepsSlashes) {
         StringBuilder text = new StringBuilder(bytes.length + 16);
         for (byte b : bytes) {
-            append(text, b);
+            if (isKept(b, keepsSlashes)) {
+                text.append((char) b);
+            } else {
+                text.append('%').append(HEX[(b >> 4) & 0xF]).append(HEX[b & 0xF]);
+            }
         }
         return text.toString();
     }
@@ -32,26 +45,22 @@ final class PercentCode {
         return encode(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static void append(StringBuilder text, byte b) {
-        if (isUnreserved(b)) {
-            text.append((char) b);
-        } else {
-            text.append('%').append(HEX[(b >> 4) & 0xF]).append(HEX[b & 0xF]);
-        }
-    }
-
-    private static boolean isUnreserved(int c) {
+    private static boolean isKept(int c, boolean keepsSlashes) {
         return (c >= 'a' && c <= 'z')
                 || (c >= 'A' && c <= 'Z')
                 || (c >= '0' && c <= '9')
                 || c == '-'
                 || c == '.'
                 || c == '_'
-                || c == '~';
+                || c == '~'
+                || (c == '/' && keepsSlashes);
     }
 
     static byte[] decode(String encoded) {
         byte[] in = encoded.getBytes(StandardCharsets.UTF_8);
+        if (encoded.indexOf('%') < 0) {
+            return in;
+        }
         ByteArrayOutputStream out = new ByteArrayOutputStream(in.length);
         for (int i = 0; i < in.length; i++) {
             if (in[i] == '%') {

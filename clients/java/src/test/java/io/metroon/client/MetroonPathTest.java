@@ -17,7 +17,27 @@ class MetroonPathTest {
                 Octets name = Octets.of(new byte[] {(byte) b});
                 MetroonPath path = MetroonPath.ROOT.resolve(name);
                 assertThat(MetroonPath.ofEncoded(path.encoded()).name()).isEqualTo(name);
+                assertThat(MetroonPath.ofBytes(new byte[] {'/', (byte) b, '/', (byte) b}))
+                        .isEqualTo(path.resolve(name))
+                        .isEqualTo(MetroonPath.ROOT.resolveAll(List.of(name, name)));
             }
+        }
+    }
+
+    @Test
+    void bytesWithAnIllegalName_areNoPath() {
+        for (String text : List.of("", "a", "//", "/a/", "/a//b", "/.", "/a/../b", "/a\0b")) {
+            assertThatThrownBy(() -> MetroonPath.ofBytes(Octets.of(text).toBytes()), text)
+                    .isInstanceOf(RefusedException.class);
+        }
+    }
+
+    @Test
+    void anAnchor_hasTheDepthOfItsPath() {
+        for (String text : List.of("/", "/a", "/a/b%2F/c")) {
+            MetroonPath path = MetroonPath.of(text);
+            assertThat(path.ofInode(7).anchor())
+                    .isEqualTo(new Anchor.Inode(path.names().size(), 7, 0, 0));
         }
     }
 
