@@ -190,20 +190,15 @@ final class ClientOperations {
     }
 
     Pending<List<Outcome>> batch(List<Operation> operations) {
-        List<KeyedOperation> keyed =
-                operations.stream().map(KeyedOperation::new).toList();
-        CompletableFuture<List<Outcome>> outcomes = inFlight.track(() -> {
-            List<CompletableFuture<Outcome>> each = calls.together(keyed, readMode, deadline()).stream()
-                    .map(answer -> answer.handle(ClientOperations::outcome))
-                    .toList();
-            return CompletableFuture.allOf(each.toArray(CompletableFuture[]::new))
-                    .thenApply(all -> each.stream().map(CompletableFuture::join).toList());
-        });
-        return keyed.stream()
-                .filter(one -> one.operation().changes())
-                .findFirst()
-                .map(change -> Pending.<List<Outcome>, List<Outcome>>ofChange(outcomes, change::key, all -> all))
-                .orElseGet(() -> Pending.ofRead(outcomes, all -> all));
+        List<KeyedOperation> keyed = new ArrayList<>(operations.size());
+        for (Operation operation : operations) {
+            keyed.add(new KeyedOperation(operation));
+        }
+        CompletableFuture<BatchReply> reply = inFlight.track(() -> calls.together(keyed, readMode, deadline()));
+        List<KeyedOperation> changes = KeyedOperation.changes(keyed);
+        return changes.isEmpty()
+                ? Pending.ofRead(reply, ClientOperations::outcomes)
+                : Pending.ofChange(reply, changes.get(0)::key, ClientOperations::outcomes);
     }
 
     /** Executes all changes or none, with the caller's idempotency key if there is one. */
@@ -219,11 +214,20 @@ final class ClientOperations {
                         .toList());
     }
 
-    private static Outcome outcome(@Nullable OperationReply answer, @Nullable Throwable failure) {
-        if (answer == null) {
-            Throwable cause = Pending.cause(java.util.Objects.requireNonNull(failure));
-            return new Outcome.Failed(
-                    cause instanceof MetroonException known ? known : new UnavailableException(cause.toString()));
+    private static List<Outcome> outcomes(BatchReply batch) {
+        Outcome[] outcomes = new Outcome[batch.operations().size()];
+        for (int i = 0; i < outcomes.length; i++) {
+            outcomes[i] = outcome(batch, i);
+        }
+        return List.of(outcomes);
+    }
+
+    private static Outcome outcome(BatchReply batch, int index) {
+        OperationReply answer;
+        try {
+            answer = batch.get(index);
+        } catch (MetroonException unanswered) {
+            return new Outcome.Failed(unanswered);
         }
         return answer.isRefusal() ? new Outcome.Failed(answer.refusal()) : done(answer);
     }

@@ -1,5 +1,8 @@
 package io.metroon.client;
 
+import java.util.ArrayList;
+import java.util.List;
+
 /** An operation, and the idempotency key of the request that carries it. Thread-safe. */
 final class KeyedOperation {
     private static final String KEY = "[!#-\\[\\]-~]{1,255}";
@@ -27,6 +30,17 @@ final class KeyedOperation {
         this.operation = operation;
         callersKey = true;
         this.key = key;
+    }
+
+    /** Those that change something, in their order. */
+    static List<KeyedOperation> changes(List<KeyedOperation> all) {
+        List<KeyedOperation> changes = new ArrayList<>(all.size());
+        for (KeyedOperation one : all) {
+            if (one.operation.changes()) {
+                changes.add(one);
+            }
+        }
+        return changes;
     }
 
     Operation operation() {

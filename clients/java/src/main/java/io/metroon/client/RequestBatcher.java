@@ -153,28 +153,21 @@ final class RequestBatcher {
     }
 
     private void send(List<Waiting> batch) {
-        batch.stream()
-                .filter(this::late)
-                .forEach(call -> call.answer.completeExceptionally(
-                        new UnavailableException("timed out before it could be sent")));
-        List<Waiting> due = batch.stream().filter(call -> !call.answer.isDone()).toList();
-        boolean together = due.size() > 1 || (due.size() == 1 && goesInBatch(due.get(0)));
-        List<CompletableFuture<OperationReply>> answers = due.isEmpty() ? List.of() : start(due, together);
-        for (int i = 0; i < answers.size(); i++) {
-            Waiting call = due.get(i);
-            CompletableFuture<OperationReply> unused = answers.get(i).whenComplete((answer, failure) -> {
-                if (together && failure != null && Pending.cause(failure) instanceof RefusedException) {
-                    // One operation was malformed, so none was executed.
-                    Pending.whenDone(
-                            sender.alone(call.keyed, call.mode, call.deadlineNanos),
-                            (own, lost) -> settle(call, own, lost));
-                } else {
-                    settle(call, answer, failure);
-                }
-            });
+        List<Waiting> due = new ArrayList<>(batch.size());
+        for (Waiting call : batch) {
+            if (late(call)) {
+                call.answer.completeExceptionally(new UnavailableException("timed out before it could be sent"));
+            } else {
+                due.add(call);
+            }
         }
-        Pending.whenDone(
-                CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new)), (done, failure) -> finished());
+        if (due.isEmpty()) {
+            finished();
+            return;
+        }
+        CompletableFuture<?> answered =
+                due.size() > 1 || goesInBatch(due.get(0)) ? sendTogether(due) : sendAlone(due.get(0));
+        Pending.whenDone(answered, (done, failure) -> finished());
     }
 
     private boolean late(Waiting call) {
@@ -187,23 +180,33 @@ final class RequestBatcher {
         return operation.changes() && !(operation instanceof Operation.PutContent) && sender.knowsProtobuf();
     }
 
-    private List<CompletableFuture<OperationReply>> start(List<Waiting> due, boolean together) {
-        if (!together) {
-            Waiting only = due.get(0);
-            return List.of(sender.alone(only.keyed, only.mode, only.deadlineNanos));
-        }
-        long deadline = due.get(due.size() - 1).deadlineNanos;
-        return sender.together(due.stream().map(Waiting::keyed).toList(), due.get(0).mode, deadline);
+    private CompletableFuture<?> sendAlone(Waiting call) {
+        return sender.alone(call.keyed, call.mode, call.deadlineNanos)
+                .handle((reply, failure) -> failure == null
+                        ? call.answer.complete(reply)
+                        : call.answer.completeExceptionally(Pending.cause(failure)));
     }
 
-    private static void settle(
-            Waiting call,
-            @org.jspecify.annotations.Nullable OperationReply answer,
-            @org.jspecify.annotations.Nullable Throwable failure) {
-        if (answer != null) {
-            call.answer.complete(answer);
-        } else if (failure != null) {
-            call.answer.completeExceptionally(Pending.cause(failure));
+    private CompletableFuture<?> sendTogether(List<Waiting> due) {
+        List<KeyedOperation> operations = new ArrayList<>(due.size());
+        for (Waiting call : due) {
+            operations.add(call.keyed);
+        }
+        return sender.together(operations, due.get(0).mode, due.get(due.size() - 1).deadlineNanos)
+                .thenAccept(batch -> distribute(batch, due));
+    }
+
+    private void distribute(BatchReply batch, List<Waiting> due) {
+        for (int i = 0; i < due.size(); i++) {
+            Waiting call = due.get(i);
+            try {
+                call.answer.complete(batch.get(i));
+            } catch (RefusedException malformed) {
+                // One operation was malformed, so none was executed.
+                CompletableFuture<?> unused = sendAlone(call);
+            } catch (MetroonException unanswered) {
+                call.answer.completeExceptionally(unanswered);
+            }
         }
     }
 

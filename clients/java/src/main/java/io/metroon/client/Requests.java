@@ -32,6 +32,9 @@ final class Requests {
     private final IdempotencyKeys keys;
     private final Map<String, String> headers;
 
+    /** All headers of the most common request, a linearizable batch in protobuf. */
+    private final Map<String, String> batchHeaders;
+
     /**
      * Creates requests for a sender.
      *
@@ -41,6 +44,7 @@ final class Requests {
         this.sender = sender;
         this.keys = keys;
         this.headers = headers;
+        batchHeaders = Map.copyOf(with(SENDS_PROTOBUF, Map.of()));
     }
 
     /** The same requests with the token of a lock, next to those that they have. */
@@ -59,7 +63,7 @@ final class Requests {
     CompletableFuture<OperationReply> alone(KeyedOperation keyed, ReadMode mode, long deadlineNanos) {
         Operation operation = keyed.operation();
         if (needsBatch(operation)) {
-            return together(List.of(keyed), mode, deadlineNanos).get(0);
+            return together(List.of(keyed), mode, deadlineNanos).thenApply(batch -> batch.get(0));
         }
         return atItsRoute(keyed, mode, deadlineNanos);
     }
@@ -68,7 +72,13 @@ final class Requests {
     CompletableFuture<OperationReply> atItsRoute(KeyedOperation keyed, ReadMode mode, long deadlineNanos) {
         Operation operation = keyed.operation();
         Map<String, String> more = operation.changes() ? Map.of() : readHeaders(mode);
-        return send(OperationHttp.render(operation, with(ACCEPT, more)), List.of(keyed), deadlineNanos)
+        HttpCall call;
+        try {
+            call = OperationHttp.render(operation, with(ACCEPT, more));
+        } catch (RuntimeException failure) {
+            return CompletableFuture.failedFuture(unencodable(failure));
+        }
+        return send(call, List.of(keyed), deadlineNanos)
                 .thenApply(reply -> operation instanceof Operation.Read && reply.protobuf()
                         ? ProtobufReply.readResult(ByteBuffer.wrap(reply.body()), reply.revision())
                         : OperationReply.of(reply));
@@ -84,8 +94,7 @@ final class Requests {
     }
 
     private CompletableFuture<HttpReply> send(HttpCall call, List<KeyedOperation> operations, long deadlineNanos) {
-        List<KeyedOperation> changes =
-                operations.stream().filter(one -> one.operation().changes()).toList();
+        List<KeyedOperation> changes = KeyedOperation.changes(operations);
         if (changes.isEmpty()) {
             return sender.send(call, deadlineNanos);
         }
@@ -287,29 +296,25 @@ final class Requests {
      * Sends operations as one batch.
      *
      * @param mode for the reads, if there is no change among them; a change makes all linearizable
-     * @return a future for each, in order
+     * @return never fails: the reply has the failure
      */
-    List<CompletableFuture<OperationReply>> together(
-            List<KeyedOperation> operations, ReadMode mode, long deadlineNanos) {
-        List<CompletableFuture<OperationReply>> answers = new ArrayList<>(operations.size());
-        operations.forEach(each -> answers.add(new CompletableFuture<>()));
-        // With the caller's key, a repetition by another process must have the same bytes.
-        boolean onlyJson = operations.stream().anyMatch(KeyedOperation::hasCallersKey) || !sender.knowsProtobuf();
+    CompletableFuture<BatchReply> together(List<KeyedOperation> keyed, ReadMode mode, long deadlineNanos) {
+        List<Operation> operations = new ArrayList<>(keyed.size());
+        boolean onlyJson = !sender.knowsProtobuf();
+        for (KeyedOperation one : keyed) {
+            operations.add(one.operation());
+            // With the caller's key, a repetition by another process must have the same bytes.
+            onlyJson |= one.hasCallersKey();
+        }
         HttpCall call;
         try {
-            call = batch(operations.stream().map(KeyedOperation::operation).toList(), mode, onlyJson);
-        } catch (ArithmeticException timeOutOfRange) {
-            failAll(timeOutOfRange(), operations, answers);
-            return answers;
+            call = batch(operations, mode, onlyJson);
+        } catch (RuntimeException failure) {
+            return CompletableFuture.completedFuture(BatchReply.failed(keyed, unencodable(failure)));
         }
-        Pending.whenDone(send(call, operations, deadlineNanos), (reply, failure) -> {
-            if (failure == null) {
-                distribute(OperationReply.of(reply), operations, answers);
-            } else {
-                failAll(failure, operations, answers);
-            }
-        });
-        return answers;
+        return send(call, keyed, deadlineNanos)
+                .thenApply(reply -> BatchReply.of(keyed, reply))
+                .exceptionally(failure -> BatchReply.failed(keyed, failure));
     }
 
     /** Sends changes as one transaction. */
@@ -320,27 +325,41 @@ final class Requests {
         byte[] body;
         try {
             body = protobuf ? OperationProtobuf.batch(operations) : OperationJson.transaction(operations);
-        } catch (ArithmeticException timeOutOfRange) {
-            return CompletableFuture.failedFuture(timeOutOfRange());
+        } catch (RuntimeException failure) {
+            return CompletableFuture.failedFuture(unencodable(failure));
         }
         HttpCall call =
                 new HttpCall("POST", TRANSACTIONS, with(protobuf ? SENDS_PROTOBUF : SENDS_JSON, Map.of()), body, "");
         return send(call, changes, deadlineNanos).thenApply(OperationReply::of);
     }
 
-    private static RefusedException timeOutOfRange() {
-        return RefusedException.invalid("a time must be between 1677 and 2262");
+    /** Not thrown: the thread that encodes a request may serve other calls, which would then wait for ever. */
+    private static RefusedException unencodable(RuntimeException failure) {
+        if (failure instanceof RefusedException refused) {
+            return refused;
+        }
+        RefusedException invalid = RefusedException.invalid(
+                failure instanceof ArithmeticException
+                        ? "a time must be between 1677 and 2262"
+                        : "an operation can't be encoded: " + failure);
+        invalid.initCause(failure);
+        return invalid;
     }
 
     private static boolean needProtobuf(List<Operation> operations) {
-        return operations.stream().anyMatch(OperationProtobuf::isRequiredFor);
+        for (Operation operation : operations) {
+            if (OperationProtobuf.isRequiredFor(operation)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private HttpCall batch(List<Operation> operations, ReadMode mode, boolean onlyJson) {
         Map<String, String> more = readHeaders(mode);
+        Map<String, String> inProtobuf = more.isEmpty() ? batchHeaders : with(SENDS_PROTOBUF, more);
         if (needProtobuf(operations)) {
-            return new HttpCall(
-                    "POST", HttpCall.BATCH, with(SENDS_PROTOBUF, more), OperationProtobuf.batch(operations), "");
+            return new HttpCall("POST", HttpCall.BATCH, inProtobuf, OperationProtobuf.batch(operations), "");
         }
         Supplier<HttpCall> inJson =
                 () -> new HttpCall("POST", HttpCall.BATCH, with(SENDS_JSON, more), OperationJson.batch(operations), "");
@@ -349,46 +368,10 @@ final class Requests {
         }
         try {
             byte[] body = OperationProtobuf.batch(operations);
-            return new HttpCall(
-                    "POST", HttpCall.BATCH, with(SENDS_PROTOBUF, more), body, "", HttpCall.Repeat.HARMLESS, inJson);
+            return new HttpCall("POST", HttpCall.BATCH, inProtobuf, body, "", HttpCall.Repeat.HARMLESS, inJson);
         } catch (ArithmeticException timeOutOfRange) {
             return inJson.get(); // which the server refuses, with the reason
         }
-    }
-
-    private static void distribute(
-            OperationReply batch, List<KeyedOperation> operations, List<CompletableFuture<OperationReply>> answers) {
-        if (batch.isRefusal()) {
-            failAll(batch.refusal(), operations, answers);
-            return;
-        }
-        List<OperationReply> items = batch.results();
-        for (int i = 0; i < answers.size(); i++) {
-            if (i < items.size()) {
-                answers.get(i).complete(items.get(i));
-            } else {
-                answers.get(i).completeExceptionally(missing(operations.get(i)));
-            }
-        }
-    }
-
-    private static void failAll(
-            Throwable failure, List<KeyedOperation> operations, List<CompletableFuture<OperationReply>> answers) {
-        for (int i = 0; i < answers.size(); i++) {
-            answers.get(i).completeExceptionally(own(Pending.cause(failure), operations.get(i)));
-        }
-    }
-
-    /** The failure of one operation of a batch: for a read, an unknown outcome is an {@link UnavailableException}. */
-    private static Throwable own(Throwable failure, KeyedOperation keyed) {
-        return failure instanceof OutcomeUnknownException && !keyed.operation().changes()
-                ? new UnavailableException(String.valueOf(failure.getMessage()))
-                : failure;
-    }
-
-    private static Throwable missing(KeyedOperation keyed) {
-        String message = "the server's reply has fewer results than the batch has operations";
-        return own(new OutcomeUnknownException(keyed.key(), message), keyed);
     }
 
     private Map<String, String> with(Map<String, String> some, Map<String, String> more) {

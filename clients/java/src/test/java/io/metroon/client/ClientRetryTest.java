@@ -12,8 +12,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -75,6 +77,26 @@ class ClientRetryTest {
             assertThat(stat.path()).isEqualTo(MetroonPath.of("/once"));
             assertThat(cluster.effects()).isEqualTo(1);
             assertThat(cluster.tree().size()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    @SuppressWarnings("NullAway") // the mistake of a caller
+    void anOperationThatCannotBeEncoded_isRefused_andHoldsUpNoOtherCall() {
+        Operation broken = new Operation.Rename("/a", "/b", null);
+        try (MetroonClient client = client(cluster.endpoints()).build()) {
+            List<CompletableFuture<?>> good = new ArrayList<>();
+            List<CompletableFuture<?>> bad = new ArrayList<>();
+            for (int i = 0; i < 20; i++) {
+                bad.add(client.execute(broken));
+                good.add(client.createFile("/" + i));
+            }
+            good.forEach(call -> assertThat(call).succeedsWithin(Duration.ofMinutes(1)));
+            bad.forEach(call -> assertThat(call)
+                    .failsWithin(Duration.ofMinutes(1))
+                    .withThrowableThat()
+                    .withCauseInstanceOf(RefusedException.class));
+            assertThat(cluster.tree().size()).isEqualTo(20);
         }
     }
 
