@@ -1,5 +1,6 @@
 package io.metroon.files;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -45,9 +46,13 @@ final class FileLocks {
     }
 
     List<Owner> ownersThrough(OpenFile open) {
-        return owners.keySet().stream()
-                .filter(owner -> open.equals(owners.get(owner)))
-                .toList();
+        List<Owner> through = new ArrayList<>();
+        owners.forEach((owner, its) -> {
+            if (open.equals(its)) {
+                through.add(owner);
+            }
+        });
+        return through;
     }
 
     /** Completes when this client next changes its locks on the file. */

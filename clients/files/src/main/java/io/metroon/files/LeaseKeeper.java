@@ -226,7 +226,7 @@ final class LeaseKeeper {
     private boolean createsAnother(Operation operation) {
         Created last = operation instanceof LeaseOperation.Open open
                         && open.exclusive()
-                        && !open.path().names().isEmpty()
+                        && !open.path().isRoot()
                 ? created[slot(open.path())]
                 : null;
         return last != null

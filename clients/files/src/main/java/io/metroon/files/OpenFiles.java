@@ -334,11 +334,11 @@ public final class OpenFiles implements AutoCloseable {
 
     /** With the holes that buffered writes leave, which quotas count. */
     private long unstoredBytes() {
-        return budget.used()
-                + buffering.keySet().stream()
-                        .mapToLong(
-                                file -> Math.max(0, file.size() - file.known().size() - file.queue.bytes()))
-                        .sum();
+        long bytes = budget.used();
+        for (SharedFile file : buffering.keySet()) {
+            bytes += Math.max(0, file.size() - file.known().size() - file.queue.bytes());
+        }
+        return bytes;
     }
 
     /** Unstored writes must not land behind the truncation, and only the open tells whether this file has any. */

@@ -270,8 +270,11 @@ final class WriteQueue {
     /** Queues what is buffered. Completes when all requests so far have ended, well or not. */
     CompletableFuture<Void> flush() {
         seal();
-        return CompletableFuture.allOf(
-                requests.stream().map(request -> request.answered).toArray(CompletableFuture<?>[]::new));
+        CompletableFuture<?>[] answers = new CompletableFuture<?>[requests.size()];
+        for (int i = 0; i < answers.length; i++) {
+            answers[i] = requests.get(i).answered;
+        }
+        return CompletableFuture.allOf(answers);
     }
 
     private void pump() {
@@ -342,8 +345,10 @@ final class WriteQueue {
         for (int i = 0; i < Math.min(inFlightMax, requests.size()); i++) {
             Request request = requests.get(i);
             if (!request.sent) {
-                boolean waits = requests.subList(0, i).stream()
-                        .anyMatch(earlier -> request.isBarrier() || earlier.isBarrier() || earlier.overlaps(request));
+                boolean waits = false;
+                for (Request earlier : requests.subList(0, i)) {
+                    waits = waits || request.isBarrier() || earlier.isBarrier() || earlier.overlaps(request);
+                }
                 request.minSize = sizeBefore(i);
                 return waits || (request.minSize > 0 && !canWaitInCluster(request)) ? null : request;
             }
@@ -353,10 +358,10 @@ final class WriteQueue {
 
     /** The size to which earlier requests extend the file; 0 unless both they and this one do. */
     private long sizeBefore(int index) {
-        long before = requests.subList(0, index).stream()
-                .mapToLong(Request::end)
-                .max()
-                .orElse(0);
+        long before = 0;
+        for (Request earlier : requests.subList(0, index)) {
+            before = Math.max(before, earlier.end());
+        }
         return Math.min(before, requests.get(index).end()) > listener.known().size() ? before : 0;
     }
 
@@ -473,7 +478,12 @@ final class WriteQueue {
 
     /** Whether bytes or deferred attributes are not stored yet. */
     boolean holdsWrites() {
-        return end() > 0 || requests.stream().anyMatch(request -> !request.attributes.equals(Attributes.NONE));
+        for (Request request : requests) {
+            if (request.end() > 0 || !request.attributes.equals(Attributes.NONE)) {
+                return true;
+            }
+        }
+        return buffer.end() > 0;
     }
 
     boolean isIdle() {

@@ -10,6 +10,8 @@ import io.metroon.fuse.kernel.Errno;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
 
 /** Attributes as the cache keeps them, and their types and device numbers as Linux writes them. */
 public final class Stats {
@@ -21,6 +23,8 @@ public final class Stats {
     private static final int TYPE = 0170000;
     private static final int XATTR_BYTES = 128;
 
+    private static final AtomicReferenceArray<@Nullable String> PRINCIPALS = new AtomicReferenceArray<>(16);
+
     private Stats() {}
 
     /** Without what the mount doesn't need, and with equal parts shared. */
@@ -30,13 +34,24 @@ public final class Stats {
 
     public static Stat with(Stat stat, Instant mtime, Instant ctime, int nlink) {
         Attributes shared = Attributes.NONE
-                .owner(stat.owner().intern())
-                .group(stat.group().intern())
+                .owner(shared(stat.owner()))
+                .group(shared(stat.group()))
                 .atime(stat.atime().equals(mtime) ? mtime : stat.atime())
                 .mtime(mtime);
         // It only matters whether there is one.
         shared = stat.layout() == null ? shared : shared.layout(Octets.of(""));
         return stat.with(MetroonPath.ROOT, shared, ctime.equals(mtime) ? mtime : ctime, nlink, stat.holeBytes());
+    }
+
+    /** As {@link String#intern}, which is a slow call into the JVM. */
+    private static String shared(String principal) {
+        int slot = Math.floorMod(principal.hashCode(), PRINCIPALS.length());
+        String recent = PRINCIPALS.get(slot);
+        if (recent == null || !recent.equals(principal)) {
+            recent = principal.intern();
+            PRINCIPALS.set(slot, recent);
+        }
+        return recent;
     }
 
     /** After a change at a time. */
